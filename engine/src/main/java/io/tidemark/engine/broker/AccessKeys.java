@@ -70,28 +70,28 @@ final class AccessKeys {
         return principals;
     }
 
-    boolean isEnabled(NodeConfig config) {
+    boolean isEnabled(NodeValues config) {
         return !config.get(mode).equals("off");
     }
 
-    AuthorizationMode mode(NodeConfig config) {
+    AuthorizationMode mode(NodeValues config) {
         return AuthorizationMode.valueOf(
                 "AUTHORIZATION_MODE_" + config.get(mode).toUpperCase(Locale.ROOT));
     }
 
-    Set<Principal> superUsers(NodeConfig config) {
+    Set<Principal> superUsers(NodeValues config) {
         return config.get(superUsers).orElse(Set.of());
     }
 
     /** Empty if the node keeps no audit log. */
-    Optional<AuditFiles.Settings> audit(NodeConfig config) {
+    Optional<AuditFiles.Settings> audit(NodeValues config) {
         return config.get(auditDirectory)
                 .or(() -> isEnabled(config) ? Optional.of(config.dataDirectory().resolve("audit")) : Optional.empty())
                 .map(directory -> new AuditFiles.Settings(
                         directory, config.number(auditFileBytes), (int) config.number(auditFileCount)));
     }
 
-    void check(NodeConfig config) throws ConfigException {
+    void check(NodeValues config) throws ConfigException {
         if (isEnabled(config) && !ConfigKey.TLS.authenticatesNodes(config)) {
             throw new ConfigException(
                     "authorizer.mode=" + config.get(mode)

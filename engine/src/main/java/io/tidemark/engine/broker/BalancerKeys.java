@@ -42,7 +42,7 @@ final class BalancerKeys {
                 "Disk use above which the mode balance moves replicas off a broker." + SCOPE);
     }
 
-    BalancerSettings read(NodeConfig config) {
+    BalancerSettings read(NodeValues config) {
         return BalancerSettings.newBuilder()
                 .setMode(
                         BalancerMode.valueOf("BALANCER_MODE_" + config.get(mode).toUpperCase(Locale.ROOT)))

@@ -121,7 +121,9 @@ final class BrokerRole {
         this.config = config;
         this.directory = directory;
         this.parts = parts;
-        ConfigKey.LISTENER_ROLES.named(config).forEach(listener -> named.put(listener.name(), listener.advertised()));
+        ConfigKey.LISTENER_ROLES
+                .named(config.values())
+                .forEach(listener -> named.put(listener.name(), listener.advertised()));
         this.producerIds = new ProducerIds(parts.metadata());
         decoding = Executors.newFixedThreadPool(
                 ThreadCounts.ofJvm().workers(config.shardCount()), new NamedThreads("tidemark-decode"));

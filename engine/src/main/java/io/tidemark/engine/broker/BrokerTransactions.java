@@ -33,7 +33,7 @@ final class BrokerTransactions {
         clock = parts.clock();
         peers = new TransactionPeerClient(parts.loops(), thread);
         host = new TransactionHost(
-                ConfigKey.TRANSACTIONS.settings(config),
+                ConfigKey.TRANSACTIONS.settings(config.values()),
                 new TransactionHost.Parts(
                         config.nodeId(),
                         parts.metadata(),

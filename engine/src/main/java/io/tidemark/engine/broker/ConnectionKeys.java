@@ -47,14 +47,14 @@ final class ConnectionKeys {
         return entry.substring(entry.lastIndexOf(':') + 1);
     }
 
-    void check(NodeConfig config) throws ConfigException {
+    void check(NodeValues config) throws ConfigException {
         if (config.number(perAddress) == 0 && config.get(overrides).isEmpty()) {
             throw new ConfigException(
                     "max.connections.per.ip=0 needs max.connections.per.ip.overrides; otherwise no client can connect");
         }
     }
 
-    ToIntFunction<InetAddress> byAddress(NodeConfig config) throws StartupException {
+    ToIntFunction<InetAddress> byAddress(NodeValues config) throws StartupException {
         Map<InetAddress, Integer> limits = new HashMap<>();
         for (Map.Entry<String, Integer> entry :
                 config.get(overrides).orElse(Map.of()).entrySet()) {

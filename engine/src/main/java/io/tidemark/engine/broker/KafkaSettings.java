@@ -41,7 +41,7 @@ public record KafkaSettings(
     public static SortedMap<String, KafkaSettings> named(NodeConfig config) {
         SortedMap<String, KafkaSettings> named = new TreeMap<>();
         ConfigKey.LISTENER_ROLES
-                .named(config)
+                .named(config.values())
                 .forEach(each -> named.put(each.name(), at(config, each.bind(), each.advertised())));
         return named;
     }

@@ -20,7 +20,7 @@ record ListenerConfig(
         Endpoint bind,
         Endpoint advertised,
         @Nullable SecurityProtocol protocol,
-        NodeConfig settings) {
+        NodeValues settings) {
     /** The name under which {@code kafka.listener} has settings of its own. */
     static final String KAFKA = "KAFKA";
 

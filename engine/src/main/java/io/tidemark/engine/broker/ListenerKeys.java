@@ -69,20 +69,20 @@ final class ListenerKeys {
     }
 
     /** The entry for Raft, if there is one. */
-    Optional<ListenerAddress> raft(NodeConfig config) {
+    Optional<ListenerAddress> raft(NodeValues config) {
         return config.get(ConfigKey.LISTENERS).stream()
                 .filter(entry -> config.get(raftNames).contains(entry.name()))
                 .findFirst();
     }
 
-    private List<ListenerAddress> withoutRaft(NodeConfig config) {
+    private List<ListenerAddress> withoutRaft(NodeValues config) {
         return config.get(ConfigKey.LISTENERS).stream()
                 .filter(entry -> !config.get(raftNames).contains(entry.name()))
                 .toList();
     }
 
     /** The entry that nodes and clients share; present in every checked configuration. */
-    Optional<ListenerAddress> node(NodeConfig config) {
+    Optional<ListenerAddress> node(NodeValues config) {
         List<ListenerAddress> entries = withoutRaft(config);
         String name =
                 config.get(nodeName).orElse(entries.size() == 1 ? entries.get(0).name() : ListenerAddress.DEFAULT_NAME);
@@ -91,7 +91,7 @@ final class ListenerKeys {
 
     /** The protocol that is stated for the entry of {@link #node}; null if none is. */
     @Nullable
-    SecurityProtocol nodeProtocol(NodeConfig config) {
+    SecurityProtocol nodeProtocol(NodeValues config) {
         String name = node(config).orElseThrow().name();
         // PLAINTEXT:// alone has always been a mere spelling, also on a node with TLS.
         return mapped(config).containsKey(name) || name.equals(ListenerAddress.DEFAULT_NAME)
@@ -99,7 +99,7 @@ final class ListenerKeys {
                 : protocolNamed(name);
     }
 
-    Endpoint advertised(NodeConfig config, ListenerAddress bound) {
+    Endpoint advertised(NodeValues config, ListenerAddress bound) {
         return advertised(config).stream()
                 .filter(entry -> entry.name().equals(bound.name()))
                 .findFirst()
@@ -107,12 +107,12 @@ final class ListenerKeys {
                 .address();
     }
 
-    private static List<ListenerAddress> advertised(NodeConfig config) {
+    private static List<ListenerAddress> advertised(NodeValues config) {
         return config.get(ConfigKey.ADVERTISED_LISTENERS).orElse(List.of());
     }
 
     /** The named listeners for clients. */
-    List<ListenerConfig> named(NodeConfig config) {
+    List<ListenerConfig> named(NodeValues config) {
         ListenerAddress node = node(config).orElseThrow();
         return withoutRaft(config).stream()
                 .filter(entry -> !entry.equals(node))
@@ -121,7 +121,7 @@ final class ListenerKeys {
     }
 
     /** {@code kafka.listener}, if it is set. */
-    Optional<ListenerConfig> kafka(NodeConfig config) {
+    Optional<ListenerConfig> kafka(NodeValues config) {
         return config.get(ConfigKey.KAFKA_LISTENER)
                 .map(bind -> listener(
                         config,
@@ -130,18 +130,18 @@ final class ListenerKeys {
                         config.get(ConfigKey.KAFKA_ADVERTISED_LISTENER).orElse(bind)));
     }
 
-    private ListenerConfig listener(NodeConfig config, String name, Endpoint bind, Endpoint advertised) {
+    private ListenerConfig listener(NodeValues config, String name, Endpoint bind, Endpoint advertised) {
         SecurityProtocol protocol = mapped(config).get(name);
         return new ListenerConfig(
                 name, bind, advertised, protocol == null ? protocolNamed(name) : protocol, config.forListener(name));
     }
 
-    private Map<String, SecurityProtocol> mapped(NodeConfig config) {
+    private Map<String, SecurityProtocol> mapped(NodeValues config) {
         return config.get(protocols).orElse(Map.of());
     }
 
-    /** Checks what {@link NodeConfig#listener} needs. Call it before any other check. */
-    void checkRoles(NodeConfig config) throws ConfigException {
+    /** Checks what {@link NodeValues#listener} needs. Call it before any other check. */
+    void checkRoles(NodeValues config) throws ConfigException {
         List<ListenerAddress> entries = withoutRaft(config);
         require(!entries.isEmpty(), "listeners has only the Raft port; add a port for gRPC, which every node needs");
         require(
@@ -161,7 +161,7 @@ final class ListenerKeys {
                 "named listeners serve the clients of a broker; remove them from listeners, or add the broker role");
     }
 
-    void check(NodeConfig config) throws ConfigException {
+    void check(NodeValues config) throws ConfigException {
         ListenerAddress node = node(config).orElseThrow();
         checkAdvertised(config);
         checkNodeSecurity(config, node);
@@ -197,7 +197,7 @@ final class ListenerKeys {
         }
     }
 
-    private void checkAdvertised(NodeConfig config) throws ConfigException {
+    private void checkAdvertised(NodeValues config) throws ConfigException {
         for (ListenerAddress entry : advertised(config)) {
             if (config.get(raftNames).contains(entry.name())) {
                 require(
@@ -222,7 +222,7 @@ final class ListenerKeys {
     }
 
     /** The node's own ports follow the ssl.* settings. A protocol that is stated for them must agree. */
-    private void checkNodeSecurity(NodeConfig config, ListenerAddress node) throws ConfigException {
+    private void checkNodeSecurity(NodeValues config, ListenerAddress node) throws ConfigException {
         for (String name : config.get(raftNames)) {
             SecurityProtocol raft = mapped(config).getOrDefault(name, SecurityProtocol.PLAINTEXT);
             require(
@@ -251,7 +251,7 @@ final class ListenerKeys {
     }
 
     /** A connection's port identifies its listener, so ports differ even on different interfaces. */
-    private static void checkPorts(NodeConfig config, List<ListenerConfig> named) throws ConfigException {
+    private static void checkPorts(NodeValues config, List<ListenerConfig> named) throws ConfigException {
         Map<Integer, String> taken = new HashMap<>();
         taken.put(config.listener().port(), "the listener for nodes");
         config.get(ConfigKey.KAFKA_LISTENER).ifPresent(bind -> taken.put(bind.port(), "kafka.listener"));

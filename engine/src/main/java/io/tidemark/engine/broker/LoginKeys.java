@@ -113,7 +113,7 @@ final class LoginKeys {
         return location;
     }
 
-    void check(NodeConfig config, TlsKeys tls) throws ConfigException {
+    void check(NodeValues config, TlsKeys tls) throws ConfigException {
         if (config.get(required) && !tls.authenticatesNodes(config)) {
             throw new ConfigException(
                     "authentication.required needs ssl.certificate.location and ssl.node.mode=require, because nodes authenticate with their certificates");
@@ -132,7 +132,7 @@ final class LoginKeys {
         }
     }
 
-    LoginSettings settings(NodeConfig config, boolean plaintextAllowed) {
+    LoginSettings settings(NodeValues config, boolean plaintextAllowed) {
         LoginSettings.Tokens tokens = config.get(keys)
                 .map(location -> new LoginSettings.Tokens(
                         location,

@@ -93,7 +93,7 @@ public final class Node {
             loops = new EventLoops(ThreadCounts.ofJvm().network(), NodeMemory.of(MemoryLimits.ofJvm()), tls);
             closing.add("network", loops);
             loops.listenOn(listeners.named());
-            loops.clients().limitAddresses(ConfigKey.CONNECTIONS.byAddress(config));
+            loops.clients().limitAddresses(ConfigKey.CONNECTIONS.byAddress(config.values()));
             directory = DataDirectory.open(config);
             closing.add("directory lock", DirectoryLock.take(directory.path()));
             NativeCodecs.prepare(System.getProperties(), directory.path());
@@ -140,7 +140,7 @@ public final class Node {
     }
 
     private @Nullable NodeTls loadTls() throws StartupException {
-        NodeTls tls = ConfigKey.TLS.load(config);
+        NodeTls tls = ConfigKey.TLS.load(config.values());
         if (tls != null) {
             closing.add("TLS", tls);
         }
@@ -150,13 +150,13 @@ public final class Node {
     private void watchTls(@Nullable NodeTls tls) {
         if (tls != null) {
             TlsMetrics.watch(pages.metrics().registry(), tls);
-            tls.reloadEvery(ConfigKey.TLS.reloadIntervalMs(config));
+            tls.reloadEvery(ConfigKey.TLS.reloadIntervalMs(config.values()));
         }
     }
 
     /** With TLS, logins need to know when the stored users are current, even if ACLs are off. */
     private Authorizer startAccess() throws StartupException {
-        if (loops.tls() == null && ConfigKey.ACCESS.audit(config).isEmpty()) {
+        if (loops.tls() == null && ConfigKey.ACCESS.audit(config.values()).isEmpty()) {
             return Authorizer.ALLOW_ALL;
         }
         NodeAccess access = new NodeAccess(config, metadata, pages.metrics().registry(), refusals);
@@ -199,7 +199,7 @@ public final class Node {
         try {
             QuorumNode started = QuorumNode.start(listen == null ? settings : settings.withRaftListen(listen));
             closing.add("quorum", started);
-            started.enableBalancer(ConfigKey.BALANCER.read(config));
+            started.enableBalancer(ConfigKey.BALANCER.read(config.values()));
             if (config.get(ConfigKey.QUORUM_AUTO_REPLACE)) {
                 started.enableVoterReplacement();
             }

@@ -33,8 +33,8 @@ final class NodeAccess implements AutoCloseable {
         this.metadata = metadata;
         this.audit = startAudit(config, registry, refusals);
         this.authorizer = new AclAuthorizer(
-                ConfigKey.ACCESS.mode(config),
-                ConfigKey.ACCESS.superUsers(config),
+                ConfigKey.ACCESS.mode(config.values()),
+                ConfigKey.ACCESS.superUsers(config.values()),
                 audit == null ? AuditLog.NONE : audit,
                 refusals);
         metadata.addListener(authorizer);
@@ -42,7 +42,7 @@ final class NodeAccess implements AutoCloseable {
 
     private static @Nullable AuditFiles startAudit(NodeConfig config, MeterRegistry registry, ShareRefusals refusals)
             throws StartupException {
-        AuditFiles.Settings settings = ConfigKey.ACCESS.audit(config).orElse(null);
+        AuditFiles.Settings settings = ConfigKey.ACCESS.audit(config.values()).orElse(null);
         if (settings == null) {
             return null;
         }

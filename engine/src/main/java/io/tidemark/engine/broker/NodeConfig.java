@@ -2,7 +2,6 @@
 package io.tidemark.engine.broker;
 
 import io.tidemark.config.Setting;
-import io.tidemark.engine.group.ClassicSettings;
 import io.tidemark.engine.group.GroupSettings;
 import io.tidemark.engine.memory.ThreadCounts;
 import io.tidemark.engine.replication.ReplicationConfig;
@@ -20,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +31,6 @@ public final class NodeConfig {
     private static final long FETCH_RETRY_MS = 50;
     private static final long PROPOSAL_RETRY_MS = 500;
     private static final int REPLICA_FETCH_MAX_BYTES = 1 << 20;
-    private static final int BATCH_SLACK_BYTES = 256;
     private static final Map<TopicConfigKey<?>, Setting<Long>> TOPIC_DEFAULTS = Map.of(
             TopicConfigs.SEGMENT_BYTES, ConfigKey.LOG_SEGMENT_BYTES,
             TopicConfigs.SEGMENT_MS, ConfigKey.LOG_ROLL_MS,
@@ -42,11 +39,14 @@ public final class NodeConfig {
             TopicConfigs.MAX_MESSAGE_BYTES, ConfigKey.MESSAGE_MAX_BYTES,
             TopicConfigs.MIN_IN_SYNC_REPLICAS, ConfigKey.MIN_INSYNC_REPLICAS);
 
-    /** The explicitly set values, in canonical form. */
-    private final Map<String, String> values;
+    private final NodeValues values;
 
     private NodeConfig(Map<String, String> values) {
-        this.values = values;
+        this.values = new NodeValues(values);
+    }
+
+    NodeValues values() {
+        return values;
     }
 
     /**
@@ -99,7 +99,7 @@ public final class NodeConfig {
             throws ConfigException {
         ConfigSources sources = ConfigSources.of(null, environment, overrides);
         NodeConfig partial = new NodeConfig(sources.values());
-        ConfigKey.LISTENER_ROLES.checkRoles(partial);
+        ConfigKey.LISTENER_ROLES.checkRoles(partial.values);
         NodeConfig config = new NodeConfig(sources.complete(derive.apply(partial.listener())));
         config.check();
         return config;
@@ -114,16 +114,16 @@ public final class NodeConfig {
         require(
                 !get(ConfigKey.FORMAT_IF_EMPTY) || !clusterId().isEmpty(),
                 "format.if.empty needs cluster.id, the same on every node; 'tidemark cluster new-id' makes one");
-        ConfigKey.LISTENER_ROLES.checkRoles(this);
+        ConfigKey.LISTENER_ROLES.checkRoles(values);
         KafkaSettings.check(this);
-        ConfigKey.TLS.check(this);
-        ConfigKey.LOGIN.check(this, ConfigKey.TLS);
-        ConfigKey.ACCESS.check(this);
-        ConfigKey.CONNECTIONS.check(this);
+        ConfigKey.TLS.check(values);
+        ConfigKey.LOGIN.check(values, ConfigKey.TLS);
+        ConfigKey.ACCESS.check(values);
+        ConfigKey.CONNECTIONS.check(values);
         for (String listener : listenersWithSettings()) {
-            ListenerOverrides.check(values, listener);
+            ListenerOverrides.check(values.explicit(), listener);
         }
-        ConfigKey.LISTENER_ROLES.check(this);
+        ConfigKey.LISTENER_ROLES.check(values);
         require(
                 2 * heartbeatIntervalMs() <= sessionTimeoutMs(),
                 "broker.heartbeat.interval.ms must be at most half of broker.session.timeout.ms");
@@ -152,7 +152,7 @@ public final class NodeConfig {
 
     /** Every key with the value in force, defaults included. */
     public SortedMap<String, String> effective() {
-        SortedMap<String, String> effective = new TreeMap<>(values);
+        SortedMap<String, String> effective = new TreeMap<>(values.explicit());
         ConfigKey.ALL.all().forEach(key -> effective.put(key.name(), text(key)));
         effective.put(ConfigKey.NUM_SHARDS.name(), String.valueOf(shardCount()));
         return Collections.unmodifiableSortedMap(effective);
@@ -160,7 +160,7 @@ public final class NodeConfig {
 
     /** Whether the setting has its default, which may be derived from the machine. */
     public boolean isDefault(Key key) {
-        return values.getOrDefault(key.name(), key.defaultText()).equals(key.defaultText());
+        return values.explicit().getOrDefault(key.name(), key.defaultText()).equals(key.defaultText());
     }
 
     int shardCount() {
@@ -169,7 +169,7 @@ public final class NodeConfig {
 
     /** Node id; also the broker id. */
     public int nodeId() {
-        return (int) number(ConfigKey.NODE_ID);
+        return values.nodeId();
     }
 
     /** Cluster id; empty for the one that the data directory is formatted for. */
@@ -179,7 +179,7 @@ public final class NodeConfig {
 
     /** The data directory. */
     public Path dataDirectory() {
-        return get(ConfigKey.LOG_DIRS);
+        return values.dataDirectory();
     }
 
     /** The directory with the client settings of mirror sources. */
@@ -189,26 +189,20 @@ public final class NodeConfig {
 
     /** Where the gRPC listener binds. */
     public Endpoint listener() {
-        return ConfigKey.LISTENER_ROLES.node(this).orElseThrow().address();
+        return values.listener();
     }
 
     /** Where clients and brokers reach the gRPC listener. */
     public Endpoint advertisedListener() {
-        return ConfigKey.LISTENER_ROLES.advertised(
-                this, ConfigKey.LISTENER_ROLES.node(this).orElseThrow());
-    }
-
-    /** These settings with those of one listener on top. */
-    NodeConfig forListener(String name) {
-        return new NodeConfig(ListenerOverrides.apply(values, name));
+        return values.advertisedListener();
     }
 
     Set<String> listenersWithSettings() {
-        return ListenerOverrides.names(values);
+        return values.listenersWithSettings();
     }
 
     boolean isSet(String key) {
-        return values.containsKey(key);
+        return values.isSet(key);
     }
 
     int metricsReplicaLimit() {
@@ -227,43 +221,32 @@ public final class NodeConfig {
     }
 
     boolean hasBrokerRole() {
-        return get(ConfigKey.PROCESS_ROLES).contains("broker");
+        return values.hasBrokerRole();
     }
 
     boolean hasQuorumRole() {
-        return get(ConfigKey.PROCESS_ROLES).contains("quorum");
+        return values.hasQuorumRole();
     }
 
     List<VoterAddress> voters() {
-        return get(ConfigKey.CONTROLLER_QUORUM_VOTERS);
+        return values.voters();
     }
 
     /** This node among the voters; empty without the quorum role. */
     Optional<VoterAddress> voter() {
-        return voters().stream()
-                .filter(voter -> hasQuorumRole() && voter.nodeId() == nodeId())
-                .findFirst();
+        return values.voter();
     }
 
     /** Where the Raft listener binds; null for the address among the voters. */
     @Nullable
     Endpoint raftListener() {
         return get(ConfigKey.CONTROLLER_LISTENER)
-                .or(() -> ConfigKey.LISTENER_ROLES.raft(this).map(ListenerAddress::address))
+                .or(() -> ConfigKey.LISTENER_ROLES.raft(values).map(ListenerAddress::address))
                 .orElse(null);
     }
 
     GroupSettings groups() {
-        return new GroupSettings(
-                (int) number(ConfigKey.GROUP_CONSUMER_SESSION_TIMEOUT_MS),
-                (int) number(ConfigKey.GROUP_CONSUMER_HEARTBEAT_INTERVAL_MS),
-                TimeUnit.MINUTES.toMillis(number(ConfigKey.OFFSETS_RETENTION_MINUTES)),
-                (int) number(ConfigKey.GROUP_CONSUMER_MAX_SIZE),
-                maxMessageBytes() - BATCH_SLACK_BYTES,
-                new ClassicSettings(
-                        (int) number(ConfigKey.GROUP_MIN_SESSION_TIMEOUT_MS),
-                        (int) number(ConfigKey.GROUP_MAX_SESSION_TIMEOUT_MS),
-                        (int) number(ConfigKey.GROUP_INITIAL_REBALANCE_DELAY_MS)));
+        return values.groups();
     }
 
     int sessionTimeoutMs() {
@@ -287,7 +270,7 @@ public final class NodeConfig {
     /** The topic configs whose default this configuration sets, by topic config name. */
     Map<String, String> explicitTopicDefaults() {
         return TOPIC_DEFAULTS.entrySet().stream()
-                .filter(pair -> values.containsKey(pair.getValue().name()))
+                .filter(pair -> isSet(pair.getValue().name()))
                 .collect(Collectors.toUnmodifiableMap(pair -> pair.getKey().name(), pair -> text(pair.getValue())));
     }
 
@@ -310,14 +293,14 @@ public final class NodeConfig {
     }
 
     <T> T get(Setting<T> key) {
-        return key.parseCanonical(text(key));
+        return values.get(key);
     }
 
     long number(Setting<Long> key) {
-        return get(key);
+        return values.number(key);
     }
 
     String text(Setting<?> key) {
-        return values.getOrDefault(key.name(), Objects.requireNonNullElse(key.defaultText(), ""));
+        return values.text(key);
     }
 }

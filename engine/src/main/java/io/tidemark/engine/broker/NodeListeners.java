@@ -29,14 +29,14 @@ final class NodeListeners {
 
     /** Loads the listeners' certificates. */
     NodeListeners(NodeConfig config, @Nullable NodeTls tls) throws StartupException {
-        nodeProtocol = ConfigKey.LISTENER_ROLES.nodeProtocol(config);
-        for (ListenerConfig listener : ConfigKey.LISTENER_ROLES.named(config)) {
+        nodeProtocol = ConfigKey.LISTENER_ROLES.nodeProtocol(config.values());
+        for (ListenerConfig listener : ConfigKey.LISTENER_ROLES.named(config.values())) {
             named.add(new ClientListener(
                     listener.name(),
                     socketAddress(listener.bind()),
                     tls == null ? null : secure(listener.name(), listener, tls)));
         }
-        ListenerConfig kafka = ConfigKey.LISTENER_ROLES.kafka(config).orElse(null);
+        ListenerConfig kafka = ConfigKey.LISTENER_ROLES.kafka(config.values()).orElse(null);
         if (tls != null
                 && kafka != null
                 && config.hasBrokerRole()

@@ -35,7 +35,7 @@ final class NodeLogins {
                 Metric.AUTHENTICATION_EVICTIONS.counter(registry)::increment);
         try {
             Authenticator authenticator = new Authenticator(
-                    ConfigKey.LOGIN.settings(config, tls.allowsPlaintextClients()),
+                    ConfigKey.LOGIN.settings(config.values(), tls.allowsPlaintextClients()),
                     new StoredUsers(metadata::image, authorizer::isReady),
                     new RecordedLogins(registry, authorizer.audit()),
                     Clock.system());

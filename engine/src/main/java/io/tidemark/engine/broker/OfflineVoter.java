@@ -36,7 +36,7 @@ public final class OfflineVoter {
                         + " or the other voters can be restarted, no recovery is needed. Otherwise stop every node,"
                         + " including this one, and run the command again");
         try (lock;
-                NodeTls tls = ConfigKey.TLS.load(config)) {
+                NodeTls tls = ConfigKey.TLS.load(config.values())) {
             QuorumRebuild rebuild = QuorumRebuild.prepare(
                     QuorumNodeConfig.of(directory, config.voters()).withTls(tls), surviving);
             if (commit) {

@@ -108,12 +108,19 @@ final class Placeholders {
         try {
             String text = Files.notExists(Path.of(file)) ? "" : TextFiles.read(Path.of(file));
             if (!text.contains("\n")) {
-                throw ConfigException.incomplete(
+                ConfigException incomplete = new ConfigException(
                         "the advertised address is not in " + file + " yet; write HOST:PORT and a line break to it");
+                incomplete.initCause(new NotWritten());
+                throw incomplete;
             }
             return text.strip();
         } catch (IOException | IllegalArgumentException unreadable) {
             throw new ConfigException("cannot read an advertised address: " + unreadable.getMessage());
         }
+    }
+
+    /** The cause of a {@link ConfigException} that ends when a file has been written. */
+    static final class NotWritten extends Exception {
+        private static final long serialVersionUID = 1L;
     }
 }

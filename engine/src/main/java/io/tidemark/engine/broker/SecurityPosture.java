@@ -34,7 +34,7 @@ final class SecurityPosture {
                         .map(Endpoint::toString)
                         .toList())
                 .addAllPlaintextListeners(clientListeners(config)
-                        .filter(listener -> ConfigKey.TLS.isEnabled(config)
+                        .filter(listener -> ConfigKey.TLS.isEnabled(config.values())
                                 && listener.protocol() != null
                                 && listener.allowsPlaintext()
                                 && !isLoopback(listener.bind()))
@@ -42,7 +42,7 @@ final class SecurityPosture {
                         .toList())
                 .setAnonymousAllowed(!config.get(ConfigKey.LOGIN.required)
                         || clientListeners(config).anyMatch(listener -> !listener.requiresLogin()))
-                .setAclsEnforced(ConfigKey.ACCESS.mode(config) == AuthorizationMode.AUTHORIZATION_MODE_ENFORCE)
+                .setAclsEnforced(ConfigKey.ACCESS.mode(config.values()) == AuthorizationMode.AUTHORIZATION_MODE_ENFORCE)
                 .build();
     }
 
@@ -59,8 +59,8 @@ final class SecurityPosture {
 
     private static Stream<ListenerConfig> clientListeners(NodeConfig config) {
         return Stream.concat(
-                        ConfigKey.LISTENER_ROLES.kafka(config).stream(),
-                        ConfigKey.LISTENER_ROLES.named(config).stream())
+                        ConfigKey.LISTENER_ROLES.kafka(config.values()).stream(),
+                        ConfigKey.LISTENER_ROLES.named(config.values()).stream())
                 .filter(listener -> config.hasBrokerRole());
     }
 

@@ -94,36 +94,36 @@ final class TlsKeys {
                 "Serves TLS to clients. auto prefers BoringSSL; jdk is slower, and also accepts users with P-521 or EdDSA keys.");
     }
 
-    boolean isEnabled(NodeConfig config) {
+    boolean isEnabled(NodeValues config) {
         return config.get(certificate).isPresent();
     }
 
-    boolean hasNodeCa(NodeConfig config) {
+    boolean hasNodeCa(NodeValues config) {
         return config.get(nodeCa).isPresent();
     }
 
-    boolean allowsPlaintextClients(NodeConfig config) {
+    boolean allowsPlaintextClients(NodeValues config) {
         return !isEnabled(config) || config.get(plaintextClients);
     }
 
-    TlsProvider provider(NodeConfig config) {
+    TlsProvider provider(NodeValues config) {
         return config.get(provider);
     }
 
     /** Whether only a node certificate lets a caller act as a node. */
-    boolean authenticatesNodes(NodeConfig config) {
+    boolean authenticatesNodes(NodeValues config) {
         return isEnabled(config) && mode(config) == TlsMode.REQUIRE;
     }
 
-    private TlsMode mode(NodeConfig config) {
+    private TlsMode mode(NodeValues config) {
         return config.get(mode).orElse(TlsMode.REQUIRE);
     }
 
-    long reloadIntervalMs(NodeConfig config) {
+    long reloadIntervalMs(NodeValues config) {
         return config.number(reloadIntervalMs);
     }
 
-    void check(NodeConfig config) throws ConfigException {
+    void check(NodeValues config) throws ConfigException {
         if (!isEnabled(config)) {
             for (Setting<?> setting : List.of(
                     key, nodeCa, clientCa, keyPassword, trustStorePassword, revocations, mode, identity, provider)) {
@@ -143,7 +143,7 @@ final class TlsKeys {
 
     /** Null if TLS is off. */
     @Nullable
-    NodeTls load(NodeConfig config) throws StartupException {
+    NodeTls load(NodeValues config) throws StartupException {
         if (!isEnabled(config)) {
             return null;
         }
@@ -160,7 +160,7 @@ final class TlsKeys {
         }
     }
 
-    NodeFiles files(NodeConfig config) {
+    NodeFiles files(NodeValues config) {
         Path chain = config.get(certificate).orElseThrow();
         return new NodeFiles(
                 chain,
@@ -173,7 +173,7 @@ final class TlsKeys {
     }
 
     /** The hosts that other nodes dial. */
-    private static Set<String> hosts(NodeConfig config) {
+    private static Set<String> hosts(NodeValues config) {
         Set<String> hosts = new TreeSet<>();
         if (config.hasBrokerRole()) {
             hosts.add(config.advertisedListener().host());

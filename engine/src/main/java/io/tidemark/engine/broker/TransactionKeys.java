@@ -44,7 +44,7 @@ final class TransactionKeys {
                 "Interval between checks for open transactions that no coordinator knows. These are aborted.");
     }
 
-    TransactionHost.Settings settings(NodeConfig config) {
+    TransactionHost.Settings settings(NodeValues config) {
         return new TransactionHost.Settings(
                 new TransactionSettings(
                         (int) config.number(maxTimeoutMs),

@@ -39,16 +39,4 @@ public record GroupTopics(
     public GroupTopics(SortedMap<String, GroupTopic> byName, SortedSet<UUID> known) {
         this(byName, known, new TreeSet<>(), new TreeMap<>());
     }
-
-    /** The partitions of a topic; none when there is no such topic. */
-    SortedSet<PartitionKey> partitionsOf(String name) {
-        SortedSet<PartitionKey> partitions = new TreeSet<>();
-        GroupTopic topic = byName.get(name);
-        if (topic != null) {
-            for (int partition = 0; partition < topic.racks().size(); partition++) {
-                partitions.add(new PartitionKey(topic.topicId(), partition));
-            }
-        }
-        return partitions;
-    }
 }

@@ -102,10 +102,10 @@ final class OffsetChanges {
         SortedSet<PartitionKey> read = new TreeSet<>();
         for (ClassicMember member : classic.members().values()) {
             ConsumerProtocol.topics(member, name -> topics.byName().containsKey(name))
-                    .forEach(topic -> read.addAll(topics.partitionsOf(topic)));
+                    .forEach(topic -> read.addAll(Subscribed.partitions(topics, topic)));
         }
         group.members().values().forEach(member -> member.topics()
-                .forEach(topic -> read.addAll(topics.partitionsOf(topic))));
+                .forEach(topic -> read.addAll(Subscribed.partitions(topics, topic))));
         SortedMap<PartitionKey, GroupError> errors = new TreeMap<>();
         for (PartitionKey key : request.keys()) {
             errors.put(key, read.contains(key) ? GroupError.GROUP_NOT_EMPTY : GroupError.NONE);

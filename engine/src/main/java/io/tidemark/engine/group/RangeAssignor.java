@@ -27,7 +27,7 @@ final class RangeAssignor implements Assignor {
             names.addAll(member.topics());
         });
         for (String name : names) {
-            share(inOrder(name, members), new ArrayList<>(topics.partitionsOf(name)), assigned);
+            share(inOrder(name, members), new ArrayList<>(Subscribed.partitions(topics, name)), assigned);
         }
         return assigned;
     }

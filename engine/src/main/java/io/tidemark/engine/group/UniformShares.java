@@ -45,7 +45,7 @@ final class UniformShares {
         });
         byTopic.forEach((name, sharing) -> {
             GroupTopic topic = topics.byName().get(name);
-            for (PartitionKey partition : topics.partitionsOf(name)) {
+            for (PartitionKey partition : Subscribed.partitions(topics, name)) {
                 readers.put(partition, sharing);
                 racks.put(
                         partition,

@@ -72,7 +72,7 @@ final class CombiningThread {
     private void help() {
         if (!hasBacklog) {
             long startMs = clock.monotonicMs();
-            if (work() && !rounds.isIdle() && clock.monotonicMs() - startMs >= PartitionShard.ROUND_MS) {
+            if (work() && !rounds.isIdle() && clock.monotonicMs() - startMs >= Rounds.ROUND_MS) {
                 hasBacklog = true;
             }
         }

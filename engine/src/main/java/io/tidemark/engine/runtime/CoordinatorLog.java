@@ -158,7 +158,7 @@ final class CoordinatorLog<R> implements Executor {
                 isConfirming = false;
                 confirmByWriting();
             };
-            if (parts.directory().isFullForCoordinators()) {
+            if (parts.isDiskFull().getAsBoolean()) {
                 later(FullDiskRules.PROOF_INTERVAL_MS, next);
             } else {
                 next.run();

@@ -4,11 +4,21 @@ package io.tidemark.engine.runtime;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The thread that runs all of a broker's coordinators of one kind, and what they work with. */
-record CoordinatorThread(int brokerId, PartitionDirectory directory, ScheduledExecutorService thread, Clock clock) {
+/**
+ * The thread that runs all of a broker's coordinators of one kind, and what they work with.
+ *
+ * @param isDiskFull whether the {@link FullDiskRules} apply
+ */
+record CoordinatorThread(
+        int brokerId,
+        PartitionDirectory directory,
+        ScheduledExecutorService thread,
+        Clock clock,
+        BooleanSupplier isDiskFull) {
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorThread.class);
     private static final int TICK_MS = 50;
 

@@ -100,7 +100,7 @@ final class HostedGroups extends HostedCoordinator<GroupRecord, Groups> {
     }
 
     void onRequest(GroupRequest request, Consumer<GroupReply> reply) {
-        if (FullDiskRules.refuses(request) && thread.directory().isFullForCoordinators()) {
+        if (FullDiskRules.refuses(request) && thread.isDiskFull().getAsBoolean()) {
             reply.accept(FullDiskRules.GROUP_REFUSAL);
             return;
         }

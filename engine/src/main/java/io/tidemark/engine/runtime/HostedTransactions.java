@@ -12,11 +12,13 @@ import io.tidemark.engine.transaction.Transactions;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.TransactionMarker;
+import io.tidemark.v1.TransactionRecord;
 import io.tidemark.v1.TransactionResult;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,8 +31,8 @@ final class HostedTransactions extends HostedCoordinator<StateRecord, Transactio
             ERROR_CODE_COORDINATOR_NOT_AVAILABLE, "the coordinator cannot confirm its leadership; retry");
 
     private final TransactionCoordinator coordinator;
-    private final TransactionCaller caller;
-    private final TransactionCounts counts;
+    private final Markers markers;
+    private final Consumer<TransactionRecord> onDecided;
     private final Map<Long, Consumer<TransactionResult>> replies = new HashMap<>();
     private final List<TransactionEffect> effects = new ArrayList<>();
     private long nextToken;
@@ -64,17 +66,28 @@ final class HostedTransactions extends HostedCoordinator<StateRecord, Transactio
         }
     }
 
+    /** Sends markers to their participants. */
+    @FunctionalInterface
+    interface Markers {
+        /**
+         * Repeats a marker until it is written or no longer wanted.
+         *
+         * @param deferred runs once if the topic is deleted and can still be restored
+         */
+        void deliver(TransactionMarker marker, BooleanSupplier isWanted, Runnable written, Runnable deferred);
+    }
+
     HostedTransactions(
             CoordinatorThread thread,
             PartitionKey key,
             int leaderEpoch,
             TransactionCoordinator coordinator,
-            TransactionCaller caller,
-            TransactionCounts counts) {
+            Markers markers,
+            Consumer<TransactionRecord> onDecided) {
         super(thread, key, leaderEpoch, new Format());
         this.coordinator = coordinator;
-        this.caller = caller;
-        this.counts = counts;
+        this.markers = markers;
+        this.onDecided = onDecided;
     }
 
     @Override
@@ -112,7 +125,7 @@ final class HostedTransactions extends HostedCoordinator<StateRecord, Transactio
     }
 
     void onRequest(TransactionRequest request, Consumer<TransactionResult> reply) {
-        if (FullDiskRules.refuses(request, known()) && thread.directory().isFullForCoordinators()) {
+        if (FullDiskRules.refuses(request, known()) && thread.isDiskFull().getAsBoolean()) {
             reply.accept(FullDiskRules.TRANSACTION_REFUSAL);
             return;
         }
@@ -177,7 +190,7 @@ final class HostedTransactions extends HostedCoordinator<StateRecord, Transactio
         } else if (effect instanceof TransactionEffect.SendMarker send) {
             deliver(send.transactionalId(), send.marker());
         } else if (effect instanceof TransactionEffect.Decided decided) {
-            counts.onDecided(decided.record());
+            onDecided.accept(decided.record());
             if (decided.record().getForced()) {
                 LOG.info(
                         "Aborted the transaction of {}: it timed out, its producer restarted, or an operator asked for it",
@@ -188,7 +201,7 @@ final class HostedTransactions extends HostedCoordinator<StateRecord, Transactio
 
     private void deliver(String id, TransactionMarker marker) {
         int sentIn = generation;
-        caller.deliver(
+        markers.deliver(
                 marker,
                 () -> generation == sentIn,
                 () -> guarded(() -> coordinator.onMarkerWritten(id, marker, nowMs(), wallMs(), effects::add)),

@@ -33,7 +33,7 @@ final class OrphanCheck {
 
     private final Clock clock;
     private final Calls calls;
-    private final TransactionCounts counts;
+    private final Runnable onAborted;
     private final long intervalMs;
     /** For each old transaction, the start times of the coordinator's transactions that it can be. */
     private final Map<TransactionMarker, Set<Long>> possibleStarts = new HashMap<>();
@@ -48,10 +48,10 @@ final class OrphanCheck {
             Function<List<Long>, CompletionStage<TransactionResult>> lookUp,
             BiConsumer<TransactionMarker, Consumer<TransactionResult>> write) {}
 
-    OrphanCheck(Clock clock, Calls calls, TransactionCounts counts, long intervalMs) {
+    OrphanCheck(Clock clock, Calls calls, Runnable onAborted, long intervalMs) {
         this.clock = clock;
         this.calls = calls;
-        this.counts = counts;
+        this.onAborted = onAborted;
         this.intervalMs = intervalMs;
     }
 
@@ -120,7 +120,7 @@ final class OrphanCheck {
         CompletableFuture<TransactionResult> done = new CompletableFuture<>();
         calls.write.accept(abort.toBuilder().setCommitTimeMs(clock.wallMs()).build(), result -> {
             if (Results.isOk(result)) {
-                counts.onOrphanAborted();
+                onAborted.run();
                 TransactionParticipant where = abort.getParticipant();
                 LOG.warn(
                         "Aborted a transaction of producer {} in {} that no coordinator knows; its marker or records of {} were lost",

@@ -33,9 +33,6 @@ public final class PartitionShard implements Rounds {
     /** Longest time between ticks, in milliseconds, for work that needs no exact timing. */
     static final long REST_MS = 250;
 
-    /** A round takes no more inputs after this long, because responses wait for its end and it may occupy a network thread. */
-    static final long ROUND_MS = 100;
-
     /** Some clients give up on a fetch a third of its wait after the deadline, so short waits get finer ticks. */
     private static final long SHORT_WAIT_MS = 200;
 
@@ -288,7 +285,7 @@ public final class PartitionShard implements Rounds {
 
     private boolean drain() {
         boolean worked = false;
-        long endMs = clock.monotonicMs() + ROUND_MS;
+        long endMs = clock.monotonicMs() + Rounds.ROUND_MS;
         for (int i = 0; i < ROUND_INPUTS; i++) {
             // One of each in turn: neither lane starves the other.
             Mailbox.Task inner = mailbox.pollInner();

@@ -123,7 +123,12 @@ public final class TransactionHost implements ImageListener {
     public TransactionHost(Settings settings, Parts parts) {
         this.settings = settings;
         this.parts = parts;
-        thread = new CoordinatorThread(parts.brokerId(), parts.directory(), parts.thread(), parts.clock());
+        thread = new CoordinatorThread(
+                parts.brokerId(),
+                parts.directory(),
+                parts.thread(),
+                parts.clock(),
+                parts.directory()::isFullForCoordinators);
         topic = new CoordinatorTopic(
                 TransactionTopic.NAME, parts.metadata(), parts.brokerId(), settings.replicationFactor());
         budget = new TransactionBudget(settings.memoryBytes(), ledger.claims(Budget.TRANSACTION_IDS));
@@ -136,7 +141,7 @@ public final class TransactionHost implements ImageListener {
         orphans = new OrphanCheck(
                 parts.clock(),
                 new OrphanCheck.Calls(participants::open, caller::lookUp, participants::write),
-                counts,
+                counts::onOrphanAborted,
                 settings.orphanCheckIntervalMs());
     }
 
@@ -200,7 +205,8 @@ public final class TransactionHost implements ImageListener {
             HostedCoordinator.follow(hosted, TransactionTopic.of(image), parts.brokerId(), (key, leaderEpoch) -> {
                 var coordinator =
                         new TransactionCoordinator(settings.coordinators(), budget, parts.producerIds()::poll);
-                return new HostedTransactions(thread, key, leaderEpoch, coordinator, caller, counts);
+                return new HostedTransactions(
+                        thread, key, leaderEpoch, coordinator, caller::deliver, counts::onDecided);
             });
             caller.follow(image);
         }

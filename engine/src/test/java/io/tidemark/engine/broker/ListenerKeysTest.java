@@ -31,7 +31,7 @@ class ListenerKeysTest {
     }
 
     private static ListenerConfig only(NodeConfig config) {
-        List<ListenerConfig> named = ConfigKey.LISTENER_ROLES.named(config);
+        List<ListenerConfig> named = ConfigKey.LISTENER_ROLES.named(config.values());
         assertThat(named).hasSize(1);
         return named.get(0);
     }
@@ -82,7 +82,8 @@ class ListenerKeysTest {
 
     @Test
     void thePlaintextPrefixStillDoesNotTurnOffTls() throws ConfigException {
-        assertThat(ConfigKey.TLS.allowsPlaintextClients(load(TLS + "listeners=PLAINTEXT://a:1")))
+        assertThat(ConfigKey.TLS.allowsPlaintextClients(
+                        load(TLS + "listeners=PLAINTEXT://a:1").values()))
                 .isFalse();
     }
 

@@ -134,7 +134,7 @@ class AssignorTest {
 
     private static SortedSet<PartitionKey> readable(Subscriber member, GroupTopics topics) {
         SortedSet<PartitionKey> readable = new TreeSet<>();
-        member.topics().forEach(name -> readable.addAll(topics.partitionsOf(name)));
+        member.topics().forEach(name -> readable.addAll(Subscribed.partitions(topics, name)));
         return readable;
     }
 }

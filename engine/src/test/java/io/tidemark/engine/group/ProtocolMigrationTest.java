@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 class ProtocolMigrationTest {
     private static final GroupTopics TOPICS = new TestTopics().with("a", 6).build();
-    private static final SortedSet<PartitionKey> ALL = TOPICS.partitionsOf("a");
+    private static final SortedSet<PartitionKey> ALL = Subscribed.partitions(TOPICS, "a");
 
     private final CoordinatorRig rig = new CoordinatorRig();
 

@@ -102,7 +102,7 @@ class CombiningThreadTest {
         int inputs = 10 * ManualRounds.MOST;
         for (int i = 0; i < inputs; i++) {
             rounds.waiting.add(() -> {
-                manual.advance(PartitionShard.ROUND_MS);
+                manual.advance(Rounds.ROUND_MS);
                 workers.add(Thread.currentThread());
             });
         }

@@ -36,7 +36,7 @@ class OrphanCheckTest {
                         aborted.add(marker.getNumber());
                         done.accept(Results.DONE);
                     }),
-            new TransactionCounts(),
+            () -> {},
             1);
 
     /** Runs one check, during which the coordinator has unfinished transactions that began at these times. */

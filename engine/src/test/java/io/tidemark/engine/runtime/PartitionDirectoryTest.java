@@ -342,7 +342,7 @@ class PartitionDirectoryTest {
 
         shard.runOnce();
 
-        assertThat(clock.monotonicMs()).isEqualTo(PartitionShard.ROUND_MS);
+        assertThat(clock.monotonicMs()).isEqualTo(Rounds.ROUND_MS);
         assertThat(shard.isIdle()).isFalse();
     }
 

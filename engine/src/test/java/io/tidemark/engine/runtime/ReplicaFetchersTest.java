@@ -154,7 +154,7 @@ class ReplicaFetchersTest {
 
     private void queueSlowTasks(PartitionShard shard, int count) {
         for (int task = 0; task < count; task++) {
-            shard.handBack(() -> clock.advance(PartitionShard.ROUND_MS));
+            shard.handBack(() -> clock.advance(Rounds.ROUND_MS));
         }
     }
 

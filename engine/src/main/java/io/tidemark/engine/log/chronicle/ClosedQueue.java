@@ -17,7 +17,7 @@ final class ClosedQueue {
         long record = segment.recordCount();
         try {
             return segment.generation() == 0
-                    && record % SegmentCycle.INDEX_SPACING != 0
+                    && record % QueueHeader.INDEX_SPACING != 0
                     && QueueHeader.endsWith(segment.file(), record - 1)
                     && isFreeAfterLastRecord(segment);
         } catch (IOException unreadable) {

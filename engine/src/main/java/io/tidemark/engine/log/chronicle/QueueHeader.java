@@ -13,6 +13,12 @@ import java.nio.charset.StandardCharsets;
 final class QueueHeader {
     static final int BYTES = 80;
 
+    /** The entries in one page of the queue's index. */
+    static final int INDEX_COUNT = 1024;
+
+    /** Sparse, since we never use the queue's index and an indexed append costs several ordinary ones. */
+    static final int INDEX_SPACING = 1024;
+
     /** Returned for a file that the queue did not write, or whose header is corrupt. */
     static final long NOT_KNOWN = Long.MAX_VALUE;
 

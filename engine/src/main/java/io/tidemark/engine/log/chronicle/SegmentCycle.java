@@ -10,14 +10,10 @@ import net.openhft.chronicle.queue.rollcycles.RollCycleArithmetic;
  * docs/internals/storage-format.md} describes the excerpts.
  */
 public final class SegmentCycle implements RollCycle {
-    static final int INDEX_COUNT = 1024;
-
-    /** Sparse, since we never use the queue's index and an indexed append costs several ordinary ones. */
-    static final int INDEX_SPACING = 1024;
-
     private static final int CYCLE_MS = 1000;
 
-    private final RollCycleArithmetic arithmetic = RollCycleArithmetic.of(INDEX_COUNT, INDEX_SPACING);
+    private final RollCycleArithmetic arithmetic =
+            RollCycleArithmetic.of(QueueHeader.INDEX_COUNT, QueueHeader.INDEX_SPACING);
 
     /** Creates the roll cycle; all instances are equivalent. */
     public SegmentCycle() {}

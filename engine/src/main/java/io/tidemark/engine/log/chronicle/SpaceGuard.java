@@ -20,9 +20,9 @@ final class SpaceGuard {
     /** The next chunk is requested at half of this, which exceeds the queue's block size at the default batch limit. */
     private static final long LAST_CHUNK_BYTES = 32 << 20;
     /** The queue's header and the first page of its index. */
-    private static final long NEW_FILE_BYTES = 4096 + 16L * SegmentCycle.INDEX_COUNT;
+    private static final long NEW_FILE_BYTES = 4096 + 16L * QueueHeader.INDEX_COUNT;
     /** Index pages that the queue may add beside any record, and its end-of-file mark. */
-    private static final long SLACK_BYTES = 64 + 2 * (8L * SegmentCycle.INDEX_COUNT + 256);
+    private static final long SLACK_BYTES = 64 + 2 * (8L * QueueHeader.INDEX_COUNT + 256);
 
     /** A file's initial allocation: the header, the slack and a few KiB of records. */
     private static final long SMALL_FILE_BYTES = 40 << 10;

@@ -30,7 +30,7 @@ class ClosedQueueTest {
     /** Passes two records that the queue indexes. */
     @Test
     void theFileIsTheOneThatTheQueueWouldHaveWritten() throws IOException {
-        int batches = 2 * SegmentCycle.INDEX_SPACING + 100;
+        int batches = 2 * QueueHeader.INDEX_SPACING + 100;
         assertSameContent(write("rested", true, batches), write("open", false, batches));
     }
 
