@@ -263,8 +263,9 @@ class ArchitectureTest {
                                     .noneMatch(type -> type.isEquivalentTo(Tables.class)
                                             || type.isEquivalentTo(TableChanges.class))));
 
+    /** The internal parts of a package count as that package: they use its released types, and those call them. */
     @ArchTest
-    static final ArchRule packagesFormNoCycles = slices().matching("io.tidemark.(**)")
+    static final ArchRule packagesFormNoCycles = slices().assignedFrom(new InternalRules.PackagesWithTheirParts())
             .should()
             .beFreeOfCycles()
             .ignoreDependency(resideInAPackage(GENERATED), alwaysTrue());

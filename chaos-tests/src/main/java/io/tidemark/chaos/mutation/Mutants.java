@@ -156,9 +156,12 @@ public final class Mutants {
     }
 
     private static void controller() {
-        add("g29-ineligible-members-accepted", "G29", control("IsrRules", "isEligible", yes()));
-        add("r56-logs-not-compared", "R56", control("LeaderElection", "needsComparison", no()));
-        add("g32-dead-replicas-elected", "G32", control("LeaderElection", "firstLive", calls("isEligible", true)));
+        add("g29-ineligible-members-accepted", "G29", control("internal.election.IsrRules", "isEligible", yes()));
+        add("r56-logs-not-compared", "R56", control("internal.election.LeaderElection", "needsComparison", no()));
+        add(
+                "g32-dead-replicas-elected",
+                "G32",
+                control("internal.election.LeaderElection", "firstLive", calls("isEligible", true)));
         add("g33-candidates-outlive-the-minimum", "G33", control("ConfigDecider", "adapt", calls("isEmpty", false)));
         add(
                 "g33-candidates-of-the-old-minimum",
@@ -167,13 +170,16 @@ public final class Mutants {
         add(
                 "g30-candidates-outlive-their-replica",
                 "G30",
-                control("Reassignment", "leaveAllBut", new Change.KeepsField("elr")),
-                control("Reassignment", "leaveAllBut", new Change.KeepsField("lastKnownElr")));
-        add("g37-commands-of-any-life", "G37", control("Incarnations", "current", new Change.Jump(1, false)));
+                control("internal.placement.Reassignment", "leaveAllBut", new Change.KeepsField("elr")),
+                control("internal.placement.Reassignment", "leaveAllBut", new Change.KeepsField("lastKnownElr")));
+        add(
+                "g37-commands-of-any-life",
+                "G37",
+                control("internal.draft.Incarnations", "current", new Change.Jump(1, false)));
         add(
                 "g44-removed-members-complete",
                 "G44",
-                control("Reassignment", "completeIfReady", calls("containsAll", true)));
+                control("internal.placement.Reassignment", "completeIfReady", calls("containsAll", true)));
     }
 
     private static void lives() {

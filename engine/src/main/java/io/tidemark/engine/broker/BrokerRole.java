@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
+import io.tidemark.engine.broker.internal.config.ConfigKey;
+import io.tidemark.engine.broker.internal.disk.DiskReporter;
+import io.tidemark.engine.broker.internal.disk.OrphanedVolume;
 import io.tidemark.engine.drill.BrokerOutage;
 import io.tidemark.engine.log.LogStore;
 import io.tidemark.engine.log.LogStore.StoredLog;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
+import io.tidemark.engine.broker.internal.config.Placeholders;
+
 /** The configuration cannot be used. The message has one line per problem, which names the key and says what to do. */
 public final class ConfigException extends Exception {
     private static final long serialVersionUID = 1L;

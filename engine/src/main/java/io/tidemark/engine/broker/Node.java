@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
+import io.tidemark.engine.broker.internal.config.ConfigKey;
+import io.tidemark.engine.broker.internal.disk.DirectoryLock;
+import io.tidemark.engine.broker.internal.disk.StrayLogs;
+import io.tidemark.engine.broker.internal.process.NativeCodecs;
+import io.tidemark.engine.broker.internal.process.ProcessEnd;
 import io.tidemark.engine.log.chronicle.ChronicleLogStore;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.NodeMemory;

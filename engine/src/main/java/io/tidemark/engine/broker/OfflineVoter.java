@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
+import io.tidemark.engine.broker.internal.config.ConfigKey;
+import io.tidemark.engine.broker.internal.disk.DirectoryLock;
 import io.tidemark.metadata.ratis.DirectoryFormat;
 import io.tidemark.metadata.ratis.FormattedDirectory;
 import io.tidemark.metadata.ratis.QuorumNodeConfig;

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
+import io.tidemark.engine.broker.internal.config.ConfigKey;
+import io.tidemark.engine.broker.internal.config.ConfigType;
+import io.tidemark.engine.broker.internal.config.ListenerConfig;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.tls.CertificateExpiry;
 import io.tidemark.tls.NodeTls;

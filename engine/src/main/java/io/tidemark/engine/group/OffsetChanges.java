@@ -3,6 +3,7 @@ package io.tidemark.engine.group;
 
 import io.tidemark.engine.group.GroupReply.Done;
 import io.tidemark.engine.group.GroupReply.PerPartition;
+import io.tidemark.engine.group.internal.assign.Subscribed;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.observe.EngineMetrics;
+import io.tidemark.engine.runtime.internal.replica.Assignments;
 import io.tidemark.metadata.client.ImageListener;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterDelta;

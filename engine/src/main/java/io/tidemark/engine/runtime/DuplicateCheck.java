@@ -9,6 +9,7 @@ import io.tidemark.engine.log.internal.RecordDigest;
 import io.tidemark.engine.log.internal.RecordDigest.Match;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.ReplicaError;
+import io.tidemark.engine.runtime.internal.read.TruncationCounter;
 import io.tidemark.record.BatchSubset;
 import io.tidemark.record.Batches;
 import io.tidemark.record.RecordBatch;

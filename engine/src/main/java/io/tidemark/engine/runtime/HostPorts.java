@@ -2,6 +2,10 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.observe.EngineMetrics;
+import io.tidemark.engine.runtime.internal.replica.DamagedReplicas;
+import io.tidemark.engine.runtime.internal.replica.FailureReports;
+import io.tidemark.engine.runtime.internal.replica.HighWatermarkHints;
+import io.tidemark.engine.runtime.internal.replica.LogEndReports;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;

@@ -5,6 +5,7 @@ import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.internal.Shortage;
 import io.tidemark.engine.replication.ReplicaError;
+import io.tidemark.engine.runtime.internal.shard.ReplicaInput;
 import io.tidemark.metadata.image.PartitionKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -48,7 +48,7 @@ public final class OffsetsTopic {
     }
 
     /**
-     * The command that creates it. With too few brokers it gets fewer replicas: see {@link CoordinatorTopic}.
+     * The command that creates it. With too few brokers it gets fewer replicas: see {@code CoordinatorTopic}.
      *
      * @param nodeMinimum this node's min.insync.replicas; it or the cluster's default can lower the topic's minimum
      */

@@ -9,6 +9,8 @@ import io.tidemark.engine.replication.PartitionAssignment;
 import io.tidemark.engine.replication.PartitionReplica;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.replication.ReplicationConfig;
+import io.tidemark.engine.runtime.internal.replica.RemovedReplicas;
+import io.tidemark.engine.runtime.internal.shard.KeyedTasks;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
@@ -294,7 +296,7 @@ public final class PartitionDirectory {
         return logs.isDiskNearlyFull();
     }
 
-    /** Whether the {@link FullDiskRules} apply. */
+    /** Whether the {@code FullDiskRules} apply. */
     boolean isFullForCoordinators() {
         return logs.isFullForCoordinators();
     }

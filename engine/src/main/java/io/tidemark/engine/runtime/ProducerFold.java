@@ -7,6 +7,7 @@ import io.tidemark.engine.replication.ProducerStates;
 import io.tidemark.engine.replication.ProducerStates.Batch;
 import io.tidemark.engine.replication.ProducerStates.Snapshot;
 import io.tidemark.engine.replication.ProducerTransaction;
+import io.tidemark.engine.runtime.internal.replica.SavedTransactions;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,6 +8,7 @@ import io.tidemark.engine.log.LogStore.OpenedLog;
 import io.tidemark.engine.log.LogStore.StoredLog;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.internal.Shortage;
+import io.tidemark.engine.runtime.internal.replica.ShortageWait;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;

@@ -9,6 +9,8 @@ import static io.tidemark.v1.ErrorCode.ERROR_CODE_NOT_ENOUGH_REPLICAS;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_PRODUCER_FENCED;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_TRANSACTIONAL_ID_NOT_FOUND;
 
+import io.tidemark.engine.runtime.internal.coordinator.AllCoordinators;
+import io.tidemark.engine.runtime.internal.coordinator.CoordinatorThread;
 import io.tidemark.engine.transaction.Participants;
 import io.tidemark.engine.transaction.Results;
 import io.tidemark.engine.transaction.TransactionCoordinator;

@@ -7,6 +7,14 @@ import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL;
 
 import io.tidemark.engine.memory.internal.Budget;
 import io.tidemark.engine.memory.internal.Ledger;
+import io.tidemark.engine.runtime.internal.coordinator.AllCoordinators;
+import io.tidemark.engine.runtime.internal.coordinator.CoordinatorThread;
+import io.tidemark.engine.runtime.internal.coordinator.CoordinatorTopic;
+import io.tidemark.engine.runtime.internal.coordinator.HostedCoordinator;
+import io.tidemark.engine.runtime.internal.coordinator.HostedTransactions;
+import io.tidemark.engine.runtime.internal.coordinator.LocalParticipants;
+import io.tidemark.engine.runtime.internal.coordinator.OrphanCheck;
+import io.tidemark.engine.runtime.internal.coordinator.PendingRequests;
 import io.tidemark.engine.transaction.Results;
 import io.tidemark.engine.transaction.TransactionBudget;
 import io.tidemark.engine.transaction.TransactionCoordinator;

@@ -15,9 +15,7 @@
  *   <li>Failures: {@code LogFaults}, {@code FailureReports}, {@code DamagedReplicas} and {@code LogEndReports}.
  *   <li>Crash detection: {@link StopReport}, {@link CleanShutdownFile}, {@link RegisteredBoot}, {@link VolumeStamp} and
  *       {@link UntoldReport}.
- *   <li>Consumer groups: {@code HostedGroups}, {@code CoordinatorLog} and {@code CoordinatorLoad}.
- *   <li>Transactions: {@code HostedTransactions}, {@code TransactionGrants}, {@code TransactionCaller} and {@code
- *       OrphanCheck}.
+ *   <li>Coordinators: {@code internal.coordinator}, {@link TransactionGrants} and {@link TransactionCaller}.
  * </ul>
  *
  * <p>A shard runs on one thread at a time: its {@code tidemark-shard} thread or, while that is parked, a network

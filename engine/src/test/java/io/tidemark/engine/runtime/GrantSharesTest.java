@@ -11,6 +11,7 @@ import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.group.GroupRequests;
 import io.tidemark.engine.request.group.TransactionalCommits;
+import io.tidemark.engine.runtime.internal.coordinator.PendingRequests;
 import io.tidemark.engine.transaction.Results;
 import io.tidemark.engine.transaction.TransactionRequest;
 import io.tidemark.engine.transaction.TransactionSettings;

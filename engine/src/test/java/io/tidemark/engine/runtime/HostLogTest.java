@@ -20,6 +20,11 @@ import io.tidemark.engine.replication.ProducerStates.Snapshot;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.engine.replication.ReplicationConfig;
+import io.tidemark.engine.runtime.internal.read.ReaderCut;
+import io.tidemark.engine.runtime.internal.replica.DamagedReplicas;
+import io.tidemark.engine.runtime.internal.replica.FailureReports;
+import io.tidemark.engine.runtime.internal.replica.HighWatermarkHints;
+import io.tidemark.engine.runtime.internal.replica.LogEndReports;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.BatchBuilder;
@@ -34,9 +39,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -104,7 +107,7 @@ class HostLogTest {
                         new ReplicaFetchers.Parts(
                                 new RecordingSender(), () -> metadata.image, shards, new ManualClock())),
                 new IsrProposer(metadata, identity, shards),
-                new LogFlusher(new Recorded()),
+                new LogFlusher(new RecordedTasks(flushes)),
                 HighWatermarkHints.load(folder.resolve("high-watermarks")),
                 Runnable::run,
                 new LogEndReports(1, ends -> {}),
@@ -462,39 +465,6 @@ class HostLogTest {
         @Override
         public void rejected(Rejection rejection) {
             error = rejection.error();
-        }
-    }
-
-    /** Keeps what it is given. */
-    private final class Recorded extends AbstractExecutorService {
-        @Override
-        public void execute(Runnable task) {
-            flushes.add(task);
-        }
-
-        @Override
-        public void shutdown() {
-            flushes.clear();
-        }
-
-        @Override
-        public List<Runnable> shutdownNow() {
-            return flushes;
-        }
-
-        @Override
-        public boolean isShutdown() {
-            return false;
-        }
-
-        @Override
-        public boolean isTerminated() {
-            return false;
-        }
-
-        @Override
-        public boolean awaitTermination(long timeout, TimeUnit unit) {
-            return true;
         }
     }
 }

@@ -2,10 +2,10 @@
 package io.tidemark.engine.runtime;
 
 /** A clock that a test moves by hand. */
-final class ManualClock implements Clock {
+public final class ManualClock implements Clock {
     private long nowMs;
 
-    void advance(long elapsedMs) {
+    public void advance(long elapsedMs) {
         nowMs += elapsedMs;
     }
 

@@ -16,6 +16,7 @@ import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.MarkerIndex;
 import io.tidemark.engine.replication.MarkerRuns;
 import io.tidemark.engine.replication.ProducerStates;
+import io.tidemark.engine.runtime.internal.read.TruncationCounter;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.record.ArrivalStamp;

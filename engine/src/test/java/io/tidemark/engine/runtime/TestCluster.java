@@ -14,12 +14,12 @@ import java.util.UUID;
 import org.pcollections.TreePMap;
 
 /** Images of a small cluster: three brokers with epochs 11, 12, 13, and a topic of one partition. */
-final class TestCluster {
-    static final UUID TOPIC_ID = new UUID(7, 7);
+public final class TestCluster {
+    public static final UUID TOPIC_ID = new UUID(7, 7);
 
     private TestCluster() {}
 
-    static BrokerImage broker(int id, boolean fenced) {
+    public static BrokerImage broker(int id, boolean fenced) {
         return broker(id, fenced, "");
     }
 
@@ -38,7 +38,7 @@ final class TestCluster {
                 FeatureLevel.LATEST);
     }
 
-    static PartitionImage partition(int leader, int leaderEpoch, int partitionEpoch, List<Integer> isr) {
+    public static PartitionImage partition(int leader, int leaderEpoch, int partitionEpoch, List<Integer> isr) {
         return new PartitionImage(
                 List.of(1, 2, 3),
                 List.of(),
@@ -56,7 +56,7 @@ final class TestCluster {
     }
 
     /** The partition without a replica on broker 1. */
-    static PartitionImage movedTo(int leader, int leaderEpoch, List<Integer> replicas) {
+    public static PartitionImage movedTo(int leader, int leaderEpoch, List<Integer> replicas) {
         return new PartitionImage(
                 replicas,
                 List.of(),
@@ -74,7 +74,7 @@ final class TestCluster {
     }
 
     /** A partition without a leader that only brokers which may have lost records could lead. */
-    static PartitionImage lost(int leaderEpoch, List<Integer> lastKnown) {
+    public static PartitionImage lost(int leaderEpoch, List<Integer> lastKnown) {
         return new PartitionImage(
                 List.of(1, 2, 3),
                 List.of(),
@@ -97,11 +97,11 @@ final class TestCluster {
         return new TopicImage(TOPIC_ID, "orders", List.of(partitions), configs);
     }
 
-    static TopicImage topic(PartitionImage... partitions) {
+    public static TopicImage topic(PartitionImage... partitions) {
         return new TopicImage(TOPIC_ID, "orders", List.of(partitions), new TreeMap<>());
     }
 
-    static ClusterImage image(long index, TopicImage... topics) {
+    public static ClusterImage image(long index, TopicImage... topics) {
         TreePMap<Integer, BrokerImage> brokers = TreePMap.empty();
         for (int id = 1; id <= 3; id++) {
             brokers = brokers.plus(id, broker(id, false));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
 
+import io.tidemark.metadata.control.internal.placement.InSyncMinimum;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.record.BatchRecords;
 import java.util.ArrayList;

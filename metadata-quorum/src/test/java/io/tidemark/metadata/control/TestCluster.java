@@ -30,18 +30,18 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /** Carries commands out one after the other, as the metadata log does, with short forms for what tests do often. */
-final class TestCluster {
-    static final UUID TOPIC = new UUID(7, 7);
-    static final PartitionKey P0 = new PartitionKey(TOPIC, 0);
+public final class TestCluster {
+    public static final UUID TOPIC = new UUID(7, 7);
+    public static final PartitionKey P0 = new PartitionKey(TOPIC, 0);
 
-    ClusterImage image = ClusterImage.EMPTY;
-    Decision last = new Decision(null, CommandAnswer.ok(-1));
-    long entropy;
+    public ClusterImage image = ClusterImage.EMPTY;
+    public Decision last = new Decision(null, CommandAnswer.ok(-1));
+    public long entropy;
     private long lives;
     private long index = -1;
 
     /** Live brokers 0 to {@code brokers - 1} without racks. */
-    static TestCluster of(int brokers) {
+    public static TestCluster of(int brokers) {
         TestCluster cluster = new TestCluster();
         for (int id = 0; id < brokers; id++) {
             cluster.start(id, "");
@@ -50,7 +50,7 @@ final class TestCluster {
     }
 
     /** Live brokers 0 to 2 and a topic whose partition 0 has the given replicas. */
-    static TestCluster withPartition(int minIsr, Integer... replicas) {
+    public static TestCluster withPartition(int minIsr, Integer... replicas) {
         TestCluster cluster =
                 of(Math.max(3, 1 + Arrays.stream(replicas).max(Integer::compare).orElse(0)));
         cluster.ok(new CreateTopic(
@@ -69,7 +69,7 @@ final class TestCluster {
         return this;
     }
 
-    CommandAnswer submit(ClusterCommand command) {
+    public CommandAnswer submit(ClusterCommand command) {
         CommandContext context = nextContext();
         index++;
         last = ClusterController.decide(image, command, context);
@@ -88,7 +88,7 @@ final class TestCluster {
         return 1_000 * (index + 1);
     }
 
-    CommandAnswer ok(ClusterCommand command) {
+    public CommandAnswer ok(ClusterCommand command) {
         CommandAnswer answer = submit(command);
         if (!answer.isOk()) {
             throw new AssertionError(command + " was refused: " + answer);
@@ -96,13 +96,13 @@ final class TestCluster {
         return answer;
     }
 
-    void start(int brokerId, String rack) {
+    public void start(int brokerId, String rack) {
         ok(registration(brokerId, -1, false, rack, List.of()));
         unfence(brokerId);
     }
 
     /** A registration after a kill on the same boot, with an intact log. */
-    RegisterBroker registration(int brokerId) {
+    public RegisterBroker registration(int brokerId) {
         return registration(brokerId, -1, false, rackOf(brokerId), List.of());
     }
 
@@ -112,7 +112,7 @@ final class TestCluster {
     }
 
     /** A registration after a graceful shutdown. */
-    RegisterBroker cleanRegistration(int brokerId) {
+    public RegisterBroker cleanRegistration(int brokerId) {
         return registration(brokerId, life(brokerId).brokerEpoch(), false, rackOf(brokerId), List.of());
     }
 
@@ -138,43 +138,43 @@ final class TestCluster {
         return broker == null ? "" : broker.rack();
     }
 
-    void fence(Integer... brokerIds) {
+    public void fence(Integer... brokerIds) {
         ok(new FenceBrokers(Arrays.stream(brokerIds).map(this::life).toList()));
     }
 
-    void unfence(int brokerId) {
+    public void unfence(int brokerId) {
         ok(new UnfenceBroker(life(brokerId)));
     }
 
     /** Fences and brings back a broker whose process was killed, without a loss. */
-    void restartKilled(int brokerId) {
+    public void restartKilled(int brokerId) {
         fence(brokerId);
         ok(registration(brokerId));
         unfence(brokerId);
     }
 
-    BrokerLife life(int brokerId) {
+    public BrokerLife life(int brokerId) {
         return new BrokerLife(brokerId, broker(brokerId).brokerEpoch());
     }
 
-    BrokerImage broker(int brokerId) {
+    public BrokerImage broker(int brokerId) {
         return Objects.requireNonNull(image.brokers().get(brokerId));
     }
 
-    PartitionImage p0() {
+    public PartitionImage p0() {
         return partition(P0);
     }
 
-    PartitionImage partition(PartitionKey key) {
+    public PartitionImage partition(PartitionKey key) {
         return Objects.requireNonNull(image.partition(key));
     }
 
     /** What the leader of partition 0 would propose from the present image. */
-    IsrProposal proposal(Integer... newIsr) {
+    public IsrProposal proposal(Integer... newIsr) {
         return proposalAt(p0().leaderEpoch(), p0().partitionEpoch(), newIsr);
     }
 
-    IsrProposal proposalAt(int leaderEpoch, int partitionEpoch, Integer... newIsr) {
+    public IsrProposal proposalAt(int leaderEpoch, int partitionEpoch, Integer... newIsr) {
         return new IsrProposal(
                 P0,
                 leaderEpoch,
@@ -184,11 +184,11 @@ final class TestCluster {
     }
 
     /** Has the leader of partition 0 propose these in-sync replicas. */
-    ErrorCode alterIsr(Integer... newIsr) {
+    public ErrorCode alterIsr(Integer... newIsr) {
         return propose(p0().leader(), proposal(newIsr));
     }
 
-    ErrorCode propose(int sender, IsrProposal proposal) {
+    public ErrorCode propose(int sender, IsrProposal proposal) {
         return ok(new AlterPartitions(life(sender), List.of(proposal)))
                 .partitions()
                 .get(0)
@@ -196,7 +196,7 @@ final class TestCluster {
     }
 
     /** Puts a partition's record in place of the present one, to set a scene. */
-    void replace(PartitionImage partition) {
+    public void replace(PartitionImage partition) {
         TopicImage topic = Objects.requireNonNull(image.topics().get(TOPIC));
         image = new ClusterImage(
                 image.index(),
@@ -209,7 +209,7 @@ final class TestCluster {
                 FeatureLevel.LATEST);
     }
 
-    static SortedMap<String, String> configs(String... keysAndValues) {
+    public static SortedMap<String, String> configs(String... keysAndValues) {
         SortedMap<String, String> configs = new TreeMap<>();
         for (int i = 0; i < keysAndValues.length; i += 2) {
             configs.put(keysAndValues[i], keysAndValues[i + 1]);

@@ -2,6 +2,14 @@
 package io.tidemark.engine.log.chronicle;
 
 import io.tidemark.engine.log.LogStore.StoredLog;
+import io.tidemark.engine.log.chronicle.internal.files.LogDirectory;
+import io.tidemark.engine.log.chronicle.internal.files.LogIdentity;
+import io.tidemark.engine.log.chronicle.internal.files.MarkFile;
+import io.tidemark.engine.log.chronicle.internal.files.SegmentFiles;
+import io.tidemark.engine.log.chronicle.internal.recovery.LogScan;
+import io.tidemark.engine.log.chronicle.internal.recovery.ScannedLog;
+import io.tidemark.engine.log.chronicle.internal.segment.LogView;
+import io.tidemark.engine.log.chronicle.internal.segment.Manifest;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;

@@ -4,18 +4,19 @@ package io.tidemark.engine.log.chronicle;
 import io.tidemark.engine.log.BatchCount;
 import io.tidemark.engine.log.LogHarness;
 import io.tidemark.engine.log.LogStore;
+import io.tidemark.engine.log.chronicle.internal.space.PortableSpace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import net.openhft.chronicle.core.io.BackgroundResourceReleaser;
 
 /** Logs in a directory. */
-final class ChronicleHarness implements LogHarness {
+public final class ChronicleHarness implements LogHarness {
     private final Path directory;
     private volatile long nowMs = 1000;
     private ChronicleLogStore store;
 
-    ChronicleHarness(Path directory) throws IOException {
+    public ChronicleHarness(Path directory) throws IOException {
         this.directory = Files.createDirectories(directory);
         this.store = openStore();
     }

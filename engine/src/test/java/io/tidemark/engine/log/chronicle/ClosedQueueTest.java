@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.TestBatches;
+import io.tidemark.engine.log.chronicle.internal.files.QueueHeader;
+import io.tidemark.engine.log.chronicle.internal.space.PosixSpace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

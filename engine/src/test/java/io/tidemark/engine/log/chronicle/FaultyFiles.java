@@ -31,16 +31,16 @@ import java.util.Set;
  * Paths of the real file system, each use of which may be made to fail as a disk does. What goes around paths, the mappings of
  * the queue, is as it is.
  */
-final class FaultyFiles {
+public final class FaultyFiles {
     /** Asked before each use of a file. */
     @FunctionalInterface
-    interface Faults {
+    public interface Faults {
         /** Throws if the operation is to fail. */
         void before(Operation operation, Path file) throws IOException;
     }
 
     /** What is done to a file. */
-    enum Operation {
+    public enum Operation {
         OPEN,
         READ,
         WRITE,
@@ -58,12 +58,12 @@ final class FaultyFiles {
     private final Provider provider = new Provider();
     private final Files files = new Files();
 
-    FaultyFiles(Faults faults) {
+    public FaultyFiles(Faults faults) {
         this.faults = faults;
     }
 
     /** The same path, on which things fail. */
-    Path of(Path real) {
+    public Path of(Path real) {
         return (Path) Proxy.newProxyInstance(
                 FaultyFiles.class.getClassLoader(), new Class<?>[] {Path.class}, (self, method, arguments) -> {
                     if (method.getName().equals("getFileSystem")) {

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the one that was written there last, none that was promised is missing but for compaction's sake, and the log opens soon.
  */
 @Timeout(value = 2, unit = TimeUnit.HOURS)
-class KillTest {
+public class KillTest {
     private static final int KILLS = Integer.getInteger("log.kills", Boolean.getBoolean("tidemark.full") ? 25 : 2);
     private static final long START_SECONDS_MAX = 60;
     private static final long OPEN_MS_MAX = 5_000;
@@ -71,7 +71,7 @@ class KillTest {
     }
 
     /** A process that writes to a store, and its output beside the promises. */
-    static Process start(Path store, Path promises, long seed) throws IOException {
+    public static Process start(Path store, Path promises, long seed) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()

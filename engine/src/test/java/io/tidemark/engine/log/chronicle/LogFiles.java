@@ -7,6 +7,12 @@ import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.LogStore.OpenedLog;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.TestBatches;
+import io.tidemark.engine.log.chronicle.internal.files.DocumentHeader;
+import io.tidemark.engine.log.chronicle.internal.files.LogDirectory;
+import io.tidemark.engine.log.chronicle.internal.files.LogIdentity;
+import io.tidemark.engine.log.chronicle.internal.files.LogMark;
+import io.tidemark.engine.log.chronicle.internal.files.MarkFile;
+import io.tidemark.engine.log.chronicle.internal.files.SegmentFiles;
 import io.tidemark.record.Crc;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
@@ -23,9 +29,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** The files of one log, for tests that damage them. */
-final class LogFiles {
-    static final LogIdentity IDENTITY = new LogIdentity(new UUID(3, 4), 5);
-    static final LogConfig CONFIG = new LogConfig(20_000, Long.MAX_VALUE, 1 << 20);
+public final class LogFiles {
+    public static final LogIdentity IDENTITY = new LogIdentity(new UUID(3, 4), 5);
+    public static final LogConfig CONFIG = new LogConfig(20_000, Long.MAX_VALUE, 1 << 20);
 
     private final @Nullable ChronicleHarness harness;
     private final SegmentFiles files;
@@ -33,11 +39,11 @@ final class LogFiles {
     private @Nullable PartitionLog log;
     private @Nullable OpenedLog opened;
 
-    LogFiles(Path directory) throws IOException {
+    public LogFiles(Path directory) throws IOException {
         this(directory, CONFIG);
     }
 
-    LogFiles(Path directory, LogConfig config) throws IOException {
+    public LogFiles(Path directory, LogConfig config) throws IOException {
         this.config = config;
         harness = new ChronicleHarness(directory);
         files = new SegmentFiles(directory.resolve(LogDirectory.name("orders", IDENTITY)));
@@ -60,7 +66,7 @@ final class LogFiles {
     }
 
     /** Leaves everything as it is, as the end of the process does. */
-    void abandon() throws IOException {
+    public void abandon() throws IOException {
         store().abandon();
     }
 
@@ -69,56 +75,56 @@ final class LogFiles {
         log = opened.log();
     }
 
-    PartitionLog log() {
+    public PartitionLog log() {
         return Objects.requireNonNull(log);
     }
 
-    OpenedLog opened() {
+    public OpenedLog opened() {
         return Objects.requireNonNull(opened);
     }
 
-    ChronicleLogStore store() {
+    public ChronicleLogStore store() {
         return (ChronicleLogStore) harness().store();
     }
 
-    SegmentFiles files() {
+    public SegmentFiles files() {
         return files;
     }
 
     /** Appends batches of one record and about a kilobyte. */
-    void fill(int batches) throws IOException {
+    public void fill(int batches) throws IOException {
         for (int i = 0; i < batches; i++) {
             long end = log().logEndOffset();
             log().append(TestBatches.batch(end, 1, 0, 1000, 1000), end);
         }
     }
 
-    void crash() throws IOException {
+    public void crash() throws IOException {
         harness().crash();
     }
 
-    void reopenAfterCrash() throws IOException {
+    public void reopenAfterCrash() throws IOException {
         harness().crash();
         open();
     }
 
     /** Opens again after {@link #crash}. */
-    void recover() throws IOException {
+    public void recover() throws IOException {
         open();
     }
 
-    void reopenClean() throws IOException {
+    public void reopenClean() throws IOException {
         log().close();
         harness().reopen();
         open();
     }
 
-    void close() throws IOException {
+    public void close() throws IOException {
         harness().close();
     }
 
     /** Where the records of a segment begin. */
-    List<Long> records(int segmentNumber) throws IOException {
+    public List<Long> records(int segmentNumber) throws IOException {
         return records(files.segment(segmentNumber));
     }
 
@@ -137,7 +143,7 @@ final class LogFiles {
         return found;
     }
 
-    void flip(Path path, long position, int mask) throws IOException {
+    public void flip(Path path, long position, int mask) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             ByteBuffer one = ByteBuffer.allocate(1);
             channel.read(one, position);
@@ -146,20 +152,20 @@ final class LogFiles {
         }
     }
 
-    void zero(Path path, long position, int lengthBytes) throws IOException {
+    public void zero(Path path, long position, int lengthBytes) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
             channel.write(ByteBuffer.allocate(lengthBytes), position);
         }
     }
 
-    void cut(Path path, long lengthBytes) throws IOException {
+    public void cut(Path path, long lengthBytes) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.WRITE)) {
             channel.truncate(lengthBytes);
         }
     }
 
     /** Makes the mark look as if the machine had been started again since. */
-    void startMachineAgain() throws IOException {
+    public void startMachineAgain() throws IOException {
         try (MarkFile file = MarkFile.open(files.mark())) {
             LogMark mark = Objects.requireNonNull(file.newest());
             file.write(new LogMark(
@@ -175,7 +181,7 @@ final class LogFiles {
     }
 
     /** Checks that the whole log reads back intact and without gaps, and that it accepts appends. */
-    void assertSound() throws IOException {
+    public void assertSound() throws IOException {
         assertReadable();
         long end = log().logEndOffset();
         fill(3);

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
+import io.tidemark.engine.log.chronicle.internal.space.SpaceSource;
 import java.io.IOException;
 import java.nio.file.Path;
 
 /** For tests of the advice that the kernel gets about mappings: no file here has blocks. */
-class NoSpace implements SpaceSource {
+public class NoSpace implements SpaceSource {
     @Override
     public boolean allocate(Path file, long position, long lengthBytes) throws IOException {
         return true;

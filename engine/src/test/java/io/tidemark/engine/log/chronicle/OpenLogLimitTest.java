@@ -8,6 +8,8 @@ import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.LogStore.StoredLog;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.TestBatches;
+import io.tidemark.engine.log.chronicle.internal.space.PosixSpace;
+import io.tidemark.engine.log.chronicle.internal.space.ProcessLimits;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.broker.internal.config;
+
+import io.tidemark.config.Setting;
+import io.tidemark.config.Settings;
+import io.tidemark.config.ValueType;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Translates the spellings of Kafka's {@code server.properties} that mean the same here, and explains those that do not. */
+final class KafkaProperties {
+    private static final String CONTROLLER = "CONTROLLER://";
+
+    private final Map<String, String> values;
+    private final List<String> problems;
+
+    private KafkaProperties(Map<String, String> values, List<String> problems) {
+        this.values = values;
+        this.problems = problems;
+    }
+
+    /** Returns one source of settings under Tidemark's names, and adds to {@code problems} what cannot be translated. */
+    static Map<String, String> translate(Map<String, String> given, List<String> problems) {
+        KafkaProperties source = new KafkaProperties(new TreeMap<>(given), problems);
+        source.values.replaceAll((name, value) -> value.strip());
+        source.rename("broker.id", "node.id");
+        source.rename("log.dir", "log.dirs");
+        source.toMillis("log.retention.minutes", TimeUnit.MINUTES, "log.retention.ms");
+        source.toMillis("log.retention.hours", TimeUnit.HOURS, "log.retention.ms");
+        source.toMillis("log.roll.hours", TimeUnit.HOURS, "log.roll.ms");
+        source.splitListeners();
+        return source.values;
+    }
+
+    private void rename(String alias, String name) {
+        String value = values.remove(alias);
+        if (value != null) {
+            set(name, value, alias);
+        }
+    }
+
+    private void set(String name, String value, String origin) {
+        String present = values.putIfAbsent(name, value);
+        if (present != null && !present.equals(value)) {
+            problems.add(origin + " conflicts with " + name + "; remove one of them");
+        }
+    }
+
+    /** As in Kafka, the finest unit wins when several are set. */
+    private void toMillis(String alias, TimeUnit unit, String name) {
+        String value = values.remove(alias);
+        if (value == null) {
+            return;
+        }
+        try {
+            long amount = new Setting<>(alias, null, ValueType.unlimitedOr(ValueType.number(1, Integer.MAX_VALUE)), "")
+                    .parse(value);
+            values.putIfAbsent(name, Long.toString(amount < 0 ? -1 : unit.toMillis(amount)));
+        } catch (IllegalArgumentException e) {
+            problems.add(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Kafka lists the quorum's listener together with the client listener. */
+    private void splitListeners() {
+        List<String> entries = Stream.of(values.getOrDefault("listeners", "").split(",", -1))
+                .map(String::strip)
+                .toList();
+        List<String> quorum =
+                entries.stream().filter(entry -> entry.startsWith(CONTROLLER)).toList();
+        if (entries.size() == 2 && quorum.size() == 1) {
+            values.put("listeners", entries.get(1 - entries.indexOf(quorum.get(0))));
+            set(
+                    "controller.listener",
+                    quorum.get(0).substring(CONTROLLER.length()),
+                    "the CONTROLLER entry of listeners");
+        }
+    }
+
+    static void addHints(Settings settings) {
+
+        settings.hint("use controller.quorum.voters", "zookeeper.", "controller.quorum.bootstrap.servers");
+        settings.hint(
+                "use quorum.election.timeout.min.ms and quorum.election.timeout.max.ms",
+                "controller.quorum.election.timeout.ms",
+                "controller.quorum.fetch.timeout.ms");
+        settings.hint("the closest setting is num.shards", "num.io.threads");
+        settings.hint(
+                "these threads are sized automatically; remove it",
+                "num.network.threads",
+                "num.recovery.threads.per.data.dir",
+                "num.replica.fetchers",
+                "background.threads");
+        settings.hint(
+                "use message.max.bytes", "socket.request.max.bytes", "replica.fetch.max.bytes", "max.message.bytes");
+        settings.hint("socket options are not configurable; remove it", "socket.");
+        settings.hint(
+                "the transaction state topic follows min.insync.replicas, up to 2; remove it",
+                "transaction.state.log.min.isr");
+        settings.hint(
+                "transaction coordinators need no such tuning; remove it",
+                "transaction.abort.",
+                "transaction.remove.",
+                "transaction.partition.",
+                "transaction.state.log.load.",
+                "transaction.state.log.segment.");
+        settings.hint("share groups are not supported; remove it", "share.");
+        settings.hint(
+                "set ssl.certificate.location and ssl.ca.location to PEM files or stores, with ssl.key.password.file and"
+                        + " ssl.truststore.password.file",
+                "ssl.keystore.",
+                "ssl.truststore.",
+                "ssl.key.password");
+        settings.hint(
+                "set ssl.client.ca.location to accept client certificates, and authentication.required=true to refuse"
+                        + " anonymous clients",
+                "ssl.client.auth");
+        settings.hint(
+                "nodes use TLS 1.2 or 1.3 and always verify host names; remove it",
+                "ssl.protocol",
+                "ssl.enabled.protocols",
+                "ssl.cipher.suites",
+                "ssl.endpoint.identification.algorithm");
+        settings.hint("the metadata log is stored under log.dirs; remove it", "metadata.log.dir");
+        settings.hint("set compression.type on the producer", "compression.type");
+        settings.hint("use `tidemark config set durability=flushed` to fsync before acknowledging", "log.flush.");
+        settings.hint(
+                "compaction is a topic config: see `tidemark config describe`", "log.cleanup.policy", "log.cleaner.");
+        settings.hint(
+                "this is a topic config: set its default with `tidemark config set`",
+                "unclean.",
+                "durability",
+                "cleanup.policy");
+    }
+}

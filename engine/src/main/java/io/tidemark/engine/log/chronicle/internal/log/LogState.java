@@ -1,0 +1,236 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.log.chronicle.internal.log;
+
+import io.tidemark.engine.log.BootId;
+import io.tidemark.engine.log.EpochList;
+import io.tidemark.engine.log.LogFailedException;
+import io.tidemark.engine.log.chronicle.internal.files.LogMark;
+import io.tidemark.engine.log.chronicle.internal.files.MarkFile;
+import io.tidemark.engine.log.chronicle.internal.recovery.ScannedLog;
+import io.tidemark.engine.log.chronicle.internal.segment.LogView;
+import io.tidemark.engine.log.chronicle.internal.segment.SegmentSpan;
+import io.tidemark.engine.log.internal.Shortage;
+import java.io.IOException;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The shared state of one log. The owner thread replaces the view; any thread reads it. The view, the flushed end and
+ * the mark change together under one lock, which is never held during anything slower than a small write.
+ */
+public final class LogState {
+    private static final Logger LOGGER = LoggerFactory.getLogger(LogState.class);
+
+    private final String name;
+    private final MarkFile markFile;
+    private final EpochList epochs;
+    private final long bootId = BootId.current();
+    private volatile LogView view;
+    private final ReentrantLock structure = new ReentrantLock();
+    private volatile long flushedEndOffset;
+    private volatile long cleanedEndOffset;
+    private volatile @Nullable Throwable failure;
+    private volatile boolean closed;
+    private volatile boolean rollNext;
+    private volatile boolean damaged;
+    private volatile boolean damageStays;
+    /** Recovery found faults, such as a tail torn by a power cut, and no record has superseded them yet. */
+    private volatile boolean faultsRemain;
+
+    private boolean damageIsNoted;
+
+    public LogState(String name, MarkFile markFile, ScannedLog scanned) {
+        this.name = name;
+        this.markFile = markFile;
+        this.epochs = scanned.epochs();
+        this.view = scanned.view();
+        this.flushedEndOffset = scanned.flushedEndOffset();
+        this.cleanedEndOffset = scanned.cleanedEndOffset();
+        this.damaged = scanned.damaged();
+        this.faultsRemain = !scanned.faults().isEmpty();
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public LogView view() {
+        return view;
+    }
+
+    public EpochList epochs() {
+        return epochs;
+    }
+
+    public long flushedEndOffset() {
+        return flushedEndOffset;
+    }
+
+    /** Whether the next record must begin a segment with a marker, because the last one's tail is not trusted. */
+    public boolean rollNext() {
+        return rollNext;
+    }
+
+    public void rollNext(boolean value) {
+        rollNext = value;
+    }
+
+    /** Whether the log is usable and has no known fault that the next recovery would report. */
+    boolean isSound() {
+        return !damaged && !faultsRemain && failure == null && !closed;
+    }
+
+    /** Called after a record was written, which supersedes the faults that recovery reported. */
+    public void changed() throws IOException {
+        if (faultsRemain) {
+            faultsRemain = false;
+        }
+        if (damaged && !damageStays) {
+            actedOnDamage();
+        }
+    }
+
+    /** Clears the corruption flag, unless new corruption was found meanwhile. */
+    private synchronized void actedOnDamage() throws IOException {
+        if (!damageStays) {
+            damaged = false;
+            try {
+                mark(false);
+            } catch (IOException failed) {
+                // The record is written, so the flag must not refuse it. The next record tries again.
+                damaged = true;
+                if (!Shortage.caused(failed)) {
+                    throw failed;
+                }
+            }
+        }
+    }
+
+    /** Persists that corruption was found at run time. Every startup reports it until the log is repaired. */
+    public synchronized void foundDamage() throws IOException {
+        if (!damageIsNoted) {
+            damageStays = true;
+            damaged = true;
+            mark(false);
+            markFile.force();
+            damageIsNoted = true;
+        }
+    }
+
+    public void append(LogView next) {
+        view = next;
+    }
+
+    /** Installs a truncated view and lowers the flushed and compacted offsets to its end. */
+    public synchronized void cut(LogView next) {
+        view = next;
+        flushedEndOffset = Math.min(flushedEndOffset, next.logEndOffset());
+        cleanedEndOffset = Math.min(cleanedEndOffset, next.logEndOffset());
+    }
+
+    /**
+     * Held while the set of segments changes. The owner thread holds it for an entire change. Compaction and
+     * housekeeping hold it only to swap or remove segments, never during I/O.
+     */
+    public ReentrantLock structure() {
+        return structure;
+    }
+
+    /** The end of the compacted range. */
+    public long cleanedEndOffset() {
+        return cleanedEndOffset;
+    }
+
+    /** Advances the compacted end offset, unless the log was truncated meanwhile. */
+    public synchronized void cleaned(long endOffset, long cutsBefore) {
+        if (view.cuts() == cutsBefore) {
+            cleanedEndOffset = Math.max(cleanedEndOffset, endOffset);
+        }
+    }
+
+    /** Raises the log start, writing the mark before publishing the view. */
+    public synchronized void raiseStart(LogView next) throws IOException {
+        writeMark(next, 0, false);
+        view = next;
+    }
+
+    /** Records an fsync up to {@code endOffset}, unless the log was truncated meanwhile. */
+    public synchronized void flushed(LogView forced, long endOffset) throws IOException {
+        if (forced.cuts() == view.cuts() && endOffset > flushedEndOffset) {
+            markFile.reopen();
+            flushedEndOffset = endOffset;
+            writeMark(view, 0, false);
+        }
+    }
+
+    public synchronized void mark(boolean clean) throws IOException {
+        SegmentSpan last = view.last();
+        writeMark(view, last == null ? 0 : last.segment().endPosition(), clean);
+    }
+
+    public void forceMark() throws IOException {
+        markFile.force();
+    }
+
+    private void writeMark(LogView marked, long endPosition, boolean clean) throws IOException {
+        SegmentSpan last = marked.last();
+        markFile.write(new LogMark(
+                last == null ? -1 : last.segment().number(),
+                flushedEndOffset,
+                marked.logStartOffset(),
+                endPosition,
+                bootId,
+                clean,
+                rollNext,
+                damaged));
+    }
+
+    public void requireUsable() throws IOException {
+        Throwable cause = failure;
+        if (cause != null) {
+            throw new LogFailedException(name + " failed earlier", cause);
+        }
+        if (closed) {
+            throw new IOException(name + " is closed");
+        }
+    }
+
+    public boolean isFailed() {
+        return failure != null;
+    }
+
+    /** For a failure after which no file holds a part of the change: a shortage only refuses it, and anything else fails the log. */
+    public IOException refuseOrFail(String what, Throwable cause) {
+        return Shortage.caused(cause) ? Shortage.refusal(name + ": " + what, cause) : fail(what, cause);
+    }
+
+    /** Latches the first failure. Work that fails because the log was closed under it is not a disk error. */
+    public LogFailedException fail(String what, Throwable cause) {
+        if (failure == null && !closed) {
+            failure = cause;
+            LOGGER.error("{}: {}; the log rejects writes until it is reopened", name, what, cause);
+        }
+        return new LogFailedException(name + ": " + what, cause);
+    }
+
+    /** Closes the mark file until it is next needed. */
+    public void rest() throws IOException {
+        markFile.rest();
+    }
+
+    public boolean isClosed() {
+        return closed;
+    }
+
+    /** Called before any file is closed, so that other threads can attribute their failures to the close. */
+    void beginClose() {
+        closed = true;
+    }
+
+    void close() throws IOException {
+        closed = true;
+        markFile.close();
+    }
+}

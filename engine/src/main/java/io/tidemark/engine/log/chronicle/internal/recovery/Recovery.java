@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.log.chronicle.internal.recovery;
+
+import io.tidemark.disk.DurableFiles;
+import io.tidemark.engine.log.BootId;
+import io.tidemark.engine.log.chronicle.internal.files.LogMark;
+import io.tidemark.engine.log.chronicle.internal.files.MarkFile;
+import io.tidemark.engine.log.chronicle.internal.files.SegmentFiles;
+import io.tidemark.engine.log.chronicle.internal.log.LogPlace;
+import io.tidemark.engine.log.chronicle.internal.log.LogState;
+import io.tidemark.engine.log.chronicle.internal.segment.LogView;
+import io.tidemark.engine.log.chronicle.internal.segment.Manifest;
+import io.tidemark.engine.log.chronicle.internal.segment.Segment;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.NavigableMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Recovers one log: scans its files, persists the result before changing anything, and then quarantines the files that
+ * cannot be part of the log.
+ */
+public record Recovery(
+        LogState state,
+        int lastNumber,
+        NavigableMap<Integer, Manifest.Entry> listed,
+        List<Segment> superseded,
+        Outcome outcome) {
+    private static final Logger LOGGER = LoggerFactory.getLogger(Recovery.class);
+
+    /**
+     * The result for the caller.
+     *
+     * @param clean whether the log is unchanged since a clean close
+     * @param damaged whether it is corrupt or has lost fsynced records
+     * @param detail what was found
+     */
+    public record Outcome(boolean clean, boolean damaged, String detail) {}
+
+    public static Recovery run(LogPlace place) throws IOException {
+        Path directory = place.files().directory();
+        if (Files.notExists(directory)) {
+            place.space().create(directory, () -> Files.createDirectories(directory));
+        }
+        MarkFile markFile = MarkFile.open(place.files().mark());
+        try {
+            return run(place, markFile);
+        } catch (IOException | RuntimeException e) {
+            markFile.close();
+            throw e;
+        }
+    }
+
+    private static Recovery run(LogPlace place, MarkFile markFile) throws IOException {
+        SegmentFiles files = place.files();
+        LogMark mark = markFile.newest();
+        Manifest manifest = Manifest.load(files.manifest(), place.identity());
+        files.setForeignAside();
+        ScannedLog scanned = new LogScan(files, place.identity(), manifest, mark).run();
+        if (scanned.damaged()) {
+            // Readers from before the repair may have pinned intact batches behind the corrupt one.
+            scanned.view().spans().forEach(span -> span.segment().keepTail());
+        }
+        boolean hadNothing = mark == null && manifest == null && scanned.lastNumber() < 0;
+        boolean clean = hadNothing || scanned.asClosed();
+        LogState state = new LogState(place.name(), markFile, scanned);
+        state.rollNext(!clean || (mark != null && mark.rollNext()));
+        Manifest found = Manifest.of(place.identity(), place.topic(), scanned);
+        boolean manifestHolds = manifest != null && found.lists(manifest);
+        markOpen(state, markFile, manifestHolds && resumes(mark, scanned));
+        if (manifest == null) {
+            // Before the manifest, so that an open which a shortage interrupts does it again.
+            DurableFiles.forceDirectory(parent(files.directory()));
+        }
+        if (manifest == null || !manifestHolds) {
+            // A missing segment that stayed listed would be reported again after the next change.
+            found.save(files.manifest());
+            manifest = found;
+        }
+
+        setAside(scanned.leftovers());
+        files.deleteOrphans();
+        Outcome outcome = new Outcome(clean, scanned.damaged(), detail(scanned));
+        report(place, scanned, outcome);
+        return new Recovery(
+                state,
+                scanned.lastNumber(),
+                manifest.entries(),
+                scanned.leftovers().superseded(),
+                outcome);
+    }
+
+    /** Whether only the process died, and recovery has nothing to repair or remove. */
+    private static boolean resumes(@Nullable LogMark mark, ScannedLog scanned) {
+        ScannedLog.Leftovers leftovers = scanned.leftovers();
+        return mark != null
+                && !mark.clean()
+                && mark.bootId() != BootId.UNKNOWN
+                && mark.bootId() == BootId.current()
+                && !scanned.damaged()
+                && scanned.faults().isEmpty()
+                && leftovers.superseded().isEmpty()
+                && leftovers.dropped().isEmpty()
+                && leftovers.unreachable().isEmpty();
+    }
+
+    /**
+     * Marks the log as open. A log that resumes needs no fsync, because a power cut leaves a mark that it could also
+     * have left had the process lived. That mark must not be a clean one, so a clean slot is overwritten only after the
+     * other slot is on disk: the last process may have died before its fsync.
+     */
+    private static void markOpen(LogState state, MarkFile markFile, boolean resumes) throws IOException {
+        if (resumes && markFile.foundClean()) {
+            state.forceMark();
+        }
+        state.mark(false);
+        if (!resumes) {
+            state.forceMark();
+        }
+    }
+
+    private static void setAside(ScannedLog.Leftovers leftovers) throws IOException {
+        for (Path path : leftovers.unreachable()) {
+            SegmentFiles.setAside(path, "damaged");
+        }
+        for (Path path : leftovers.dropped()) {
+            Files.deleteIfExists(path);
+        }
+    }
+
+    private static String detail(ScannedLog scanned) {
+        if (!scanned.damaged()) {
+            return "";
+        }
+        return scanned.faults().isEmpty()
+                ? "corruption was detected before the log was last closed"
+                : String.join("; ", scanned.faults());
+    }
+
+    private static void report(LogPlace place, ScannedLog scanned, Outcome outcome) {
+        LogView view = scanned.view();
+        if (outcome.damaged()) {
+            LOGGER.warn(
+                    "{}: the log is corrupt; recovered offsets [{}, {}): {}",
+                    place.name(),
+                    view.logStartOffset(),
+                    view.logEndOffset(),
+                    outcome.detail());
+        } else if (!outcome.clean()) {
+            LOGGER.info(
+                    "{}: recovered [{}, {}) after an unclean shutdown",
+                    place.name(),
+                    view.logStartOffset(),
+                    view.logEndOffset());
+        }
+    }
+
+    private static Path parent(Path directory) {
+        Path parent = directory.toAbsolutePath().getParent();
+        return parent == null ? directory : parent;
+    }
+}

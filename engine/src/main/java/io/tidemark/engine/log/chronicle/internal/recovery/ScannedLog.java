@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.log.chronicle.internal.recovery;
+
+import io.tidemark.engine.log.EpochList;
+import io.tidemark.engine.log.chronicle.internal.segment.LogView;
+import io.tidemark.engine.log.chronicle.internal.segment.Segment;
+import io.tidemark.engine.log.chronicle.internal.segment.SegmentSpan;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * The result of a recovery scan.
+ *
+ * @param lastNumber largest segment number seen; -1 for none
+ * @param flushedEndOffset end of the fsynced records
+ * @param cleanedEndOffset end of what was compacted
+ * @param asClosed whether the log is exactly as it was closed
+ * @param damaged whether it is corrupt or has lost fsynced records
+ * @param faults inconsistencies found, one line each
+ */
+public record ScannedLog(
+        LogView view,
+        EpochList epochs,
+        int lastNumber,
+        long flushedEndOffset,
+        long cleanedEndOffset,
+        boolean asClosed,
+        boolean damaged,
+        List<String> faults,
+        Leftovers leftovers) {
+
+    /** Closes the segment files. */
+    public void retire() throws IOException {
+        for (SegmentSpan span : view.spans()) {
+            span.segment().retire();
+        }
+        for (Segment segment : leftovers.superseded()) {
+            segment.retire();
+        }
+    }
+
+    /**
+     * Files that are no longer part of the log.
+     *
+     * @param superseded fully truncated segments; deleted once the truncation marker is fsynced
+     * @param unreachable files after a missing range; quarantined for inspection
+     * @param dropped empty or previously dropped files; deleted at once
+     */
+    public record Leftovers(List<Segment> superseded, List<Path> unreachable, List<Path> dropped) {}
+}

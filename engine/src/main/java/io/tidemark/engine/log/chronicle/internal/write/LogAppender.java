@@ -1,0 +1,499 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.log.chronicle.internal.write;
+
+import io.tidemark.disk.internal.Descriptors;
+import io.tidemark.engine.log.BatchCheck;
+import io.tidemark.engine.log.DiskFullException;
+import io.tidemark.engine.log.LogConfig;
+import io.tidemark.engine.log.chronicle.internal.files.BlockSize;
+import io.tidemark.engine.log.chronicle.internal.files.Envelope;
+import io.tidemark.engine.log.chronicle.internal.files.SegmentFile;
+import io.tidemark.engine.log.chronicle.internal.files.TailMarker;
+import io.tidemark.engine.log.chronicle.internal.log.LogPlace;
+import io.tidemark.engine.log.chronicle.internal.log.LogState;
+import io.tidemark.engine.log.chronicle.internal.producer.BaseSnapshots;
+import io.tidemark.engine.log.chronicle.internal.producer.ProducerReplay;
+import io.tidemark.engine.log.chronicle.internal.producer.ProducerSnapshot;
+import io.tidemark.engine.log.chronicle.internal.read.ReadPages;
+import io.tidemark.engine.log.chronicle.internal.segment.LogView;
+import io.tidemark.engine.log.chronicle.internal.segment.Segment;
+import io.tidemark.engine.log.chronicle.internal.segment.SegmentSpan;
+import io.tidemark.engine.log.chronicle.internal.segment.TruncatedSpans;
+import io.tidemark.engine.log.chronicle.internal.space.SpaceGuard;
+import io.tidemark.engine.log.internal.MappedReads;
+import io.tidemark.engine.log.internal.Shortage;
+import io.tidemark.record.ArrivalStamp;
+import io.tidemark.record.RecordBatch;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Changes the log. Owner thread only.
+ *
+ * <p>Each change reserves space (a refusal changes nothing), writes the record, and then publishes it. A failure after
+ * the first byte marks the log as failed; the next recovery determines what the file holds.
+ */
+public final class LogAppender implements Closeable {
+    /** Distance between checkpoints inside the open segment. */
+    private static final long CHECKPOINT_BYTES = 64L << 20;
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(LogAppender.class);
+
+    private final LogPlace place;
+    private LogConfig config;
+    private final LogState state;
+    private final Housekeeping housekeeping;
+    private final BaseSnapshots bases;
+    private final ProducerReplay folds;
+    private final Envelope envelope;
+    private final SpaceGuard space;
+    private final ReadPages readPages;
+
+    private @Nullable SegmentWriter writer;
+    private @Nullable Segment current;
+    private int lastNumber;
+    private int preparedAfter = -1;
+    private long checkpointPosition;
+    private long blockBytes;
+
+    /** @param lastNumber largest segment number ever used */
+    public LogAppender(
+            LogPlace place,
+            LogConfig config,
+            LogState state,
+            Housekeeping housekeeping,
+            BaseSnapshots bases,
+            int lastNumber) {
+        this.place = place;
+        this.config = config;
+        this.state = state;
+        this.housekeeping = housekeeping;
+        this.bases = bases;
+        this.folds = new ProducerReplay(place, bases);
+        this.envelope = new Envelope(place.identity());
+        this.space = new SpaceGuard(place.space(), place.parts().ahead());
+        this.readPages = new ReadPages(place, state);
+        this.lastNumber = lastNumber;
+        SegmentSpan last = state.view().last();
+        this.current = last == null || state.rollNext() ? null : last.segment();
+        this.checkpointPosition = current == null ? 0 : current.endPosition();
+        this.blockBytes = Math.max(BlockSize.initial(config), current == null ? 0 : BlockSize.toContinue(current));
+        space.mapsBy(blockBytes);
+    }
+
+    public void append(ByteBuffer batch, long previousEndOffset, long given) throws IOException {
+        state.requireUsable();
+        BatchCheck.requireContinues(batch, previousEndOffset, state.view().logEndOffset(), config.maxBatchBytes());
+        growBlocksFor(batch.remaining());
+        long nowMs = place.clockMs().getAsLong();
+        beginRecord(batch.remaining(), nowMs);
+        Segment open = current;
+        if (open != null && RollRule.rollsBefore(state.view(), config, open, batch.remaining(), nowMs)) {
+            current = null;
+        }
+        int leaderEpoch = RecordBatch.leaderEpoch(batch);
+        Segment segment = target(previousEndOffset, null, nowMs);
+        long stamp = ArrivalStamp.orApproximate(given, nowMs);
+        long position = write(segment, Envelope.BATCH, previousEndOffset, leaderEpoch, stamp, batch);
+        state.epochs().assign(leaderEpoch, RecordBatch.baseOffset(batch));
+        segment.addBatch(batch, position, ArrivalStamp.timeMs(stamp));
+        show(segment);
+        checkpointWhenDue(segment);
+        prepareNext(segment);
+        readPages.onAppend(nowMs);
+    }
+
+    /** The block size of a queue is fixed, so the queue is reopened for a batch that does not fit. */
+    private void growBlocksFor(int batchBytes) {
+        long neededBytes = BlockSize.forBatches(batchBytes);
+        if (neededBytes > blockBytes) {
+            blockBytes = neededBytes;
+            space.mapsBy(blockBytes);
+            close();
+        }
+    }
+
+    /** Whether the last segment holds batches and is too old, too large or entirely below the log start. */
+    public boolean isRollDue() {
+        return RollRule.isDue(state.view(), config, place.clockMs().getAsLong());
+    }
+
+    /** Starts a segment without a batch. Its first record repeats the current leader epoch. */
+    public void roll() throws IOException {
+        state.requireUsable();
+        beginRecord();
+        // After an unclean stop, beginRecord has rolled already.
+        if (isRollDue()) {
+            current = null;
+            writeEpoch(state.epochs().lastEpoch());
+        }
+    }
+
+    /** Whether the last segment holds only deleted records, so that a roll frees its space. */
+    public boolean isLastTrimmed() {
+        return RollRule.isLastTrimmed(state.view());
+    }
+
+    public void appendEpoch(int leaderEpoch) throws IOException {
+        state.requireUsable();
+        if (leaderEpoch <= state.epochs().lastEpoch()) {
+            return;
+        }
+        beginRecord(0, place.clockMs().getAsLong());
+        writeEpoch(leaderEpoch);
+    }
+
+    private void writeEpoch(int leaderEpoch) throws IOException {
+        long nowMs = place.clockMs().getAsLong();
+        long endOffset = state.view().logEndOffset();
+        Segment segment = target(endOffset, null, nowMs);
+        long position =
+                write(segment, Envelope.EPOCH, endOffset, leaderEpoch, ArrivalStamp.of(nowMs, 0), Envelope.NO_BODY);
+        state.epochs().assign(leaderEpoch, endOffset);
+        segment.addEpoch(leaderEpoch, position + Envelope.BYTES, nowMs);
+        show(segment);
+    }
+
+    public long truncateTo(long endOffset, int leaderEpoch) throws IOException {
+        state.structure().lock();
+        try {
+            return truncate(endOffset, leaderEpoch);
+        } finally {
+            state.structure().unlock();
+        }
+    }
+
+    private long truncate(long endOffset, int leaderEpoch) throws IOException {
+        state.requireUsable();
+        LogView view = state.view();
+        long logEndOffset = view.logEndOffset();
+        boolean epochsGo =
+                state.epochs().lastEpochBelow(endOffset) != state.epochs().lastEpoch();
+        if (endOffset >= logEndOffset && !epochsGo) {
+            return logEndOffset;
+        }
+        long target = Math.min(endOffset, logEndOffset);
+        long startOffset = view.logStartOffset();
+        TruncatedSpans cut = target <= startOffset
+                ? TruncatedSpans.all(view.spans(), target)
+                : TruncatedSpans.of(view.spans(), target);
+        // At or below the start nothing is left; epochs known only from trimmed batches must not come back.
+        boolean startsOver = cut.endOffset() <= startOffset;
+        if (startsOver) {
+            bases.saveAhead(cut.endOffset(), folds.valueBelow(view, cut.endOffset()));
+        }
+        cutTo(startsOver ? TruncatedSpans.all(view.spans(), cut.endOffset()) : cut, leaderEpoch, startsOver);
+        return cut.endOffset();
+    }
+
+    public void restartAt(long offset, @Nullable ByteBuffer folded) throws IOException {
+        state.structure().lock();
+        try {
+            state.requireUsable();
+            bases.saveAhead(offset, folded == null ? null : new ProducerSnapshot(folded, true));
+            cutTo(TruncatedSpans.all(state.view().spans(), offset), -1, true);
+        } finally {
+            state.structure().unlock();
+        }
+    }
+
+    private void cutTo(TruncatedSpans cut, int leaderEpoch, boolean restart) throws IOException {
+        openWriter(true);
+        int lastEpoch = restart ? -1 : state.epochs().lastEpochBelow(cut.endOffset());
+        Segment segment = writeMarker(new TailMarker(cut.endOffset(), lastEpoch, restart), leaderEpoch);
+        state.epochs().truncateFromEnd(restart ? Long.MIN_VALUE : cut.endOffset());
+        showCut(cut, segment, restart);
+    }
+
+    private void showCut(TruncatedSpans cut, Segment segment, boolean restart) {
+        LogView view = state.view();
+        long endOffset = cut.endOffset();
+        List<SegmentSpan> spans = new ArrayList<>(cut.kept());
+        spans.add(SegmentSpan.open(segment));
+        long startOffset = restart ? endOffset : Math.min(view.logStartOffset(), endOffset);
+        state.cut(new LogView(startOffset, endOffset, spans, view.cuts() + 1));
+        if (!cut.kept().isEmpty()) {
+            housekeeping.seal(cut.kept().get(cut.kept().size() - 1).segment());
+        }
+        housekeeping.delete(cut.gone());
+    }
+
+    private Segment writeMarker(TailMarker marker, int leaderEpoch) throws IOException {
+        long nowMs = place.clockMs().getAsLong();
+        ByteBuffer body = marker.toBody();
+        Segment before = current;
+        current = null;
+        Segment segment = target(marker.endOffset(), marker, nowMs);
+        try {
+            long position =
+                    write(segment, Envelope.TRUNCATE, marker.endOffset(), leaderEpoch, ArrivalStamp.of(nowMs, 0), body);
+            segment.addMarker(position + Envelope.BYTES + body.remaining());
+        } catch (DiskFullException e) {
+            current = before;
+            throw e;
+        }
+        state.rollNext(false);
+        return segment;
+    }
+
+    public void trimTo(long startOffset) throws IOException {
+        state.structure().lock();
+        try {
+            trim(startOffset);
+        } finally {
+            state.structure().unlock();
+        }
+    }
+
+    private void trim(long startOffset) throws IOException {
+        state.requireUsable();
+        LogView view = state.view();
+        if (startOffset > view.logEndOffset()) {
+            throw new IllegalArgumentException("log start " + startOffset + " above log end " + view.logEndOffset());
+        }
+        if (startOffset > view.logStartOffset()) {
+            LogView raised = view.withStart(startOffset);
+            try {
+                state.raiseStart(raised);
+            } catch (IOException e) {
+                throw state.refuseOrFail("failed to persist log start offset " + startOffset, e);
+            }
+            state.epochs().truncateFromStart(startOffset);
+            housekeeping.catchUp();
+        }
+    }
+
+    /** Leaves a closed queue closed if the record can be written without it. */
+    private void beginRecord(int batchBytes, long nowMs) throws IOException {
+        Segment open = current;
+        if (writer != null
+                || open == null
+                || open.number() != lastNumber
+                || state.rollNext()
+                || RollRule.rollsBefore(state.view(), config, open, batchBytes, nowMs)
+                || !ClosedQueue.takes(open)) {
+            beginRecord();
+        }
+    }
+
+    /** Opens the writer. After an unclean stop, also rolls a segment whose marker records the log end. */
+    private void beginRecord() throws IOException {
+        openWriter(true);
+        if (state.rollNext()) {
+            state.structure().lock();
+            try {
+                rollAndMark();
+            } finally {
+                state.structure().unlock();
+            }
+        }
+    }
+
+    private void rollAndMark() throws IOException {
+        LogView view = state.view();
+        TruncatedSpans cut = TruncatedSpans.of(view.spans(), view.logEndOffset());
+        boolean startsOver = view.spans().isEmpty();
+        TailMarker marker = new TailMarker(cut.endOffset(), state.epochs().lastEpoch(), startsOver);
+        showCut(cut, writeMarker(marker, -1), startsOver);
+    }
+
+    /** Whether the queue is open for writing. */
+    public boolean isOpen() {
+        return writer != null;
+    }
+
+    /** @param mayHide whether to try again with {@link HiddenSegments} */
+    private void openWriter(boolean mayHide) throws IOException {
+        if (writer != null) {
+            return;
+        }
+        Segment open = current;
+        int number = open == null ? lastNumber + 1 : open.number();
+        try {
+            Shortage.requireDescriptors();
+            if (open != null) {
+                space.opens(open.file().path(), open.endPosition());
+            }
+            MappedReads.run(() -> {
+                SegmentWriter opened = SegmentWriter.open(place.files(), place.space(), number, blockBytes);
+                writer = opened;
+                if (open != null && !opened.continues(open)) {
+                    current = null;
+                    state.rollNext(true);
+                }
+            });
+        } catch (DiskFullException full) {
+            housekeeping.catchUp();
+            throw full;
+        } catch (IOException | RuntimeException | Error e) {
+            // The queue also throws undeclared checked exceptions.
+            if (Shortage.caused(e) || !Descriptors.areAvailable()) {
+                close();
+                throw Shortage.refusal(state.name() + ": failed to open the Chronicle queue", e);
+            }
+            if (!mayHide) {
+                throw state.fail("failed to open the Chronicle queue", e);
+            }
+            LOGGER.warn("{}: failed to open the Chronicle queue; renaming its segments and retrying", state.name(), e);
+            current = null;
+            state.rollNext(true);
+            HiddenSegments.hide(place.files(), state, housekeeping);
+            openWriter(false);
+        }
+    }
+
+    /** The segment that takes the next record: the open one, or a new one that is not part of the log yet. */
+    private Segment target(long baseOffset, @Nullable TailMarker marker, long nowMs) {
+        Segment open = current;
+        if (open != null) {
+            return open;
+        }
+        int number = lastNumber + 1;
+        return new Segment(
+                place.identity(), number, new SegmentFile(place.files().segment(number)), baseOffset, marker, nowMs);
+    }
+
+    private long write(Segment segment, byte kind, long previousEndOffset, int leaderEpoch, long stamp, ByteBuffer body)
+            throws IOException {
+        SegmentWriter to = writer;
+        reserve(segment, Envelope.BYTES + body.remaining());
+        try {
+            if (segment.number() > lastNumber) {
+                begin(Objects.requireNonNull(to, "the queue is not open"), segment.number());
+            }
+            ByteBuffer head = envelope.sealStamped(kind, previousEndOffset, leaderEpoch, stamp, body);
+            long position = to == null
+                    ? ClosedQueue.write(segment, head, body)
+                    : MappedReads.get(() -> to.write(segment, head, body, space.allocatedTo()));
+            if (position < segment.endPosition()) {
+                throw new IllegalStateException(
+                        "record written at position " + position + ", before the segment end " + segment.endPosition());
+            }
+            lastNumber = segment.number();
+            current = segment;
+            state.changed();
+            return position;
+        } catch (IOException | RuntimeException | Error e) {
+            String what = "failed to append to segment " + segment.number();
+            if ((to != null && to.mayHaveCommitted()) || !Shortage.caused(e)) {
+                throw state.fail(what, e);
+            }
+            abandon(segment);
+            throw Shortage.refusal(state.name() + ": " + what, e);
+        }
+    }
+
+    /** The queue stopped halfway, so the next record starts a segment as it does after a crash. */
+    private void abandon(Segment segment) throws IOException {
+        close();
+        current = null;
+        state.rollNext(true);
+        if (segment.number() > lastNumber) {
+            segment.retire();
+            space.discard(segment.file().path());
+        }
+    }
+
+    private void reserve(Segment segment, int recordBytes) throws IOException {
+        try {
+            if (segment.number() > lastNumber) {
+                Shortage.requireDescriptors();
+            }
+            space.reserve(segment.file().path(), segment.endPosition(), recordBytes);
+        } catch (DiskFullException full) {
+            housekeeping.catchUp();
+            throw full;
+        } catch (IOException e) {
+            throw state.refuseOrFail("failed to allocate disk space for segment " + segment.number(), e);
+        }
+    }
+
+    private void begin(SegmentWriter to, int number) throws IOException {
+        Files.deleteIfExists(place.files().checkpoint(number));
+        Files.deleteIfExists(place.files().foldOf(number));
+        if (housekeeping.takeListingStale()) {
+            MappedReads.run(to::refresh);
+        }
+    }
+
+    /** Publishes a new segment and seals the previous one. */
+    private void show(Segment segment) {
+        SegmentSpan last = state.view().last();
+        if (last == null || last.segment() != segment) {
+            state.structure().lock();
+            try {
+                showNew(segment, last);
+            } finally {
+                state.structure().unlock();
+            }
+        }
+    }
+
+    private void showNew(Segment segment, @Nullable SegmentSpan last) {
+        state.append(state.view().withSegment(segment));
+        if (last != null) {
+            housekeeping.seal(last.segment());
+        }
+        housekeeping.catchUp();
+        checkpointPosition = 0;
+    }
+
+    /** Applies from the next record on. */
+    public void configure(LogConfig changed) {
+        config = changed;
+    }
+
+    private void prepareNext(Segment segment) {
+        boolean nearEnd = segment.batchBytes() > config.segmentBytes() - config.segmentBytes() / 4;
+        if (nearEnd && preparedAfter != segment.number()) {
+            preparedAfter = segment.number();
+            space.prepare(place.files().segment(segment.number() + 1), config.segmentBytes());
+        }
+    }
+
+    private void checkpointWhenDue(Segment segment) {
+        if (segment.endPosition() - checkpointPosition >= CHECKPOINT_BYTES) {
+            checkpointPosition = segment.endPosition();
+            housekeeping.checkpoint(segment);
+        }
+    }
+
+    /** Checkpoints the open segment, so that the next open need not scan it. */
+    public void checkpoint() {
+        if (current != null) {
+            housekeeping.checkpoint(current);
+        }
+    }
+
+    /** Waits for background allocation, which would fail once the directory is deleted. */
+    public void awaitPreallocation() {
+        space.await();
+    }
+
+    /** Closes the files until the next record. */
+    public void rest() throws IOException {
+        close();
+        preparedAfter = -1;
+        space.rest();
+    }
+
+    @Override
+    public void close() {
+        try {
+            if (writer != null) {
+                MappedReads.run(writer::close);
+            }
+        } catch (IOException unreadable) {
+            state.fail("failed to close the Chronicle queue", unreadable);
+        }
+        writer = null;
+    }
+}

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.runtime.internal.coordinator;
+
+import io.tidemark.metadata.client.MetadataClient;
+import io.tidemark.metadata.command.BalancerCommands;
+import io.tidemark.metadata.command.ClusterCommand;
+import io.tidemark.metadata.command.ClusterCommand.ConfigChange;
+import io.tidemark.metadata.command.ClusterCommand.ReplicaChange;
+import io.tidemark.metadata.image.BrokerImage;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.TopicImage;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates a coordinators' topic, and adds replicas to it as brokers join, up to its configured replication factor. Each
+ * broker reassigns the partitions that it leads. Only {@link #create} is thread-safe.
+ */
+public final class CoordinatorTopic {
+    private static final Logger LOG = LoggerFactory.getLogger(CoordinatorTopic.class);
+    private static final String MIN_ISR = "min.insync.replicas";
+    private static final long CHECK_INTERVAL_MS = 250;
+    private static final long SUBMIT_TIMEOUT_MS = 10_000;
+
+    private final String name;
+    private final AtomicBoolean isCreating = new AtomicBoolean();
+    private final MetadataClient metadata;
+    private final int brokerId;
+    private final int replicationFactor;
+    private long nextCheckMs = Long.MIN_VALUE;
+    private volatile boolean inFlight;
+
+    public CoordinatorTopic(String name, MetadataClient metadata, int brokerId, int replicationFactor) {
+        this.name = name;
+        this.metadata = metadata;
+        this.brokerId = brokerId;
+        this.replicationFactor = replicationFactor;
+    }
+
+    /** Asks the controller to create the topic, unless it exists. */
+    public void create(Function<ClusterImage, ClusterCommand.CreateTopic> command) {
+        ClusterImage image = metadata.image();
+        // A starting node has no metadata yet, and would size the topic for a single broker.
+        if (!image.brokers().containsKey(brokerId)
+                || image.topic(name) != null
+                || !isCreating.compareAndSet(false, true)) {
+            return;
+        }
+        ClusterCommand.CreateTopic creation = command.apply(image);
+        LOG.info(
+                "Creating topic {} with {} partitions of {} replicas",
+                name,
+                creation.partitionCount(),
+                creation.replicationFactor());
+        metadata.submit(creation, SUBMIT_TIMEOUT_MS).whenComplete((answer, failure) -> {
+            isCreating.set(false);
+            if (answer == null || !answer.isOk()) {
+                LOG.info("Failed to create topic {}: {}", name, answer == null ? failure : answer.message());
+            }
+        });
+    }
+
+    /** Submits the next step, if there is one. A step that fails is planned again by a later call. */
+    public void tick(long nowMs) {
+        if (inFlight || nowMs < nextCheckMs) {
+            return;
+        }
+        nextCheckMs = nowMs + CHECK_INTERVAL_MS;
+        ClusterCommand step = nextStep(metadata.image());
+        if (step != null) {
+            inFlight = true;
+            metadata.submit(step, SUBMIT_TIMEOUT_MS).whenComplete((answer, failure) -> {
+                inFlight = false;
+                if (answer != null && answer.isOk()) {
+                    LOG.info("Growing {} towards its replication factor of {}", name, replicationFactor);
+                }
+            });
+        }
+    }
+
+    private @Nullable ClusterCommand nextStep(ClusterImage image) {
+        TopicImage topic = image.topic(name);
+        if (topic == null) {
+            return null;
+        }
+        List<ReplicaChange> changes = new ArrayList<>();
+        for (int number = 0; number < topic.partitions().size(); number++) {
+            PartitionImage partition = topic.partitions().get(number);
+            List<Integer> target = mayGrow(partition) ? grown(image, partition, number) : partition.replicas();
+            if (target.size() > partition.replicas().size()) {
+                changes.add(new ReplicaChange(new PartitionKey(topic.topicId(), number), target));
+            }
+        }
+        if (changes.isEmpty()) {
+            return null;
+        }
+        return hasSingleReplicaMinimum(topic)
+                ? new ClusterCommand.AlterConfigs(List.of(new ConfigChange(topic.topicId(), MIN_ISR, null)))
+                : new ClusterCommand.ReassignPartitions(changes);
+    }
+
+    /** A running reassignment is left alone, and a new one could not complete while a replica is out of sync. */
+    private boolean mayGrow(PartitionImage partition) {
+        return partition.leader() == brokerId
+                && partition.replicas().size() < replicationFactor
+                && partition.adding().isEmpty()
+                && partition.removing().isEmpty()
+                && partition.isr().containsAll(partition.replicas());
+    }
+
+    /** Earlier releases stored min.insync.replicas=1 with an offsets topic that they created on a single broker. */
+    private static boolean hasSingleReplicaMinimum(TopicImage topic) {
+        return "1".equals(topic.configs().get(MIN_ISR))
+                && topic.partitions().stream().allMatch(each -> each.replicas().size() == 1);
+    }
+
+    /** Prefers racks that the partition does not use yet; the partition number spreads ties over the brokers. */
+    private List<Integer> grown(ClusterImage image, PartitionImage partition, int number) {
+        List<Integer> target = new ArrayList<>(partition.replicas());
+        List<String> usedRacks = new ArrayList<>();
+        List<BrokerImage> candidates = new ArrayList<>();
+        for (BrokerImage broker : image.brokers().values()) {
+            if (target.contains(broker.brokerId())) {
+                usedRacks.add(broker.rack());
+            } else if (broker.takesLeaders() && !BalancerCommands.isDecommissioned(image, broker.brokerId())) {
+                candidates.add(broker);
+            }
+        }
+        Collections.rotate(candidates, -number);
+        while (target.size() < replicationFactor && !candidates.isEmpty()) {
+            BrokerImage next = Collections.min(
+                    candidates, Comparator.comparingInt(broker -> Collections.frequency(usedRacks, broker.rack())));
+            candidates.remove(next);
+            usedRacks.add(next.rack());
+            target.add(next.brokerId());
+        }
+        return target;
+    }
+}

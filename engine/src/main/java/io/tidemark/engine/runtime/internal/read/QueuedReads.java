@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.runtime.internal.read;
+
+import io.tidemark.engine.runtime.Reply;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reads of one partition that wait for a log thread. A cancelled fetch has returned its memory budget, so the executor's
+ * queue must neither keep its request reachable nor read for it. Thread-safe.
+ */
+public final class QueuedReads {
+    private final Executor threads;
+    private final Map<Reply, AtomicReference<@Nullable Runnable>> waiting = new ConcurrentHashMap<>(1);
+
+    public QueuedReads(Executor threads) {
+        this.threads = threads;
+    }
+
+    public void submit(Reply reply, Runnable read) {
+        AtomicReference<@Nullable Runnable> slot = new AtomicReference<>(() -> {
+            waiting.remove(reply);
+            read.run();
+        });
+        waiting.put(reply, slot);
+        threads.execute(() -> {
+            Runnable wanted = slot.get();
+            if (wanted != null) {
+                wanted.run();
+            }
+        });
+    }
+
+    /** Drops the read for this reply, unless it has started. */
+    public void cancel(Reply reply) {
+        AtomicReference<@Nullable Runnable> slot = waiting.remove(reply);
+        if (slot != null) {
+            slot.set(null);
+        }
+    }
+}

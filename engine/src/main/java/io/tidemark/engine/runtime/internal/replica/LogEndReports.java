@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.runtime.internal.replica;
+
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.PartitionKey;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports this broker's log ends for leaderless partitions, so that the controller elects the most complete log: among
+ * the eligible leader replicas after unclean stops, or among the last known ones when none is left (KIP-966).
+ * Thread-safe.
+ */
+public final class LogEndReports implements Runnable {
+    private final int brokerId;
+    private final Sender sender;
+    private final SortedMap<PartitionKey, LogEnd> gathered = new TreeMap<>();
+
+    /**
+     * What a log holds.
+     *
+     * @param lastEpoch leader epoch of the last record; -1 for an empty log
+     * @param logEndOffset offset after the last record
+     */
+    public record LogEnd(int lastEpoch, long logEndOffset) {}
+
+    /** Carries the reports to the controller; does not block. */
+    @FunctionalInterface
+    public interface Sender {
+        /** Sends the log end offsets. They are resent until the metadata image shows the result. */
+        void send(SortedMap<PartitionKey, LogEnd> ends);
+    }
+
+    public LogEndReports(int brokerId, Sender sender) {
+        this.brokerId = brokerId;
+        this.sender = sender;
+    }
+
+    /** Whether the controller is waiting for this broker's log end of the partition. */
+    public boolean isWanted(ClusterImage image, PartitionKey key) {
+        @Nullable PartitionImage partition = image.partition(key);
+        return partition != null
+                && (isCompared(partition)
+                        || (partition.lacksEligible()
+                                && partition.lastKnownElr().contains(brokerId)));
+    }
+
+    /** Whether this broker's log is one of those that the controller compares after unclean stops. */
+    public boolean isCompared(PartitionImage partition) {
+        return partition.awaitsLogComparison() && partition.elr().contains(brokerId);
+    }
+
+    public synchronized void add(PartitionKey key, LogEnd end) {
+        gathered.put(key, end);
+    }
+
+    @Override
+    public void run() {
+        SortedMap<PartitionKey, LogEnd> ends;
+        synchronized (this) {
+            ends = new TreeMap<>(gathered);
+            gathered.clear();
+        }
+        if (!ends.isEmpty()) {
+            sender.send(ends);
+        }
+    }
+}

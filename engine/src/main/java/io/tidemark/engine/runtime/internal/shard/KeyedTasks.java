@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.runtime.internal.shard;
+
+import io.tidemark.metadata.image.PartitionKey;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs blocking tasks in order per partition, and in parallel across partitions. Thread-safe. */
+public final class KeyedTasks {
+    private static final Logger LOG = LoggerFactory.getLogger(KeyedTasks.class);
+
+    private final Executor threads;
+    private final Map<PartitionKey, CompletableFuture<Void>> tails = new ConcurrentHashMap<>();
+
+    public KeyedTasks(Executor threads) {
+        this.threads = threads;
+    }
+
+    /** Runs the work after everything asked for this partition before. */
+    public void run(PartitionKey key, Runnable work) {
+        runAfter(key, () -> CompletableFuture.completedFuture(null), unused -> work.run());
+    }
+
+    /** Starts the first part after everything asked before, and the work with its result. */
+    public <T> void runAfter(
+            PartitionKey key, Supplier<CompletableFuture<T>> first, java.util.function.Consumer<? super T> work) {
+        tails.compute(key, (unused, tail) -> {
+            CompletableFuture<Void> start = tail == null ? CompletableFuture.completedFuture(null) : tail;
+            return start.thenCompose(done -> first.get())
+                    .thenAcceptAsync(work, threads)
+                    .exceptionally(failure -> {
+                        // Metadata can still arrive after a shutdown has stopped the threads.
+                        if (!(failure.getCause() instanceof RejectedExecutionException)) {
+                            LOG.error("Failed to open, close or delete the log of {}", key, failure);
+                        }
+                        return null;
+                    });
+        });
+    }
+
+    /** Completes when everything asked for so far is done. */
+    public CompletableFuture<Void> idle() {
+        return CompletableFuture.allOf(tails.values().toArray(CompletableFuture[]::new));
+    }
+}

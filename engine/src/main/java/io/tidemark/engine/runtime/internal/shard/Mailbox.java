@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.runtime.internal.shard;
+
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A shard's input, in two queues. The request queue is bounded and rejects when full. The internal queue (completions,
+ * replica traffic, metadata) never rejects; it is bounded because each sender limits its work in flight. Any thread may
+ * add; one thread at a time takes.
+ */
+public final class Mailbox {
+    @FunctionalInterface
+    public interface Task {
+        void run(long nowMs);
+    }
+
+    private final int requestCapacity;
+    private final AtomicInteger requestCount = new AtomicInteger();
+    private final ConcurrentLinkedQueue<Task> requests = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<Task> inner = new ConcurrentLinkedQueue<>();
+
+    public Mailbox(int requestCapacity) {
+        this.requestCapacity = requestCapacity;
+    }
+
+    /** False when the lane is full. */
+    public boolean offerRequest(Task task) {
+        if (requestCount.incrementAndGet() > requestCapacity) {
+            requestCount.decrementAndGet();
+            return false;
+        }
+        requests.add(task);
+        return true;
+    }
+
+    public void putInner(Task task) {
+        inner.add(task);
+    }
+
+    public @Nullable Task pollInner() {
+        return inner.poll();
+    }
+
+    public @Nullable Task pollRequest() {
+        Task task = requests.poll();
+        if (task != null) {
+            requestCount.decrementAndGet();
+        }
+        return task;
+    }
+
+    public boolean isEmpty() {
+        return inner.isEmpty() && requests.isEmpty();
+    }
+
+    public int requestCount() {
+        return requestCount.get();
+    }
+}

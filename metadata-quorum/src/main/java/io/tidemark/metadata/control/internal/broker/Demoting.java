@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.metadata.control.internal.broker;
+
+import io.tidemark.metadata.command.CommandContext;
+import io.tidemark.metadata.command.SetDemotion;
+import io.tidemark.metadata.control.Decision;
+import io.tidemark.metadata.control.internal.draft.BrokerIds;
+import io.tidemark.metadata.control.internal.draft.ClusterDraft;
+import io.tidemark.metadata.control.internal.draft.Incarnations;
+import io.tidemark.metadata.control.internal.draft.PartitionDraft;
+import io.tidemark.metadata.control.internal.election.ElrRules;
+import io.tidemark.metadata.control.internal.election.LeaderElection;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.Demotion;
+import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.RecoveryState;
+import java.util.List;
+
+/**
+ * Applies a demotion to the broker's partitions without making any of them less available: leadership moves only to a
+ * working replica that holds every committed record, and the ISR never drops below its minimum.
+ */
+public final class Demoting {
+    private Demoting() {}
+
+    public static Decision decide(ClusterDraft cluster, SetDemotion command) {
+        if (Incarnations.current(cluster, command.broker()) == null) {
+            return Incarnations.refuse(cluster, command.broker());
+        }
+        int brokerId = command.broker().brokerId();
+        Demotion demotion = command.demotion();
+        if (demotion == null) {
+            cluster.remove(Demotion.TABLE, brokerId);
+        } else {
+            cluster.put(Demotion.TABLE, demotion.toRow(brokerId));
+            enforce(cluster, brokerId, demotion);
+        }
+        return cluster.done();
+    }
+
+    /** Whether applying the broker's current demotion again would move a leader or shrink an ISR. */
+    static boolean wouldChangePartitions(ClusterImage image, int brokerId) {
+        Demotion demotion = Demotion.of(image, brokerId);
+        if (demotion == null) {
+            return false;
+        }
+        ClusterDraft trial = new ClusterDraft(image, new CommandContext(image.index() + 1, 0, 0, 0));
+        enforce(trial, brokerId, demotion);
+        return trial.done().delta() != null;
+    }
+
+    private static void enforce(ClusterDraft cluster, int brokerId, Demotion demotion) {
+        if (!demotion.isFailing()) {
+            return;
+        }
+        cluster.forEachPartition((key, partition) -> {
+            if (!partition.isr().contains(brokerId)
+                    || !partition.hasLeader()
+                    || partition.recovery() != RecoveryState.RECOVERED) {
+                return;
+            }
+            PartitionDraft draft =
+                    partition.leader() == brokerId ? handOver(cluster, partition) : new PartitionDraft(partition);
+            if (!demotion.canReplicate() && draft.leader != brokerId && draft.isr.size() > draft.minIsr) {
+                ElrRules.changeIsr(draft, BrokerIds.without(draft.isr, List.of(brokerId)), List.of());
+            }
+            cluster.put(key, draft);
+        });
+    }
+
+    private static PartitionDraft handOver(ClusterDraft cluster, PartitionImage partition) {
+        PartitionDraft draft = new PartitionDraft(partition);
+        if (partition.isr().size() == 1) {
+            // An unreachable leader may already have dropped its healthy followers, which are then in the ELR.
+            ElrRules.changeIsr(draft, List.of(), List.of());
+        }
+        return LeaderElection.electSuccessor(cluster, draft) && !cluster.isFailing(draft.leader)
+                ? draft
+                : new PartitionDraft(partition);
+    }
+}
