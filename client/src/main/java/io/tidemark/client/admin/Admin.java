@@ -23,6 +23,7 @@ import io.tidemark.v1.QuorumVoter;
 import io.tidemark.v1.Reassignment;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicLifetimes;
 import io.tidemark.v1.TopicListing;
 import io.tidemark.v1.TopicStatus;
 import java.util.List;
@@ -84,6 +85,14 @@ public interface Admin extends AutoCloseable {
 
     /** Deleted topics that can still be restored, ordered by the end of their grace period. */
     List<TopicListing> listDeletedTopics();
+
+    /**
+     * The topics that were created or deleted at or after a time, in epoch milliseconds. A cluster records them from feature
+     * level 11, and the result says for which times deletions are unknown.
+     */
+    default TopicLifetimes listTopicLifetimes(long sinceMs) {
+        return TopicCalls.UNRECORDED;
+    }
 
     /** Describes topics; all when no name is given. */
     List<TopicDescription> describeTopics(List<String> names);

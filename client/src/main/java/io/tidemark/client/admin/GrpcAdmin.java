@@ -46,6 +46,7 @@ import io.tidemark.v1.QuorumVoter;
 import io.tidemark.v1.Reassignment;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicLifetimes;
 import io.tidemark.v1.TopicListing;
 import io.tidemark.v1.TopicStatus;
 import io.tidemark.v1.UnregisterBrokerRequest;
@@ -117,6 +118,11 @@ final class GrpcAdmin implements Admin {
     @Override
     public List<TopicListing> listDeletedTopics() {
         return topics.listDeletedTopics();
+    }
+
+    @Override
+    public TopicLifetimes listTopicLifetimes(long sinceMs) {
+        return topics.listLifetimes(sinceMs);
     }
 
     @Override

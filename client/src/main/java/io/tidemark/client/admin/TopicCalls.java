@@ -27,6 +27,7 @@ import io.tidemark.v1.ListTopicsRequest;
 import io.tidemark.v1.ListTopicsResponse;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicLifetimes;
 import io.tidemark.v1.TopicListing;
 import io.tidemark.v1.TopicStateServiceGrpc;
 import io.tidemark.v1.TopicStatus;
@@ -39,6 +40,9 @@ import java.util.function.Function;
 
 /** The calls of {@link Admin} on topics and their configs. */
 final class TopicCalls {
+    static final TopicLifetimes UNRECORDED =
+            TopicLifetimes.newBuilder().setUnrecordedUntilMs(Long.MAX_VALUE).build();
+
     private final AnyNodeCalls calls;
     private final int timeoutMs;
 
@@ -127,6 +131,18 @@ final class TopicCalls {
 
     List<TopicListing> listDeletedTopics() {
         return listTopics(ListTopicsRequest.newBuilder().setDeleted(true).build());
+    }
+
+    TopicLifetimes listLifetimes(long sinceMs) {
+        ListTopicsRequest request =
+                ListTopicsRequest.newBuilder().setLifetimesSinceMs(sinceMs).build();
+        ListTopicsResponse response = ask(
+                        "list topic lifetimes",
+                        AdminServiceGrpc.getListTopicsMethod(),
+                        request,
+                        ListTopicsResponse::getError)
+                .value();
+        return response.hasLifetimes() ? response.getLifetimes() : UNRECORDED;
     }
 
     private List<TopicListing> listTopics(ListTopicsRequest request) {

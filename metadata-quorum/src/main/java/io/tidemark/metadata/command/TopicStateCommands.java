@@ -4,6 +4,7 @@ package io.tidemark.metadata.command;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
+import io.tidemark.metadata.image.internal.Lifetimes;
 import io.tidemark.metadata.image.internal.OwnedNames;
 import io.tidemark.v1.AlterTopics;
 import io.tidemark.v1.ChangeMirror;
@@ -67,7 +68,10 @@ public final class TopicStateCommands {
                     MirrorCuts.TABLE,
                     MirrorCuts.VOIDS,
                     OwnedNames.KEPT,
-                    OwnedNames.FENCES);
+                    OwnedNames.FENCES,
+                    Lifetimes.LIVE,
+                    Lifetimes.DELETED,
+                    Lifetimes.LIMITS);
 
     private TopicStateCommands() {}
 

@@ -109,7 +109,8 @@ public final class ClusterController {
                             + ", but the cluster is at level " + image.featureLevel()
                             + "; run `tidemark features upgrade` first");
         }
-        return NameOwnership.enforce(draft, command, applyRule(draft, command));
+        return LifetimeRecording.complete(
+                draft, command, NameOwnership.enforce(draft, command, applyRule(draft, command)));
     }
 
     static Decision applyRule(ClusterDraft draft, ClusterCommand command) {

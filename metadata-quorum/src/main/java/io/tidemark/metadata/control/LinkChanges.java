@@ -8,6 +8,7 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_PROMOTING;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
 
 import io.tidemark.metadata.command.TopicStateCommands;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.TopicStates;
@@ -47,12 +48,13 @@ final class LinkChanges {
         }
         if (change.hasLink()) {
             long created = change.getLink().getCreatedVersion();
-            cluster.put(
-                    MirrorLinks.TABLE,
-                    change.getLink().toBuilder()
-                            .setVersion(cluster.index())
-                            .setCreatedVersion(created == 0 ? cluster.index() : created)
-                            .build());
+            MirrorLink.Builder link = change.getLink().toBuilder()
+                    .setVersion(cluster.index())
+                    .setCreatedVersion(created == 0 ? cluster.index() : created);
+            if (created == 0 && cluster.before().featureLevel() >= FeatureLevel.TOPIC_LIFETIMES) {
+                link.setCreatedMs(cluster.timeMs());
+            }
+            cluster.put(MirrorLinks.TABLE, link.build());
         }
         if (change.hasReport()) {
             cluster.put(

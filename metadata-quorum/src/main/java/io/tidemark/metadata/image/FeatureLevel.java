@@ -86,6 +86,12 @@ public final class FeatureLevel {
     /** A link's report says when the source confirmed the deletion of a topic. */
     public static final int DATED_DELETIONS = 11;
 
+    /** The quorum records when topics and links are created, and when topics are deleted. */
+    public static final int TOPIC_LIFETIMES = 11;
+
+    /** A link's cut has the log ends that it needs. */
+    public static final int CUT_ENDS = 11;
+
     /** The highest level that this software supports. */
     public static final int LATEST = OWNED_NAMES;
 

@@ -19,6 +19,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.TopicStates;
+import io.tidemark.metadata.image.internal.Lifetimes;
 import io.tidemark.v1.CreatePartitionsRequest;
 import io.tidemark.v1.CreatePartitionsResponse;
 import io.tidemark.v1.CreateTopicRequest;
@@ -223,6 +224,12 @@ public final class TopicRequests {
                     .build();
         }
         ClusterImage image = backend.metadata().image();
+        if (request.hasLifetimesSinceMs()) {
+            return ListTopicsResponse.newBuilder()
+                    .setLifetimes(
+                            Lifetimes.since(image, request.getLifetimesSinceMs(), name -> isVisible(context, name)))
+                    .build();
+        }
         Stream<TopicImage> listed = request.getDeleted()
                 ? TopicChanges.deleted(image).stream()
                 : image.topicIds().values().stream()

@@ -16,6 +16,7 @@ import io.tidemark.v1.MirrorSpec;
 import io.tidemark.v1.TopicStatus;
 import io.tidemark.wire.ReservedNames;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,9 @@ public final class OwnedNames {
     /** The fences of other clusters' links, by {@link #holder}. */
     public static final Table<String, MirrorNameFence> FENCES =
             Table.of("mirror_name_fences", MirrorNameFence.parser(), OwnedNames::holder);
+
+    /** The names that drills generate. A user's topic can have the same prefix. */
+    private static final Pattern DRILL_NAME = Pattern.compile(ReservedNames.DRILL_PREFIX + "[0-9a-f]{12}");
 
     private OwnedNames() {}
 
@@ -161,7 +165,7 @@ public final class OwnedNames {
     public static boolean isExempt(String name) {
         return name.equals(ReservedNames.OFFSETS_TOPIC)
                 || name.equals(ReservedNames.TRANSACTION_TOPIC)
-                || name.startsWith(ReservedNames.DRILL_PREFIX);
+                || DRILL_NAME.matcher(name).matches();
     }
 
     private static boolean selects(String prefix, List<String> topics, List<String> excluded, String name) {
