@@ -51,6 +51,8 @@ final class TimelineDraft {
     /** Negative while no transaction has been seen. */
     private long latenessMs;
 
+    private @Nullable Long lastLateMs;
+
     TimelineDraft(Timeline timeline) {
         origin = timeline;
         gaps = new GapList(timeline.gaps());
@@ -81,6 +83,9 @@ final class TimelineDraft {
         sharedUntilMs = seen == null ? 0 : seen.sharedUntilMs();
         forked = seen != null && seen.forked();
         latenessMs = seen == null ? -1 : seen.latenessMs();
+        if (seen != null && latenessMs > CommitTimes.CLOCK_ERROR_MS) {
+            lastLateMs = Objects.requireNonNullElse(seen.lastLateMs(), completeUntilMs);
+        }
     }
 
     /** Release 0.2.0 stored no mark. A response with an exact arrival time is complete until just before that time. */
@@ -234,6 +239,9 @@ final class TimelineDraft {
     private void noteCommit(long commitMs, long arrivalMs) {
         if (commitMs > 0) {
             latenessMs = Math.max(latenessMs, Math.max(0, arrivalMs - commitMs));
+            if (arrivalMs - commitMs > CommitTimes.CLOCK_ERROR_MS) {
+                lastLateMs = arrivalMs;
+            }
         }
     }
 
@@ -281,7 +289,8 @@ final class TimelineDraft {
                                 isFiltered,
                                 sharedUntilMs,
                                 forked,
-                                isFiltered ? filtered.toList() : null),
+                                isFiltered ? filtered.toList() : null,
+                                lastLateMs),
                 approximate.toList().isEmpty() ? null : approximate.toList());
         return new Timeline(
                 origin.id(),

@@ -18,13 +18,21 @@ import java.util.function.Predicate;
 /** The topics and timelines of a repository. It holds no chunk entries, so its size does not depend on the data. */
 public final class Catalog {
     private final long listedMs;
+    private final List<MissedTopic> missed;
     private final SortedMap<UUID, TopicHistory> topics = new TreeMap<>();
     private final SortedMap<Integer, Timeline> timelines = new TreeMap<>();
     private final Map<UUID, SortedMap<Integer, List<Timeline>>> partitions = new TreeMap<>();
 
     /** Every partition of every topic needs at least one timeline. */
     public Catalog(long listedMs, Collection<TopicHistory> topics, Collection<Timeline> timelines) {
+        this(listedMs, topics, timelines, List.of());
+    }
+
+    /** A catalog that also knows of topics which its listings lack. */
+    public Catalog(
+            long listedMs, Collection<TopicHistory> topics, Collection<Timeline> timelines, List<MissedTopic> missed) {
         this.listedMs = listedMs;
+        this.missed = List.copyOf(missed);
         topics.forEach(topic -> this.topics.put(topic.id(), topic));
         timelines.forEach(timeline -> this.timelines.put(timeline.id(), timeline));
         for (Timeline timeline : this.timelines.values()) {
@@ -49,6 +57,11 @@ public final class Catalog {
 
     public Optional<TopicHistory> topic(UUID id) {
         return Optional.ofNullable(topics.get(id));
+    }
+
+    /** The times between two listings at which the cluster had other topics than those of the earlier one. */
+    public List<MissedTopic> missed() {
+        return missed;
     }
 
     /** All timelines, by id. */

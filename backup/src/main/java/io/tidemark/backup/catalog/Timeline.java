@@ -102,6 +102,8 @@ public record Timeline(
      * @param forked whether the source may have lost this history. Other partitions can then have records after {@code
      *     sharedUntilMs} from the history that replaced it.
      * @param filteredTimes when {@code filtered} applies; null for all times
+     * @param lastLateMs the arrival time of the last record that was later than clocks may differ; null if there was none, or if an
+     *     older release wrote the timeline
      */
     public record Transactions(
             long latenessMs,
@@ -110,7 +112,19 @@ public record Timeline(
             boolean filtered,
             long sharedUntilMs,
             boolean forked,
-            @Nullable List<Window> filteredTimes) {
+            @Nullable List<Window> filteredTimes,
+            @Nullable Long lastLateMs) {
+        /** Without the time of a late record. */
+        public Transactions(
+                long latenessMs,
+                Map<String, Long> pendingOffsets,
+                List<Window> misdated,
+                boolean filtered,
+                long sharedUntilMs,
+                boolean forked,
+                @Nullable List<Window> filteredTimes) {
+            this(latenessMs, pendingOffsets, misdated, filtered, sharedUntilMs, forked, filteredTimes, null);
+        }
 
         /** Without the times of a filter. */
         public Transactions(

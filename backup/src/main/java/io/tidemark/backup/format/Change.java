@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.format;
 
+import io.tidemark.backup.catalog.MissedTopic;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicHistory;
 import java.util.List;
@@ -20,8 +21,26 @@ public record Change(
         @Nullable Removal removal) {
     public static final Change NONE = new Change(null, null, null);
 
-    /** New data, with the topics and timelines that changed. */
-    public record Append(long listedMs, List<TopicHistory> topics, List<Timeline> timelines, Index index) {}
+    /**
+     * New data, with the topics and timelines that changed.
+     *
+     * @param missed the entries to add to those of earlier commits; null if there are none
+     */
+    public record Append(
+            long listedMs,
+            List<TopicHistory> topics,
+            List<Timeline> timelines,
+            Index index,
+            @Nullable List<MissedTopic> missed) {
+        public Append {
+            missed = missed == null || missed.isEmpty() ? null : List.copyOf(missed);
+        }
+
+        /** Without missed topics. */
+        public Append(long listedMs, List<TopicHistory> topics, List<Timeline> timelines, Index index) {
+            this(listedMs, topics, timelines, index, null);
+        }
+    }
 
     /**
      * The result of a prune.

@@ -10,6 +10,7 @@ import com.google.gson.TypeAdapter;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonWriter;
 import io.tidemark.backup.catalog.Chunk;
+import io.tidemark.backup.catalog.MissedTopic;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.catalog.internal.MergedGaps;
@@ -59,15 +60,20 @@ public final class DocumentCodec {
 
     private static int versionOf(Object document) {
         List<Timeline> timelines = List.of();
+        List<MissedTopic> missed = null;
         Index index = document instanceof Index own ? own : Index.EMPTY;
         if (document instanceof RepositoryState state) {
             timelines = state.timelines();
             index = state.tail();
+            missed = state.missed();
         } else if (document instanceof Commit commit && commit.change().append() != null) {
             timelines = commit.change().append().timelines();
             index = commit.change().append().index();
+            missed = commit.change().append().missed();
         }
-        if (index.interludes() != null || timelines.stream().anyMatch(MergedGaps::existIn)) {
+        boolean lacksTopics =
+                missed != null && missed.stream().anyMatch(each -> each.cause() == MissedTopic.Cause.DELETED);
+        if (lacksTopics || index.interludes() != null || timelines.stream().anyMatch(MergedGaps::existIn)) {
             return Frame.INTERLUDES_VERSION;
         }
         return timelines.stream().anyMatch(Timeline::hasTransactions)

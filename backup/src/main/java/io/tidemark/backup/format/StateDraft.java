@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.format;
 
+import io.tidemark.backup.catalog.MissedTopic;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicHistory;
+import io.tidemark.backup.catalog.internal.MissedTopics;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -19,6 +21,7 @@ final class StateDraft {
     private List<String> indexes;
     private Index tail;
     private List<Change.Retired> retired;
+    private List<MissedTopic> missed;
 
     StateDraft(RepositoryState before) {
         this.before = before;
@@ -28,6 +31,7 @@ final class StateDraft {
         indexes = before.indexes();
         tail = before.tail();
         retired = before.retired();
+        missed = Objects.requireNonNullElse(before.missed(), List.of());
     }
 
     RepositoryState apply(Commit commit, String hash) {
@@ -59,13 +63,17 @@ final class StateDraft {
                 List.copyOf(timelines.values()),
                 indexes,
                 tail,
-                retired);
+                retired,
+                missed);
     }
 
     /** The backup's rows may predate a concurrent prune, whose bounds must not move back. */
     private void append(Change.Append append) {
         listedMs = append.listedMs();
         tail = tail.plus(append.index());
+        if (append.missed() != null) {
+            missed = MissedTopics.plus(missed, append.missed());
+        }
         for (TopicHistory topic : append.topics()) {
             topics.merge(topic.id(), topic, (old, next) -> next.pruned(old.prunedBeforeMs()));
         }
@@ -83,6 +91,14 @@ final class StateDraft {
         indexes = Stream.concat(removal.indexes().stream(), indexes.stream().skip(removal.replacedIndexes()))
                 .toList();
         retired = removal.retired();
+        long prunedMs = topics.values().stream()
+                .mapToLong(TopicHistory::prunedBeforeMs)
+                .min()
+                .orElse(0);
+        missed = missed.stream()
+                .filter(each -> each.times().lastMs() >= prunedMs
+                        && (each.id() == null || !removal.topics().contains(each.id())))
+                .toList();
     }
 
     private Timeline pruned(Timeline timeline, long startOffset) {

@@ -48,7 +48,7 @@ final class InterludeSearch {
             timelines.add(MergedGaps.split(timeline, found.getOrDefault(timeline.id(), List.of()))
                     .pruned(0, stored.topic(timeline.topicId()).orElseThrow().prunedBeforeMs()));
         }
-        return new Catalog(state.listedMs(), state.topics(), timelines);
+        return new Catalog(state.listedMs(), state.topics(), timelines, stored.missed());
     }
 
     private void read(Storage storage, List<String> indexes) {

@@ -140,7 +140,8 @@ final class Repairer {
                 old.timelines(),
                 old.indexes(),
                 old.tail(),
-                old.retired());
+                old.retired(),
+                old.missed());
         String key = Layout.checkpoint(number);
         lostHistory = true;
         act(

@@ -2,6 +2,7 @@
 package io.tidemark.backup.run;
 
 import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.format.Author;
 import io.tidemark.backup.format.Layout;
@@ -105,6 +106,7 @@ public final class Backup implements AutoCloseable {
                 }
                 if (continuously) {
                     loop.follow();
+                    reportUnmatched(loop.catalog());
                 } else {
                     loop.runOnce();
                 }
@@ -137,16 +139,13 @@ public final class Backup implements AutoCloseable {
     }
 
     private void checkSelection(Collection<TopicSettings> topics, boolean hidesGroups, boolean continuously) {
-        List<Pattern> unmatched = options.topics.stream()
-                .filter(pattern -> topics.stream()
-                        .noneMatch(topic -> pattern.matcher(topic.name()).matches()))
-                .toList();
-        for (Pattern pattern : unmatched) {
-            String message = "No topic matches '" + pattern
-                    + "'. The filter is a regular expression for the whole name, such as 'orders.*'.";
+        List<String> names = topics.stream().map(TopicSettings::name).toList();
+        boolean selectsAny = names.stream().anyMatch(options::selectsRecords);
+        for (Pattern pattern : selectsAny ? unmatched(names) : options.topics) {
+            String message = noMatch(pattern);
             if (continuously) {
                 options.listener.onWarning(message);
-            } else if (unmatched.size() < options.topics.size()) {
+            } else if (selectsAny) {
                 options.listener.onOmission(message);
             } else {
                 throw new BackupException(BackupException.Kind.REFUSED, message);
@@ -156,6 +155,26 @@ public final class Backup implements AutoCloseable {
             options.listener.onOmission("Group offsets are not backed up: that needs Read on the topic "
                     + TopicSettings.GROUP_OFFSETS + ". Grant it, or pass --allow-hidden-groups.");
         }
+    }
+
+    /** A continuous backup may start before its topics exist, so only its end shows that a pattern has never matched. */
+    private void reportUnmatched(Catalog catalog) {
+        List<String> names = catalog.topics().stream()
+                .flatMap(topic -> topic.versions().stream())
+                .map(version -> version.settings().name())
+                .toList();
+        unmatched(names).forEach(pattern -> options.listener.onOmission(noMatch(pattern)));
+    }
+
+    private List<Pattern> unmatched(List<String> names) {
+        return options.topics.stream()
+                .filter(pattern -> names.stream().noneMatch(pattern.asMatchPredicate()))
+                .toList();
+    }
+
+    private static String noMatch(Pattern pattern) {
+        return "No topic matches '" + pattern
+                + "'. The filter is a regular expression for the whole name, such as 'orders.*'.";
     }
 
     private void reportExclusions(Collection<TopicSettings> topics) {

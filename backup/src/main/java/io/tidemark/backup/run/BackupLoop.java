@@ -4,9 +4,12 @@ package io.tidemark.backup.run;
 import io.tidemark.backup.capture.Capture;
 import io.tidemark.backup.capture.PartitionCapture;
 import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.catalog.Catalog;
+import io.tidemark.backup.catalog.MissedTopic;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.catalog.Window;
+import io.tidemark.backup.catalog.internal.MissedTopics;
 import io.tidemark.backup.format.Author;
 import io.tidemark.backup.repository.AclHistory;
 import io.tidemark.backup.source.BackupSource;
@@ -22,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +69,10 @@ final class BackupLoop implements AutoCloseable {
         this.acls = recorder.writer().acls();
         this.hidden = new HiddenTopics(source, options);
         this.queue = new ReadQueue(source, new ReadThrottle(options.bytesPerSecond, progressedMs));
+    }
+
+    Catalog catalog() {
+        return capture.catalog();
     }
 
     void onGroupsHidden() {
@@ -197,24 +205,37 @@ final class BackupLoop implements AutoCloseable {
 
     /** Commits even if the cluster is down, which shows other processes that this one is alive. */
     private void listAndCommit() {
+        List<MissedTopic> missed = List.of();
         try {
             long beforeMs = source.nowMs();
             Map<UUID, TopicSettings> topics = source.topics();
             long afterMs = source.nowMs();
             requireVisible(topics.keySet());
             requireSameHistory(topics.keySet());
+            List<MissedTopic> found = findMissed(topics, afterMs);
             topics = hidden.onListing(capture.catalog(), topics);
             source.acls().ifPresent(current -> acls.save(beforeMs, current));
             capture.setMergesGaps(source.allowsMergedGaps());
             capture.onListing(topics, new Window(Math.min(beforeMs, afterMs), afterMs));
+            missed = found;
             listingProblem = null;
             isListingDenied = false;
         } catch (TidemarkException e) {
             listingProblem = "Cannot list the topics: " + e.getMessage();
             isListingDenied = CallFault.isAccessFailure(e.code());
         }
-        recorder.commit(capture);
+        recorder.commit(capture, missed);
         progress.accept(recorder.progress(capture.partitions()));
+    }
+
+    private List<MissedTopic> findMissed(Map<UUID, TopicSettings> listing, long seenMs) {
+        Set<UUID> selected = listing.entrySet().stream()
+                .filter(topic -> options.selects(topic.getValue().name()))
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+        Catalog catalog = capture.catalog();
+        return MissedTopics.find(
+                catalog, selected, source.lifetimes(MissedTopics.sinceMs(catalog)), options::selects, seenMs);
     }
 
     /** A topic that an ACL hides must not count as deleted, because a prune would then remove its backup. */

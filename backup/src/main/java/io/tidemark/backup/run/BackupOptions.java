@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.run;
 
+import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.format.ChunkCompression;
+import io.tidemark.client.admin.DrillTopics;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -100,6 +102,11 @@ public final class BackupOptions {
     boolean selects(String topic) {
         return topics.isEmpty()
                 || topics.stream().anyMatch(pattern -> pattern.matcher(topic).matches());
+    }
+
+    /** Whether it selects a topic whose records a restore can bring back. Group offsets are useless without one. */
+    boolean selectsRecords(String topic) {
+        return selects(topic) && !topic.equals(TopicSettings.GROUP_OFFSETS) && !DrillTopics.isDrillTopic(topic);
     }
 
     private BackupOptions copy(Consumer<BackupOptions> change) {

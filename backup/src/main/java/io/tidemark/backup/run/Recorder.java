@@ -4,13 +4,18 @@ package io.tidemark.backup.run;
 import io.tidemark.backup.capture.Capture;
 import io.tidemark.backup.capture.PartitionCapture;
 import io.tidemark.backup.catalog.ArrivedBatch;
+import io.tidemark.backup.catalog.Catalog;
+import io.tidemark.backup.catalog.MissedTopic;
 import io.tidemark.backup.catalog.Pack;
+import io.tidemark.backup.format.Change;
 import io.tidemark.backup.format.Index;
 import io.tidemark.backup.repository.GroupSnapshotWriter;
 import io.tidemark.backup.repository.RepositoryWriter;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.record.RecordBatch;
+import io.tidemark.text.internal.Names;
 import java.util.List;
+import java.util.Objects;
 
 /** Passes captured batches to the packs, commits them, and keeps the counters. */
 final class Recorder implements Capture.Output, AutoCloseable {
@@ -19,7 +24,7 @@ final class Recorder implements Capture.Output, AutoCloseable {
     private final RepositoryWriter writer;
     private final PackPipeline pipeline;
     private final GroupSnapshotWriter groups;
-    private final BackupListener listener;
+    private final BackupOptions options;
     private final Outages outages;
     private final OpenChunks chunks = new OpenChunks(this::addChunk);
     private boolean joinsReads;
@@ -35,9 +40,9 @@ final class Recorder implements Capture.Output, AutoCloseable {
         this.writer = writer;
         this.pipeline = new PackPipeline(writer, options.compression, outages::deliver);
         this.groups = new GroupSnapshotWriter(writer, options.listener::onWarning);
-        this.listener = options.listener;
+        this.options = options;
         this.outages = outages;
-        this.lastRestorableMs = writer.state().toCatalog().lastRestorableMs().orElse(-1);
+        this.lastRestorableMs = restorableMs(writer.state().toCatalog());
     }
 
     @Override
@@ -72,7 +77,7 @@ final class Recorder implements Capture.Output, AutoCloseable {
 
     @Override
     public void warn(String message) {
-        listener.onWarning(message);
+        options.listener.onWarning(message);
     }
 
     /** Whether a commit is needed to bound the index entries in memory. */
@@ -81,10 +86,15 @@ final class Recorder implements Capture.Output, AutoCloseable {
     }
 
     /** The commit holds the read positions and follows the packs, so a position is never ahead of its data. */
-    void commit(Capture capture) {
+    void commit(Capture capture, List<MissedTopic> missed) {
         chunks.closeAll();
         List<Pack> packs = pipeline.flush();
-        writer.commit(state -> capture.toChange(state, packs));
+        writer.commit(state -> {
+            Change.Append read =
+                    Objects.requireNonNull(capture.toChange(state, packs).append());
+            return Change.of(new Change.Append(read.listedMs(), read.topics(), read.timelines(), read.index(), missed));
+        });
+        warnOfDeleted(missed);
         outages.deliver();
         writer.checkpointIfDue();
         writer.confirm();
@@ -93,7 +103,27 @@ final class Recorder implements Capture.Output, AutoCloseable {
         uncommittedChunks = 0;
         storedBytes += packs.stream().mapToLong(Pack::sizeBytes).sum();
         commits++;
-        lastRestorableMs = capture.catalog().lastRestorableMs().orElse(-1);
+        lastRestorableMs = restorableMs(capture.catalog());
+    }
+
+    /** The group offsets alone must not make a backup whose filter matches nothing look current. */
+    private long restorableMs(Catalog catalog) {
+        return options.topics.isEmpty()
+                        || catalog.topics().stream().anyMatch(topic -> options.selectsRecords(topic.name()))
+                ? catalog.lastRestorableMs().orElse(-1)
+                : -1;
+    }
+
+    private void warnOfDeleted(List<MissedTopic> missed) {
+        List<String> names = missed.stream()
+                .filter(topic -> topic.cause() == MissedTopic.Cause.DELETED)
+                .flatMap(topic -> topic.names().stream())
+                .distinct()
+                .toList();
+        if (!names.isEmpty()) {
+            warn("Topics were deleted before a backup had read them: " + Names.brief(names)
+                    + ". A restore to a time at which they existed lacks them.");
+        }
     }
 
     /** Lets a snapshot of the group offsets complete, unless the run is stopped. */

@@ -5,6 +5,7 @@ import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.client.transfer.ReadSession;
 import io.tidemark.v1.Acl;
+import io.tidemark.v1.TopicLifetimes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -127,6 +128,11 @@ public interface BackupSource extends AutoCloseable {
      */
     default Optional<Set<UUID>> backedUpTopics() {
         return Optional.empty();
+    }
+
+    /** The topics that were created or deleted at or after a time. By default there are none. */
+    default TopicLifetimes lifetimes(long sinceMs) {
+        return TopicLifetimes.getDefaultInstance();
     }
 
     /** One sentence for each kind of thing that the cluster has and that no backup by this user holds, such as passwords. */

@@ -22,6 +22,7 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.PartitionTruncation;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicLifetimes;
 import io.tidemark.v1.TopicListing;
 import io.tidemark.v1.TopicState;
 import io.tidemark.wire.ReservedNames;
@@ -212,6 +213,11 @@ public final class ClusterSource implements BackupSource {
         admin.describeBackups().getStatusesList().forEach(status -> ids.add(TopicIds.of(status.getTopicId())));
         deleted.forEach(topic -> ids.remove(TopicIds.of(topic.getTopicId())));
         return Optional.of(ids);
+    }
+
+    @Override
+    public TopicLifetimes lifetimes(long sinceMs) {
+        return admin.listTopicLifetimes(sinceMs);
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.tidemark.record.RecordView;
 import io.tidemark.v1.GroupOffsetKey;
 import io.tidemark.v1.GroupOffsetValue;
 import io.tidemark.v1.GroupRecordKey;
+import io.tidemark.v1.TopicLifetimes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -41,6 +42,10 @@ final class SourceModel implements BackupSource {
     private final Random random;
     boolean hidesGroups;
     boolean revealsIds;
+
+    /** Null unless the source records the lifetimes of its topics. */
+    TopicLifetimes.@Nullable Builder lifetimes;
+
     Predicate<String> hides = name -> false;
     private long clockMs = 1_800_000_000_000L;
 
@@ -145,6 +150,24 @@ final class SourceModel implements BackupSource {
 
         void delete() {
             topics.remove(id);
+            if (lifetimes != null) {
+                lifetimes.getTopicsBuilderList().stream()
+                        .filter(each ->
+                                each.getDeletedMs() == 0 && each.getTopicId().equals(TopicIds.bytes(id)))
+                        .forEach(each -> each.setDeletedMs(nowMs()));
+            }
+        }
+
+        /** Creates or undeletes it. */
+        void add() {
+            topics.put(id, this);
+            if (lifetimes != null) {
+                lifetimes
+                        .addTopicsBuilder()
+                        .setTopicId(TopicIds.bytes(id))
+                        .addNames(name)
+                        .setCreatedMs(nowMs());
+            }
         }
 
         View view() {
@@ -171,7 +194,7 @@ final class SourceModel implements BackupSource {
         Topic topic = new Topic();
         topic.name = name;
         Stream.generate(Log::new).limit(partitions).forEach(topic.logs::add);
-        topics.put(topic.id, topic);
+        topic.add();
         return topic;
     }
 
@@ -220,6 +243,19 @@ final class SourceModel implements BackupSource {
     @Override
     public Optional<Set<UUID>> backedUpTopics() {
         return revealsIds ? Optional.of(topics.keySet()) : Optional.empty();
+    }
+
+    @Override
+    public TopicLifetimes lifetimes(long sinceMs) {
+        return lifetimes == null
+                ? TopicLifetimes.getDefaultInstance()
+                : lifetimes
+                        .clone()
+                        .clearTopics()
+                        .addAllTopics(lifetimes.getTopicsList().stream()
+                                .filter(each -> Math.max(each.getCreatedMs(), each.getDeletedMs()) >= sinceMs)
+                                .toList())
+                        .build();
     }
 
     @Override

@@ -105,6 +105,15 @@ final class SourceSelection {
                 }
             });
         }
+        UnlistedTopics unlisted = new UnlistedTopics(catalog, options, timeMs);
+        for (TopicHistory topic : unlisted.empty()) {
+            TopicSettings settings = topic.versionAt(timeMs).settings();
+            if (options.selects(settings.name()) && !sources.containsKey(settings.name()) && taken.add(topic.id())) {
+                sources.put(
+                        settings.name(), new Source(topic.id(), settings, catalog.timelinesAt(topic, timeMs), timeMs));
+            }
+        }
+        unlisted.report(sources.keySet(), taken, findings);
         reportOmitted(sources.keySet(), taken, timeMs);
         return List.copyOf(sources.values());
     }

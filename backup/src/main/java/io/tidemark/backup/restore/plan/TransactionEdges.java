@@ -27,6 +27,9 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
     /** A running mirror commits each offset again twice in this time. */
     private static final long MIRRORING_MS = 60_000;
 
+    /** After this long without a late record, a partition is no more likely to get one than any other. */
+    private static final long LATENESS_EXPIRY_MS = 15 * 60_000;
+
     /**
      * Checks the restored topics.
      *
@@ -50,6 +53,11 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
             return;
         }
         checkOtherTopics(sources, otherInputs, timeMs);
+        new UnlistedTopics(catalog, options, timeMs)
+                .unwanted().stream()
+                        .findFirst()
+                        .ifPresent(name -> reportSelection(
+                                sources, "they may also have written to " + name + ", which no backup has read."));
         timelines.forEach(timeline -> checkCommitTimes(timeline, timeMs));
         timelines.forEach(timeline -> checkFork(timeline, timeMs));
         if (options.byRecordTime() || !options.endOffsets().isEmpty()) {
@@ -64,12 +72,19 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
         // Group offsets always arrive after their commit.
         timelines.stream()
                 .filter(timeline -> !offsetLogs.contains(timeline))
-                .filter(timeline -> timeline.latenessMs() > CommitTimes.CLOCK_ERROR_MS)
+                .filter(TransactionEdges::hasLateRecords)
                 .min(Comparator.comparingLong(TransactionEdges::wholeUntilMs))
                 .filter(timeline -> timeMs > wholeUntilMs(timeline))
                 .ifPresent(timeline -> reportTorn("records of " + catalog.nameOf(timeline) + " have arrived up to "
                         + timeline.latenessMs() + " ms after their commit, as when the brokers' clocks differ, so only"
                         + " --to-time " + Times.format(wholeUntilMs(timeline)) + " or earlier avoids this risk."));
+    }
+
+    private static boolean hasLateRecords(Timeline timeline) {
+        Long lastLateMs =
+                Objects.requireNonNull(timeline.resume().transactions()).lastLateMs();
+        return timeline.latenessMs() > CommitTimes.CLOCK_ERROR_MS
+                && (lastLateMs == null || timeline.completeUntilMs() - lastLateMs < LATENESS_EXPIRY_MS);
     }
 
     /** The last time for which the backup has read every record that may have committed by then. */

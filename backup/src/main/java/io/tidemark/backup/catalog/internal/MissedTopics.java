@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.catalog.internal;
+
+import io.tidemark.backup.catalog.Catalog;
+import io.tidemark.backup.catalog.MissedTopic;
+import io.tidemark.backup.catalog.MissedTopic.Cause;
+import io.tidemark.backup.catalog.TopicHistory;
+import io.tidemark.backup.catalog.Window;
+import io.tidemark.v1.TopicLifetime;
+import io.tidemark.v1.TopicLifetimes;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Finds the topics that lived between two listings, and keeps the catalog's list of them bounded. */
+public final class MissedTopics {
+    /** The most entries of one cause, except those of new topics, of which there is at most one for each topic version. */
+    public static final int ENTRIES_MAX = 1_000;
+
+    /** The controller's clock dates a deletion, and the node that lists it may lag. */
+    private static final long OVERLAP_MS = 2_000;
+
+    private MissedTopics() {}
+
+    /** The time from which {@link #find} needs the cluster's lifetimes. */
+    public static long sinceMs(Catalog catalog) {
+        return Math.max(0, catalog.listedMs() - OVERLAP_MS);
+    }
+
+    /**
+     * The entries that a listing adds to a catalog.
+     *
+     * @param listed the selected topics of the listing, which was complete at {@code seenMs}
+     * @param lifetimes read after the listing
+     */
+    public static List<MissedTopic> find(
+            Catalog catalog, Set<UUID> listed, TopicLifetimes lifetimes, Predicate<String> filter, long seenMs) {
+        List<MissedTopic> found = new ArrayList<>();
+        long firstMs = catalog.listedMs() + 1;
+        long prunedMs = catalog.topics().stream()
+                .mapToLong(TopicHistory::prunedBeforeMs)
+                .max()
+                .orElse(0);
+        found.add(unknown(Cause.DELETED, firstMs, lifetimes.getForgottenUntilMs()));
+        found.add(unknown(Cause.UNRECORDED, firstMs, Math.min(seenMs, lifetimes.getUnrecordedUntilMs())));
+        for (TopicLifetime topic : lifetimes.getTopicsList()) {
+            ByteBuffer bytes = topic.getTopicId().asReadOnlyByteBuffer();
+            UUID id = new UUID(bytes.getLong(), bytes.getLong());
+            long deletedMs = topic.getDeletedMs();
+            if (isKnown(catalog, id, deletedMs == 0 ? topic.getCreatedMs() : deletedMs)) {
+                continue;
+            }
+            if (listed.contains(id)) {
+                Window times = new Window(Math.max(firstMs, topic.getCreatedMs()), deletedMs == 0 ? seenMs : deletedMs);
+                found.add(new MissedTopic(Cause.NEW, id, topic.getNamesList(), times));
+            } else if (deletedMs > prunedMs) {
+                Cause cause = topic.getNamesList().stream().anyMatch(filter) ? Cause.DELETED : Cause.UNSELECTED;
+                Window times = new Window(Math.max(sinceMs(catalog), topic.getCreatedMs()), deletedMs);
+                found.add(new MissedTopic(cause, id, topic.getNamesList(), times));
+            }
+        }
+        found.removeIf(
+                missed -> missed.times().lastMs() < Math.max(1, missed.times().firstMs()));
+        return found;
+    }
+
+    /** Appends entries. Beyond the limit, the oldest of a cause become one entry without a name. */
+    public static List<MissedTopic> plus(List<MissedTopic> earlier, List<MissedTopic> later) {
+        List<MissedTopic> kept = new ArrayList<>();
+        for (Cause cause : Cause.values()) {
+            List<MissedTopic> all = Stream.concat(earlier.stream(), later.stream())
+                    .filter(missed -> missed.cause() == cause)
+                    .toList();
+            int excess =
+                    switch (cause) {
+                        case NEW -> 0;
+                        case UNRECORDED -> all.size();
+                        case DELETED, UNSELECTED -> all.size() > ENTRIES_MAX ? all.size() - ENTRIES_MAX + 1 : 0;
+                    };
+            all.stream()
+                    .limit(excess)
+                    .map(MissedTopic::times)
+                    .reduce((one, other) -> new Window(
+                            Math.min(one.firstMs(), other.firstMs()), Math.max(one.lastMs(), other.lastMs())))
+                    .ifPresent(times -> kept.add(unknown(cause, times.firstMs(), times.lastMs())));
+            kept.addAll(all.subList(excess, all.size()));
+        }
+        return kept;
+    }
+
+    /** Whether the catalog already accounts for the lifetime that began or ended at a time. */
+    private static boolean isKnown(Catalog catalog, UUID id, long timeMs) {
+        return catalog.topic(id)
+                        .filter(topic -> !topic.latest().deleted()
+                                || timeMs <= topic.latest().seenMs())
+                        .isPresent()
+                || (timeMs <= catalog.listedMs() + OVERLAP_MS
+                        && catalog.missed().stream()
+                                .anyMatch(missed ->
+                                        id.equals(missed.id()) && missed.times().lastMs() == timeMs));
+    }
+
+    private static MissedTopic unknown(Cause cause, long firstMs, long lastMs) {
+        return new MissedTopic(cause, null, List.of(), new Window(firstMs, lastMs));
+    }
+}
