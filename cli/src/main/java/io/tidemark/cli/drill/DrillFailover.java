@@ -13,6 +13,7 @@ import io.tidemark.cli.trial.FailoverTrial;
 import io.tidemark.cli.trial.TrialPlan;
 import io.tidemark.cli.trial.TrialResult;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.client.admin.DrillTopics;
 import io.tidemark.client.admin.MirrorAdmin;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientSecurity;
@@ -164,7 +165,8 @@ final class DrillFailover implements Callable<Integer> {
         List<MirrorDescription> active = (name == null ? mirrors.list() : List.of(mirrors.describe(name)))
                 .stream()
                         .filter(mirror -> mirror.getLink().getPhase() == MirrorPhase.MIRROR_PHASE_MIRRORING)
-                        .filter(mirror -> !mirror.getLink().getSpec().getName().startsWith(ScratchMirror.PREFIX))
+                        .filter(mirror -> !DrillTopics.isDrillTopic(
+                                mirror.getLink().getSpec().getName()))
                         .toList();
         if (active.isEmpty()) {
             throw CommandException.failed(

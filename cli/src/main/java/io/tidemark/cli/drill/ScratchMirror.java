@@ -17,10 +17,10 @@ import java.util.UUID;
 
 /** The topic, group and link of a failover drill, which share a unique name. They are also deleted on Ctrl-C. */
 final class ScratchMirror implements AutoCloseable {
-    /** Other links do not copy topics with this prefix. */
-    static final String PREFIX = ReservedNames.DRILL_PREFIX;
+    /** Other links do not copy a topic with such a name. */
+    private final String name =
+            ReservedNames.DRILL_PREFIX + UUID.randomUUID().toString().substring(24);
 
-    private final String name = PREFIX + UUID.randomUUID().toString().substring(24);
     private final Session session;
     private final ClientConfig source;
     private final ClientConfig target;

@@ -8,12 +8,19 @@ import io.tidemark.client.admin.MirrorAdmin;
 import io.tidemark.v1.AlterMirrorRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 @Command(
         name = "unfence",
         description = "On an old source, allow writable topics again under the names that another cluster's link has"
                 + " taken over. Read-only topics stay read-only.")
 final class MirrorUnfence extends LinkCommand {
+    @Option(
+            names = "--target-cluster-id",
+            paramLabel = "ID",
+            description = "The cluster that has the link. Required if links of several clusters have this name.")
+    private String clusterId = "";
+
     @Mixin
     private ConsentOptions consent = new ConsentOptions();
 
@@ -31,6 +38,7 @@ final class MirrorUnfence extends LinkCommand {
             mirrors.alter(AlterMirrorRequest.newBuilder()
                     .setName(name)
                     .setLiftNameFences(true)
+                    .setLiftClusterId(clusterId)
                     .build());
         }
         if (output.isJson()) {

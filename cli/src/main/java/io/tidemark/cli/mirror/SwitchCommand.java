@@ -99,7 +99,20 @@ abstract class SwitchCommand extends LinkCommand {
                 MirrorText.tails(terminal, LinkStatus.of(after).tails());
             }
         }
-        return exitCode(request.getKind(), plan, after.getLink());
+        int exitCode = exitCode(request.getKind(), plan, after.getLink());
+        return movedNothing(request.getKind(), after) ? ExitCode.UNHEALTHY : exitCode;
+    }
+
+    /** Warns if a switch that should move writes had no topic. */
+    private boolean movedNothing(MirrorSwitch kind, MirrorDescription after) {
+        boolean nothing = (kind == MirrorSwitch.MIRROR_SWITCH_FAILOVER || kind == MirrorSwitch.MIRROR_SWITCH_SWITCHOVER)
+                && after.getTopicsCount() == 0;
+        if (nothing) {
+            terminal.warn(
+                    "The mirror has no topic here, so no records or group offsets have moved. Check its filters with 'tidemark mirror describe "
+                            + name + "'.");
+        }
+        return nothing;
     }
 
     /** Says what a completed switch has left out. */

@@ -54,7 +54,9 @@ final class AclFollower {
             }
             return true;
         } catch (SourceException | LinkException failure) {
-            report.addProblems(Links.obstacle("ACLs", "not copied: " + failure.getMessage()));
+            report.addProblems(Links.obstacle("ACLs", "not copied: " + failure.getMessage()).toBuilder()
+                    .setKind(MirrorProblemKind.MIRROR_PROBLEM_KIND_ACLS)
+                    .build());
             return false;
         }
     }

@@ -23,6 +23,7 @@ import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.OffsetsAtCut;
 import io.tidemark.mirror.sync.TopicSync;
+import io.tidemark.mirror.sync.cut.internal.CutEnds;
 import io.tidemark.v1.GroupOffsetKey;
 import io.tidemark.v1.GroupOffsetValue;
 import io.tidemark.v1.MirrorCut;
@@ -226,9 +227,7 @@ final class CutFollower implements AutoCloseable {
         }
         move(
                 link,
-                MirrorCut.newBuilder()
-                        .setName(name)
-                        .setTimeMs(timeMs)
+                CutEnds.addTo(MirrorCut.newBuilder().setName(name).setTimeMs(timeMs), image, mirror)
                         .addAllOffsets(changes(stored, due, sync, mirror))
                         .setOffsetsProblem(problem.isEmpty() ? unread : problem)
                         .build(),

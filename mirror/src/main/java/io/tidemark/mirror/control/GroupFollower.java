@@ -19,6 +19,7 @@ import io.tidemark.v1.CommitOffsetsResponse;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionStatus;
+import io.tidemark.v1.MirrorProblemKind;
 import io.tidemark.v1.MirrorReport;
 import io.tidemark.v1.OffsetToCommit;
 import io.tidemark.v1.PartitionCommit;
@@ -128,7 +129,10 @@ final class GroupFollower {
                 if (!work.failure().isEmpty()) {
                     complete = false;
                     report.addProblems(
-                            Links.obstacle(work.groupId(), "the group's offsets are not copied: " + work.failure()));
+                            Links.obstacle(work.groupId(), "the group's offsets are not copied: " + work.failure())
+                                    .toBuilder()
+                                    .setKind(MirrorProblemKind.MIRROR_PROBLEM_KIND_GROUP_OFFSETS)
+                                    .build());
                 } else if (work.usedLocally()) {
                     report.addProblems(
                             Links.problem(

@@ -135,6 +135,9 @@ final class LinkCoordinator implements Runnable {
                 .toList();
         if (report.getOmissionsCount() == 0 && !report.getError().isEmpty()) {
             report.addAllOmissions(stored.getOmissionsList());
+            if (stored.hasUnseen()) {
+                report.setUnseen(stored.getUnseen());
+            }
         }
         MirrorReport next = report.clearProblems().addAllProblems(problems).build();
         if (next.equals(stored) || !link.equals(image.rows(MirrorLinks.TABLE).get(name))) {

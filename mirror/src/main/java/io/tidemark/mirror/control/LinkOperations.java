@@ -152,7 +152,7 @@ final class LinkOperations {
             fences.accept(request.getNameFence());
             return MirrorDescription.getDefaultInstance();
         } else if (request.getLiftNameFences()) {
-            fences.lift(request.getName());
+            fences.lift(request.getName(), request.getLiftClusterId());
             return MirrorDescription.getDefaultInstance();
         }
         ClusterImage image = target.image();

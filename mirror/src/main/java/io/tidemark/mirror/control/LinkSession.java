@@ -23,12 +23,14 @@ import io.tidemark.mirror.sync.Receipts;
 import io.tidemark.mirror.sync.Reversal;
 import io.tidemark.mirror.sync.SwitchoverCheck;
 import io.tidemark.mirror.sync.TopicSync;
+import io.tidemark.mirror.sync.internal.FormerChains;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.MirrorReport;
 import io.tidemark.v1.ReverseMirrorRequest;
+import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +76,7 @@ final class LinkSession implements AutoCloseable {
     private final AclFollower acls;
     private final OmissionSurvey omissions;
     private final Receipts receipts;
+    private final FormerChains chains = new FormerChains();
     private @Nullable SourceControl control;
 
     LinkSession(TargetCluster target, LinkDescriptions descriptions, MirrorLink link, SourceSearch search) {
@@ -122,12 +125,20 @@ final class LinkSession implements AutoCloseable {
         List<String> brokers =
                 source.brokers().stream().limit(Links.BROKERS_MAX).toList();
         TopicSync sync = topics.syncTopics(link, report);
+        omissions.findUnseen(link);
+        omissions.addTo(report, link);
         if (!link.getSourceBrokersList().containsAll(brokers)) {
             target.submit(Links.change(link)
                     .setLink(link.toBuilder().clearSourceBrokers().addAllSourceBrokers(brokers)));
             return;
         }
-        groups.sync(link, sync.followed(), () -> partitions(link), report);
+        if (groups.sync(link, sync.followed(), () -> partitions(link), report) && !groups.awaitsCut()) {
+            long wallMs = target.broker().clock().wallMs();
+            for (List<TopicAlteration> chunk :
+                    Tasks.chunks(chains.ended(sync, () -> partitions(link), wallMs), TopicFollower.CHUNK)) {
+                target.submit(Links.change(link).addAllTopics(chunk));
+            }
+        }
         topics.syncConfigs(link, sync.followed(), report);
         // The copied ACLs of a group that is not followed would be removed.
         if (!groups.awaitsCut()) {

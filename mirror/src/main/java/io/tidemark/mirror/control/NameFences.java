@@ -4,6 +4,7 @@ package io.tidemark.mirror.control;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_MIRRORING;
 
+import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.internal.OwnedNames;
 import io.tidemark.mirror.sync.LinkException;
@@ -13,6 +14,7 @@ import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorNameFence;
 import io.tidemark.v1.MirrorSpec;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,15 +56,31 @@ final class NameFences {
         }
     }
 
-    /** Lifts the fences of the links with this name. Repeating that is no error. */
-    void lift(String linkName) {
-        List<MirrorNameFence> fences = target.image().rows(OwnedNames.FENCES).values().stream()
-                .filter(fence -> fence.getLink().equals(linkName))
+    /** Lifts the fence of one link. Repeating that is no error. */
+    void lift(String linkName, String clusterId) {
+        submit(find(target.image(), linkName, clusterId).toBuilder()
+                .setActive(false)
+                .build());
+    }
+
+    /** A lifted fence also makes a name ambiguous, because a repeated command must not go on to lift another cluster's. */
+    static MirrorNameFence find(ClusterImage image, String linkName, String clusterId) {
+        List<MirrorNameFence> fences = image.rows(OwnedNames.FENCES).values().stream()
+                .filter(fence -> fence.getLink().equals(linkName)
+                        && (clusterId.isEmpty() || fence.getClusterId().equals(clusterId)))
                 .toList();
         Links.require(
                 !fences.isEmpty(),
-                "no mirror with this name has fenced this cluster; run the command on the mirror's old source");
-        fences.forEach(fence -> submit(fence.toBuilder().setActive(false).build()));
+                "no mirror with this name" + (clusterId.isEmpty() ? "" : " in cluster " + clusterId)
+                        + " has fenced this cluster; run the command on the mirror's old source");
+        Links.require(
+                fences.size() == 1,
+                "mirrors of several clusters have this name: "
+                        + fences.stream()
+                                .map(fence -> fence.getClusterId() + (fence.getActive() ? "" : " (lifted)"))
+                                .collect(Collectors.joining(", "))
+                        + "; choose one with --target-cluster-id");
+        return fences.get(0);
     }
 
     /** Lifts a deleted link's fence on its source, if that responds. */

@@ -12,10 +12,12 @@ import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.mirror.sync.internal.Omissions;
+import io.tidemark.mirror.sync.internal.UnseenTopics;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorReport;
 import io.tidemark.v1.MirrorSpec;
+import io.tidemark.v1.TopicLifetimes;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -40,11 +42,19 @@ final class OmissionSurvey {
     private final MirrorSource source;
     private @Nullable List<MirrorProblem> latest;
     private @Nullable MirrorSpec surveyed;
+    private @Nullable TopicLifetimes unseen;
     private long dueMs;
 
     OmissionSurvey(TargetCluster target, MirrorSource source) {
         this.target = target;
         this.source = source;
+    }
+
+    /** Finds the topics that came and went. It runs with every synchronization, because a failover's result depends on them. */
+    void findUnseen(MirrorLink link) {
+        if (isStored(target.image())) {
+            unseen = unseen(target.image(), link, source);
+        }
     }
 
     /** Surveys the source if that is due. */
@@ -62,7 +72,13 @@ final class OmissionSurvey {
     /** Puts the last result into a report. A step that fails keeps it, because a failover needs it when the source is gone. */
     void addTo(MirrorReport.Builder report, MirrorLink link) {
         if (MirrorLinks.isFollowing(link) && isStored(target.image())) {
-            report.clearOmissions().addAllOmissions(known(link));
+            TopicLifetimes topics = Objects.requireNonNullElseGet(
+                    unseen, () -> report(target.image(), link).getUnseen());
+            report.clearOmissions().clearUnseen().addAllOmissions(known(link));
+            UnseenTopics.omission(topics).ifPresent(report::addOmissions);
+            if (!topics.equals(TopicLifetimes.getDefaultInstance())) {
+                report.setUnseen(topics);
+            }
         }
     }
 
@@ -85,7 +101,11 @@ final class OmissionSurvey {
                                 pair.local().topicId())
                                 .stream())
                 .toList();
-        return Stream.concat(survey(image, link, source, read, stored).stream(), configs.stream())
+        return Stream.of(
+                        survey(image, link, source, read, stored).stream(),
+                        configs.stream(),
+                        UnseenTopics.omission(unseen(image, link, source)).stream())
+                .flatMap(entries -> entries)
                 .distinct()
                 .toList();
     }
@@ -110,10 +130,22 @@ final class OmissionSurvey {
         }
     }
 
+    private static TopicLifetimes unseen(ClusterImage image, MirrorLink link, MirrorSource source) {
+        return source instanceof InspectedSource inspected
+                ? UnseenTopics.of(image, link, inspected.lifetimes(link.getCreatedMs()))
+                : TopicLifetimes.getDefaultInstance();
+    }
+
+    /** The result of the last survey. */
     private static List<MirrorProblem> stored(ClusterImage image, MirrorLink link) {
+        return report(image, link).getOmissionsList().stream()
+                .filter(each -> !each.getSubject().equals(UnseenTopics.SUBJECT))
+                .toList();
+    }
+
+    private static MirrorReport report(ClusterImage image, MirrorLink link) {
         return image.rows(MirrorLinks.REPORTS)
-                .getOrDefault(link.getSpec().getName(), MirrorReport.getDefaultInstance())
-                .getOmissionsList();
+                .getOrDefault(link.getSpec().getName(), MirrorReport.getDefaultInstance());
     }
 
     private static boolean isStored(ClusterImage image) {

@@ -8,6 +8,7 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_PROMOTING;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.client.admin.DrillTopics;
 import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.metadata.ClientConfig;
@@ -21,7 +22,6 @@ import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
-import io.tidemark.metadata.image.internal.OwnedNames;
 import io.tidemark.mirror.source.SourceAddress;
 import io.tidemark.mirror.sync.Fencing;
 import io.tidemark.mirror.sync.Links;
@@ -166,7 +166,7 @@ final class SourceControl implements AutoCloseable {
     private boolean sendNameFence(TargetCluster target, MirrorLink link, boolean active) {
         requireSource(link);
         // A drill's link would leave a row behind each time.
-        if (OwnedNames.isExempt(link.getSpec().getName()) || featureLevel() < FeatureLevel.OWNED_NAMES) {
+        if (DrillTopics.isDrillTopic(link.getSpec().getName()) || featureLevel() < FeatureLevel.OWNED_NAMES) {
             return false;
         }
         try {

@@ -14,6 +14,7 @@ import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.OwnedNames;
 import io.tidemark.mirror.copy.CopyLimits;
+import io.tidemark.mirror.sync.cut.internal.CutEnds;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.v1.MirrorCut;
 import io.tidemark.v1.MirrorCutOffset;
@@ -230,8 +231,8 @@ public final class Cuts {
         // The state says nothing here: once the source is lost, every partition is retrying.
         List<String> behind = partitions(
                 mirror,
-                isNeeded.and(partition -> cut.getTimeMs() > 0
-                        && partition.getCopiedUntilMs() - CommitTimes.CLOCK_ERROR_MS < cut.getTimeMs()));
+                isNeeded.and(partition -> cut.getTimeMs() > 0)
+                        .and(CutEnds.reaches(cut, mirror).negate()));
         if (!behind.isEmpty()) {
             plan.addWarnings(AT_RISK + TORN + "the copy of " + named(behind)
                     + " is behind the others, or its progress is unknown.");

@@ -104,6 +104,9 @@ public final class SwitchDecision {
         SwitchoverCheck.require(obstacle(image, mirror));
         List<String> orphans = orphans(mirror);
         String moved = count(mirror.getTopicsCount() - orphans.size());
+        if (mirror.getTopicsCount() == orphans.size()) {
+            plan.addWarnings("The mirror has no topic to move. Check its filters against the source's topics.");
+        }
         boolean controlled = Links.controlsSource(link);
         if (controlled) {
             plan.addSteps("Make " + moved + " read-only on " + source() + ".");

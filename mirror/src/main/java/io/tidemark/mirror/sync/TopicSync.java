@@ -123,7 +123,7 @@ public record TopicSync(
 
     /**
      * Gives their further origins to the copies whose source topic has become a mirror, as a switchover makes it. They keep
-     * those, because what that mirror has delayed may be copied long after its promotion.
+     * those until they have caught up with its promotion.
      */
     public List<TopicAlteration> newlyChained(MirrorLink link, String clusterId) {
         return followed.stream()

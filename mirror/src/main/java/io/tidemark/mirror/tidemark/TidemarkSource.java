@@ -25,6 +25,7 @@ import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.GroupListing;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicLifetimes;
 import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
@@ -224,6 +225,11 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
             }
             return failure.code() == ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION;
         }
+    }
+
+    @Override
+    public TopicLifetimes lifetimes(long sinceMs) {
+        return call(() -> admin.listTopicLifetimes(sinceMs));
     }
 
     @Override

@@ -123,8 +123,10 @@ class FailoverAlarmsTest {
         mirror.getLinkBuilder().getSpecBuilder().addExcludeTopics("excluded");
         mirror.getReportBuilder()
                 .addProblems(problem(MIRROR_PROBLEM_KIND_NAME_CLASH, "excluded"))
-                .addProblems(Links.obstacle("ACLs", "not copied: refused"))
-                .addProblems(Links.obstacle("g", "the group's offsets are not copied: refused"));
+                .addProblems(Links.obstacle("ACLs", "refused").toBuilder()
+                        .setKind(MirrorProblemKind.MIRROR_PROBLEM_KIND_ACLS))
+                .addProblems(Links.obstacle("g", "refused").toBuilder()
+                        .setKind(MirrorProblemKind.MIRROR_PROBLEM_KIND_GROUP_OFFSETS));
 
         assertThat(uncopied(mirror)).isEmpty();
     }

@@ -42,6 +42,7 @@ import org.pcollections.TreePMap;
 /** The metadata of a one-broker cluster, changed by the real controller. It has at most one link, "dr". */
 final class MetadataSite {
     ClusterImage image;
+    long timeMs;
 
     MetadataSite(String clusterId) {
         BrokerImage broker = new BrokerImage(
@@ -68,7 +69,8 @@ final class MetadataSite {
     }
 
     void apply(ClusterCommand command) {
-        Decision decision = ClusterController.decide(image, command, new CommandContext(image.index() + 1, 0, 0, 0));
+        Decision decision =
+                ClusterController.decide(image, command, new CommandContext(image.index() + 1, 0, timeMs, 0));
         assertThat(decision.answer().message()).isEmpty();
         ClusterDelta delta = decision.delta();
         image = delta == null ? image : ClusterImages.apply(image, delta);

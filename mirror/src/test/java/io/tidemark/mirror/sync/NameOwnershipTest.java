@@ -129,7 +129,9 @@ class NameOwnershipTest {
         assertRefused(east, alter(change(east, "orders").setState(TOPIC_STATE_WRITABLE)));
         east.setState("orders", TOPIC_STATE_READ_ONLY);
         assertRefused(east, alter(change(east, "orders").setState(TOPIC_STATE_WRITABLE)));
-        List.of("offers", "__consumer_offsets", "tidemark-drill-1").forEach(name -> east.create(name, PLAIN));
+        List.of("offers", "__consumer_offsets", "tidemark-drill-0123456789ab")
+                .forEach(name -> east.create(name, PLAIN));
+        assertRefused(east, create("tidemark-drill-notes"));
     }
 
     @Test
