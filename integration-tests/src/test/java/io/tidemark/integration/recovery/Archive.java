@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.integration.recovery;
 
+import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.format.Layout;
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.store.MemoryStore;
 import io.tidemark.backup.store.ObjectStore;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -17,12 +20,32 @@ final class Archive {
     /** The restorable points that were reported and not pruned since. */
     final NavigableSet<Long> promises = new TreeSet<>();
 
+    /** The times for which a backup may have had only the topic {@code a}. The last may be open. */
+    private final List<Window> partial = new ArrayList<>();
+
+    private long lastCompleteMs;
+
     private final MemoryStore objects = new MemoryStore();
     private final String location;
 
     Archive(Side side, String location) {
         this.side = side;
         this.location = location;
+    }
+
+    /** A backup of a part begins. It is the only one for the times since the last backup of everything. */
+    void onPartial() {
+        partial.add(new Window(lastCompleteMs + 1, Long.MAX_VALUE));
+    }
+
+    /** A backup of everything has reached a time. */
+    void onComplete(long timeMs) {
+        lastCompleteMs = timeMs;
+        partial.replaceAll(times -> new Window(times.firstMs(), Math.min(times.lastMs(), timeMs - 1)));
+    }
+
+    boolean selects(Listing topic, long timeMs) {
+        return topic.family().endsWith("-a") || partial.stream().noneMatch(times -> times.contains(timeMs));
     }
 
     ObjectStore store(Fuse fuse) {

@@ -2,27 +2,32 @@
 package io.tidemark.integration.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.repository.Prune;
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.run.Backup;
+import io.tidemark.backup.run.BackupListener;
 import io.tidemark.backup.run.BackupOptions;
 import io.tidemark.backup.run.BackupProgress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Backs up and prunes either side, and sometimes kills the command. Each step returns its outcome. */
 final class BackupSteps implements AutoCloseable {
     private static final int CRASH_RANGE = 90;
 
-    private record Following(Backup backup, long startMs, CompletableFuture<BackupProgress> result) {}
+    private record Following(Backup backup, CompletableFuture<BackupProgress> result) {}
 
     private final World world;
     private final RestoreSteps restores;
@@ -42,7 +47,8 @@ final class BackupSteps implements AutoCloseable {
         Side side = (world.seed / 2 % 2 == 0) == (random.nextInt(4) > 0) && !world.isKafka(Side.EAST)
                 ? Side.EAST
                 : Side.WEST;
-        boolean needsCluster = step.kind() == Step.Kind.BACKUP || step.kind() == Step.Kind.FOLLOW;
+        boolean needsCluster = Set.of(Step.Kind.BACKUP, Step.Kind.BACKUP_PART, Step.Kind.FOLLOW)
+                .contains(step.kind());
         if (sides.isEmpty() || (needsCluster && !world.isUp(side))) {
             return DataSteps.SKIPPED;
         }
@@ -50,10 +56,14 @@ final class BackupSteps implements AutoCloseable {
         if (step.kind() == Step.Kind.RESTORE) {
             return restores.restore(archive, sides.get(random.nextInt(2) % sides.size()), random);
         }
+        if (step.kind() == Step.Kind.RESTORE_PART) {
+            return following.containsKey(side) ? DataSteps.SKIPPED : restores.checkParts(archive, random);
+        }
         Fuse fuse = random.nextInt(4) == 0 ? new Fuse(random.nextInt(CRASH_RANGE)) : Fuse.never();
         String outcome =
                 switch (step.kind()) {
                     case BACKUP -> backUp(archive, fuse, false);
+                    case BACKUP_PART -> backUpPart(archive, random);
                     case FOLLOW -> follow(archive);
                     case PRUNE -> prune(archive, fuse, random);
                     default -> throw new IllegalArgumentException(step.toString());
@@ -82,29 +92,70 @@ final class BackupSteps implements AutoCloseable {
         return archives.computeIfAbsent(side, absent -> new Archive(side, world.prefix + side));
     }
 
-    private Backup create(Archive archive, Fuse fuse, Duration timeout) {
-        BackupOptions options = BackupOptions.defaults()
-                .withTopics(Pattern.compile(world.prefix + ".*"))
-                .withTakeOver(true)
-                .withInterval(Duration.ofMillis(500))
-                .withTimeout(timeout);
-        return Backup.create(world.cluster(archive.side).config(), archive.store(fuse), options);
+    private Backup create(Archive archive, Fuse fuse, BackupOptions options) {
+        return Backup.create(
+                world.cluster(archive.side).config(),
+                archive.store(fuse),
+                options.withTakeOver(true).withInterval(Duration.ofMillis(500)));
     }
 
-    /** A mirror topic is complete only as far as its link has got, so a backup of it may stall. */
+    private BackupOptions everything() {
+        return BackupOptions.defaults().withTopics(Pattern.compile(world.prefix + ".*"));
+    }
+
     private String backUp(Archive archive, Fuse fuse, boolean patient) {
         stopFollowing(archive);
-        Collection<Topic> topics = world.model(archive.side).topics.values();
-        if (topics.isEmpty()
-                || (world.isSwitching()
-                        && topics.stream().noneMatch(topic -> topic.listing().isWritable()))) {
+        if (mayMatchNothing(world.model(archive.side).topics.values())) {
             return patient ? "done" : DataSteps.SKIPPED;
         }
+        String outcome = backUp(archive, fuse, everything());
+        if (outcome.equals("done")) {
+            archive.onComplete(archive.promises.last());
+        }
+        return outcome;
+    }
+
+    /** A filter that matches nothing is refused. Beside one that selects the topic {@code a}, it is an omission. */
+    private String backUpPart(Archive archive, SplittableRandom random) {
+        stopFollowing(archive);
+        Pattern nothing = Pattern.compile(world.prefix + LinkSteps.NOTHING);
+        Pattern part = Pattern.compile(world.prefix + "a.*");
+        if (random.nextInt(4) == 0
+                || mayMatchNothing(world.model(archive.side).topics.values().stream()
+                        .filter(topic -> part.matcher(topic.name()).matches())
+                        .toList())) {
+            assertThatThrownBy(() -> backUp(
+                            archive, Fuse.never(), BackupOptions.defaults().withTopics(nothing)))
+                    .hasMessageContaining("No topic matches");
+            return "refused";
+        }
+        List<String> omissions = new ArrayList<>();
+        archive.onPartial();
+        String outcome = backUp(
+                archive,
+                Fuse.never(),
+                BackupOptions.defaults().withAnyTopicOf(List.of(part, nothing)).withListener(new BackupListener() {
+                    @Override
+                    public void onOmission(String message) {
+                        omissions.add(message);
+                    }
+                }));
+        assertThat(omissions).singleElement().asString().contains(nothing.pattern());
+        return outcome;
+    }
+
+    private boolean mayMatchNothing(Collection<Topic> topics) {
+        return topics.isEmpty()
+                || (world.isSwitching()
+                        && topics.stream().noneMatch(topic -> topic.listing().isWritable()));
+    }
+
+    private String backUp(Archive archive, Fuse fuse, BackupOptions options) {
         boolean mayStall = world.links.stream()
                 .anyMatch(link -> link.pending != null || (link.target == archive.side && link.isSteady()));
         long startMs = System.currentTimeMillis();
-        try (Backup backup = create(
-                archive, fuse, Duration.ofMillis(!mayStall ? 60_000 : lacksSource(archive.side) ? 500 : 5_000))) {
+        Duration timeout = Duration.ofMillis(!mayStall ? 60_000 : lacksSource(archive.side) ? 500 : 5_000);
+        try (Backup backup = create(archive, fuse, options.withTimeout(timeout))) {
             if (!fuse.survives(backup::runOnce)) {
                 promise(archive, backup.status());
                 return "killed";
@@ -115,12 +166,33 @@ final class BackupSteps implements AutoCloseable {
             promise(archive, backup.status());
             return "done";
         } catch (BackupException e) {
-            if (!mayStall || e.kind() != BackupException.Kind.UNAVAILABLE) {
+            if (e.kind() != BackupException.Kind.UNAVAILABLE
+                    || !explainsStall(world, archive.side, String.valueOf(e.getMessage()))) {
                 throw e;
             }
             world.note(String.valueOf(e.getMessage()));
             return "stalled";
         }
+    }
+
+    /** A copy is complete only as far as its link has got, so a backup may wait for it, or for a topic that a switch is changing. */
+    static boolean explainsStall(World world, Side side, String message) {
+        Matcher partition =
+                Pattern.compile("(" + world.prefix + "\\w)\\S*-\\d+: ").matcher(message);
+        if (!partition.find()) {
+            return false;
+        }
+        String name = partition.group(1);
+        Link link = world.linkOf(name);
+        // The link may have created the copy since the model's last check.
+        return link.pending != null
+                || (link.target == side
+                        && link.isSteady()
+                        && link.selects(name)
+                        && world.model(side)
+                                .named(name)
+                                .filter(topic -> topic.listing().isWritable())
+                                .isEmpty());
     }
 
     private boolean lacksSource(Side side) {
@@ -144,14 +216,11 @@ final class BackupSteps implements AutoCloseable {
         if (following.containsKey(archive.side)) {
             return DataSteps.SKIPPED;
         }
-        Backup backup = create(archive, Fuse.never(), Duration.ofSeconds(60));
+        Backup backup = create(archive, Fuse.never(), everything());
         following.put(
-                archive.side,
-                new Following(
-                        backup,
-                        System.currentTimeMillis(),
-                        CompletableFuture.supplyAsync(
-                                backup::follow, task -> new Thread(task, world.prefix + "backup").start())));
+                archive.side, new Following(backup, CompletableFuture.supplyAsync(backup::follow, task -> new Thread(
+                                task, world.prefix + "backup")
+                        .start())));
         return "begun";
     }
 
@@ -162,12 +231,7 @@ final class BackupSteps implements AutoCloseable {
                 NotYet.await(() -> NotYet.unless(
                         running.result().isDone() || backup.status().commits() > 0, "the backup has not begun"));
                 backup.stop();
-                BackupProgress progress = running.result().join();
-                // A lagging mirror topic can hold the point before the start. No backup has topics that were deleted by
-                // then.
-                if (progress.lastRestorableMs() >= running.startMs()) {
-                    promise(archive, progress);
-                }
+                promise(archive, running.result().join());
             }
         }
     }

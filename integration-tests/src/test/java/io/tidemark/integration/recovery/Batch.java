@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,17 +45,28 @@ final class Batch {
      * @param kafka replaces the east
      */
     static List<String> run(List<Long> seeds, @Nullable KafkaSite kafka, boolean racing, Path directory, Tally tally) {
+        return withSites(kafka, directory, sites -> new Batch(sites, seeds, racing, tally)
+                .run(batch -> batch.play(Act.schedule(seeds.get(0) / SIZE, kafka != null))));
+    }
+
+    /** Runs each script as the history of its seed, without races and without events of the clusters. */
+    static List<String> run(Map<Long, List<Step>> scripts, @Nullable KafkaSite kafka, Path directory, Tally tally) {
+        return withSites(kafka, directory, sites -> new Batch(sites, List.copyOf(scripts.keySet()), false, tally)
+                .run(batch -> batch.inParallel(
+                        history -> history.play(Objects.requireNonNull(scripts.get(history.seed()))))));
+    }
+
+    private static List<String> withSites(
+            @Nullable KafkaSite kafka, Path directory, Function<Map<Side, Site>, List<String>> run) {
         try (Cluster west = new Cluster(directory);
                 Cluster east = kafka == null ? new Cluster(directory) : null) {
             Map<Side, Site> sites =
                     Map.of(Side.WEST, west, Side.EAST, Objects.<Site>requireNonNullElseGet(kafka, () -> east));
-            return new Batch(sites, seeds, racing, tally).run(Act.schedule(seeds.get(0) / SIZE, kafka != null));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            return run.apply(sites);
         }
     }
 
-    private List<String> run(List<Act> acts) throws IOException {
+    private List<String> run(Consumer<Batch> middle) {
         try {
             for (Site site : sites.values()) {
                 try (Wire wire = new Wire(site.kafkaAddress())) {
@@ -62,14 +74,7 @@ final class Batch {
                 }
             }
             inParallel(History::begin);
-            for (Act act : acts) {
-                clusters.forEach(Cluster::start);
-                if (act.event() != Act.Event.NONE) {
-                    disturb(act);
-                    tally.add("batch: " + act.event());
-                }
-                inParallel(history -> history.play(act));
-            }
+            middle.accept(this);
             inParallel(History::end);
         } finally {
             histories.forEach(History::close);
@@ -78,6 +83,21 @@ final class Batch {
                         histories.stream().flatMap(history -> history.violation().stream()),
                         clusters.stream().flatMap(cluster -> cluster.faults().stream()))
                 .toList();
+    }
+
+    private void play(List<Act> acts) {
+        try {
+            for (Act act : acts) {
+                clusters.forEach(Cluster::start);
+                if (act.event() != Act.Event.NONE) {
+                    disturb(act);
+                    tally.add("batch: " + act.event());
+                }
+                inParallel(history -> history.play(act));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private void disturb(Act act) throws IOException {

@@ -4,6 +4,7 @@ package io.tidemark.integration.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,11 @@ final class ContentCheck {
                                 .toList()));
         Map<Side, Map<UUID, List<Reading>>> readings = new EnumMap<>(Side.class);
         NotYet.await(() -> NotYet.unless(read(listings, readings), "the topics keep changing"));
+        // An original comes before its copy.
+        listings.values().stream()
+                .flatMap(List::stream)
+                .sorted(Comparator.comparing(topic -> topic.origin() != null))
+                .forEach(world.causes::onListed);
         listings.forEach((side, topics) -> adopt(side, topics, Objects.requireNonNull(readings.get(side))));
         checkSingleWriter();
         return describedMs;
@@ -63,7 +69,7 @@ final class ContentCheck {
         return before.equals(listings);
     }
 
-    private void adopt(Side side, List<Listing> listings, Map<UUID, List<Reading>> readings) {
+    void adopt(Side side, List<Listing> listings, Map<UUID, List<Reading>> readings) {
         SiteModel model = world.model(side);
         assertThat(model.topics.values())
                 .as("topics of %s that nobody deleted, and that are gone", side)
@@ -96,6 +102,7 @@ final class ContentCheck {
         boolean truncated = before != null && before.listing().truncatedMs() != topic.truncatedMs();
         Log known = truncated ? Log.EMPTY : earlier;
         Family family = world.family(topic);
+        boolean compacted = world.causes.isCompacted(topic);
         String subject = side + " " + topic + " partition " + partition + " serves " + reading;
         assertThat(reading.end()).as("%s; its end", subject).isGreaterThanOrEqualTo(known.end());
         assertThat(reading.committed())
@@ -107,7 +114,7 @@ final class ContentCheck {
             assertThat(reading.committed()).as("%s; its group", subject).isEqualTo(known.committed());
         }
         if (before != null && (before.listing().isWritable() || before.listing().isDiverged()) && !topic.isMirror()) {
-            assertThat(reading.mismatch(known.entries(), System.currentTimeMillis(), family.compacted))
+            assertThat(reading.mismatch(known.entries(), System.currentTimeMillis(), compacted))
                     .as(subject)
                     .isEmpty();
             return new Log(known.entries(), reading.committed(), sameCommit, mayBeCopy);
@@ -118,13 +125,13 @@ final class ContentCheck {
         List<Entry> copied = Stream.of(
                         Stream.of(current, known.entries()),
                         family.versions(partition).stream(),
-                        world.rolledBack
+                        reading.start() > world.causes.lostFrom(topic, partition)
                                 ? Stream.concat(Stream.of(known.entries()), family.versions(partition).stream())
                                         .map(deleted -> spliced(deleted, reading.start(), current))
                                 : Stream.<List<Entry>>of())
                 .flatMap(logs -> logs)
                 .map(log -> before == null && topic.isDiverged() ? withoutRecordsBelow(reading.start(), log) : log)
-                .filter(log -> isCopy(reading, log, family))
+                .filter(log -> isCopy(reading, log, compacted))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError(subject + ", a log that never existed"));
         return new Log(copied.subList(0, reading.end()), reading.committed(), sameCommit, mayBeCopy);
@@ -147,12 +154,11 @@ final class ContentCheck {
                 .toList();
     }
 
-    private static boolean isCopy(Reading reading, List<Entry> log, Family family) {
-        if (family.compacted) {
+    private static boolean isCopy(Reading reading, List<Entry> log, boolean compacted) {
+        if (compacted) {
             reading.excuseReplacedBeyondTheEnd(log);
         }
-        return reading.mismatch(log, System.currentTimeMillis(), family.compacted)
-                .isEmpty();
+        return reading.mismatch(log, System.currentTimeMillis(), compacted).isEmpty();
     }
 
     /** Only a failover that has not reported its fence, or a source that cannot be fenced, leaves two writers. */

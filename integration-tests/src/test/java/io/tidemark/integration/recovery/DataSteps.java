@@ -92,7 +92,7 @@ final class DataSteps {
     }
 
     private String create(Side side, String name, SplittableRandom random) {
-        if (!succeeds(world.wire(side).create(name, random.nextInt(4) == 0 ? 2 : 1))) {
+        if (!succeeds(name, world.wire(side).create(name, random.nextInt(4) == 0 ? 2 : 1))) {
             return "refused";
         }
         NotYet.await(() -> NotYet.unless(
@@ -103,8 +103,9 @@ final class DataSteps {
     }
 
     String delete(Side side, Topic topic) {
+        long sentMs = System.currentTimeMillis();
         assertThat(world.wire(side).delete(topic.listing())).isEqualTo(Errors.NONE);
-        world.model(side).remove(topic.id());
+        world.model(side).remove(topic.id(), sentMs);
         Link link = world.linkOf(topic.name());
         if (link.pending != null && side == link.target) {
             // The switch may have moved these records already. A Kafka source stays writable, and is listed again.
@@ -124,11 +125,12 @@ final class DataSteps {
         if (count > PARTITIONS_MAX) {
             return SKIPPED;
         }
-        if (!succeeds(world.wire(side).grow(topic.name(), count))) {
+        if (!succeeds(topic.name(), world.wire(side).grow(topic.name(), count))) {
             return "refused";
         }
         NotYet.await(() -> NotYet.unless(
-                world.isSwitching() || listing(side, topic).orElseThrow().partitions() == count,
+                world.isSwitching(topic.name())
+                        || listing(side, topic).orElseThrow().partitions() == count,
                 topic + " has not grown"));
         return "done";
     }
@@ -145,7 +147,7 @@ final class DataSteps {
         long offset = NotYet.get(() -> world.wire(side).write(topic.name(), partition, records));
         long acknowledgedMs = System.currentTimeMillis();
         if (offset < 0) {
-            assertThat(world.isSwitching())
+            assertThat(world.isSwitching(topic.name()))
                     .as("%s refused a write, and no switch is in progress", topic)
                     .isTrue();
             return "refused";
@@ -165,7 +167,7 @@ final class DataSteps {
     /** A topic that is described as closed to producers refuses them. */
     private void probe(Side side, String name, List<Entry.Content> records) {
         if (world.isUp(side)
-                && !world.isSwitching()
+                && !world.isSwitching(name)
                 && world.model(side)
                         .named(name)
                         .filter(topic -> !topic.listing().isWritable())
@@ -213,16 +215,15 @@ final class DataSteps {
         int offset = Math.min(entries.size(), 1 + random.nextInt(entries.size() + 1));
         long nowMs = System.currentTimeMillis();
         entries.subList(0, offset).forEach(entry -> entry.allowRemoval(nowMs));
-        return succeeds(world.wire(side).trim(topic.name(), partition, offset)) ? "done" : "refused";
+        return succeeds(topic.name(), world.wire(side).trim(topic.name(), partition, offset)) ? "done" : "refused";
     }
 
     private String compact(Side side, Topic topic, SplittableRandom random) {
-        Family family = world.family(topic.listing());
         Map<String, String> configs =
                 new TreeMap<>(Map.of("cleanup.policy", "compact,delete", "min.cleanable.dirty.ratio", "0"));
-        family.compacted = true;
-        if (random.nextInt(3) == 0) {
-            family.expiresTombstones = true;
+        boolean expiresTombstones = random.nextInt(3) == 0;
+        world.causes.onCompacted(topic.listing(), expiresTombstones);
+        if (expiresTombstones) {
             configs.put("delete.retention.ms", "0");
         }
         return clean(
@@ -250,7 +251,7 @@ final class DataSteps {
             Side side, Topic topic, Map<String, String> configs, SplittableRandom random, Predicate<Reading> done) {
         Map<String, String> all = new TreeMap<>(configs);
         all.put("segment.ms", "1");
-        if (!succeeds(world.wire(side).configure(topic.name(), all))) {
+        if (!succeeds(topic.name(), world.wire(side).configure(topic.name(), all))) {
             return "refused";
         }
         if (random.nextBoolean()
@@ -274,9 +275,9 @@ final class DataSteps {
                 .findFirst();
     }
 
-    /** Only a switch may get in the way of a change. */
-    private boolean succeeds(Errors error) {
-        if (!world.isSwitching()) {
+    /** Only a switch of the topic's own link may get in the way of a change. */
+    private boolean succeeds(String name, Errors error) {
+        if (!world.isSwitching(name)) {
             assertThat(error).isEqualTo(Errors.NONE);
         }
         return error == Errors.NONE;

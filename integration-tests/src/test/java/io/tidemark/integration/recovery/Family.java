@@ -10,8 +10,6 @@ import java.util.Map;
 final class Family {
     private final Map<Integer, List<List<Entry>>> versions = new HashMap<>();
     private final Map<Integer, Long> highestCommits = new HashMap<>();
-    boolean compacted;
-    boolean expiresTombstones;
 
     void add(int partition, List<Entry> log) {
         versions.computeIfAbsent(partition, number -> new ArrayList<>()).add(0, log);

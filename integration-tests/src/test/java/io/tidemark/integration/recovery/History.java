@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.integration.recovery;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -12,9 +13,11 @@ final class History implements AutoCloseable {
     private static final int STEPS_PER_ACT = Integer.getInteger("recovery.steps", 5);
 
     private static final int CALM_STEPS_PER_ACT = 3;
+    private static final int STEPS_PER_EXTRA = 4;
 
     private final World world;
     private final SplittableRandom random;
+    private final SplittableRandom extras;
     private final boolean racing;
     private final DataSteps data;
     private final LinkSteps links;
@@ -27,10 +30,15 @@ final class History implements AutoCloseable {
         this.world = world;
         this.racing = racing;
         this.random = new SplittableRandom(world.seed);
+        this.extras = new SplittableRandom(~world.seed);
         this.data = new DataSteps(world);
         this.links = new LinkSteps(world, data);
         this.switches = new SwitchSteps(world, links);
         this.backups = new BackupSteps(world);
+    }
+
+    long seed() {
+        return world.seed;
     }
 
     void begin() {
@@ -49,7 +57,15 @@ final class History implements AutoCloseable {
         new Checks(world).run();
         for (int count = 0; count < (racing ? STEPS_PER_ACT : CALM_STEPS_PER_ACT); count++) {
             draw(act, count).withContext().forEach(this::take);
+            if (racing && extras.nextInt(STEPS_PER_EXTRA) == 0) {
+                Step.drawExtra(extras).withContext().forEach(this::take);
+            }
         }
+    }
+
+    /** Takes the steps of a script instead of drawn ones. */
+    void play(List<Step> script) {
+        script.stream().flatMap(step -> step.withContext().stream()).forEach(this::take);
     }
 
     /** Some steps are chosen, so that an outage meets a failover and a rollback replaces records that were copied. */
@@ -73,9 +89,11 @@ final class History implements AutoCloseable {
         String outcome =
                 switch (step.kind()) {
                     case WRITE, COMMIT, CREATE, DELETE, RECREATE, GROW, TRIM, COMPACT, EXPIRE -> data.run(step);
-                    case CATCH_UP, PAUSE, PAUSE_TOPIC, RESUME, FILTER, SPLIT, REPAIR -> links.run(step);
+                    case CATCH_UP, PAUSE, PAUSE_TOPIC, RESUME, FILTER, SELECT_TOPICS, SELECT_GROUPS, SPLIT, REPAIR ->
+                        links.run(step);
                     case SWITCHOVER, BEGIN_SWITCHOVER, ABORT, FAILOVER, FAILBACK -> switches.run(step);
-                    case BACKUP, FOLLOW, PRUNE, RESTORE -> backups.run(step);
+                    case BACKUP, BACKUP_PART, FOLLOW, PRUNE, RESTORE, RESTORE_PART -> backups.run(step);
+                    case LIFETIME -> throw new IllegalArgumentException(step + " stands for several steps");
                 };
         world.note("  " + outcome);
         world.tally.add(step.kind() + ": " + outcome);
@@ -113,8 +131,7 @@ final class History implements AutoCloseable {
     }
 
     void rolledBack(Side side) {
-        world.rolledBack = true;
-        world.model(side).rollBack();
+        world.rollBack(side);
     }
 
     /** Whatever has happened, the operator can get back to a complete mirror and a complete backup. */

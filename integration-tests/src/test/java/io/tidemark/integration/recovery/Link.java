@@ -15,6 +15,9 @@ import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorProblemKind;
 import io.tidemark.v1.MirrorSpec;
 import io.tidemark.v1.MirrorSwitch;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -32,13 +35,16 @@ final class Link {
     @Nullable
     MirrorSwitch pending;
 
-    /** The source's writable topics when the last switch began. */
-    Set<UUID> writableAtStart = Set.of();
+    /** The partition counts of the source's writable topics when the last switch began. */
+    Map<UUID, Integer> writableAtStart = new HashMap<>();
 
     /** The link as the plan of the last switch showed it, and when that was requested. */
     MirrorDescription plan = MirrorDescription.getDefaultInstance();
 
     long plannedMs;
+
+    /** The link exists on its present target from before this time. */
+    long sinceMs;
 
     Link(String name, Side target) {
         this.name = name;
@@ -63,6 +69,10 @@ final class Link {
         return hasFailedOver() && !row().getSourceFenced();
     }
 
+    boolean isSwitching() {
+        return pending != null || isUnfenced();
+    }
+
     boolean hasFailedOver() {
         return Set.of(MIRROR_PHASE_FAILING_OVER, MIRROR_PHASE_FAILED_OVER, MIRROR_PHASE_FAILING_BACK)
                 .contains(row().getPhase());
@@ -72,6 +82,29 @@ final class Link {
         MirrorSpec spec = row().getSpec();
         return spec.getTopicsList().stream().anyMatch(topic::matches)
                 && spec.getExcludeTopicsList().stream().noneMatch(topic::matches);
+    }
+
+    boolean selectsGroup(String group) {
+        MirrorSpec spec = row().getSpec();
+        return spec.getGroupsList().stream().anyMatch(group::matches)
+                && spec.getExcludeGroupsList().stream().noneMatch(group::matches);
+    }
+
+    /** Whether a line of its omissions has this subject and name. */
+    boolean omits(String subject, String name) {
+        return description.getReport().getOmissionsList().stream()
+                .anyMatch(line ->
+                        line.getSubject().equals(subject) && line.getMessage().contains(name));
+    }
+
+    /** Why a partition has stopped; empty if it has not. */
+    Optional<String> stopReason(Topic copy, int partition) {
+        return description.getPartitionsList().stream()
+                .filter(status -> status.getTopic().equals(copy.name())
+                        && status.getPartition() == partition
+                        && status.getState() == MIRROR_PARTITION_STATE_STOPPED)
+                .map(MirrorPartitionStatus::getMessage)
+                .findFirst();
     }
 
     boolean isPaused(Topic copy) {

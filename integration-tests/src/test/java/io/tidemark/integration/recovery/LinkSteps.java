@@ -23,6 +23,9 @@ import java.util.function.Supplier;
 
 /** What an operator does with a link that is not switching. Each step returns its outcome. */
 final class LinkSteps {
+    /** With the prefix of a history, a filter that matches no topic and no group. */
+    static final String NOTHING = "nothing";
+
     private static final int SYNC_INTERVAL_MS = 10_000;
     private static final long WAKE_MS = 300;
 
@@ -44,6 +47,7 @@ final class LinkSteps {
                         .addGroups(world.group)
                         .setSyncIntervalMs(SYNC_INTERVAL_MS)
                         .build());
+        link.sinceMs = System.currentTimeMillis();
         world.links.add(link);
     }
 
@@ -70,6 +74,8 @@ final class LinkSteps {
                                 ? change.addResumeTopics(name)
                                 : change.setPaused(false));
             case FILTER -> link.name.equals(name) ? DataSteps.SKIPPED : filter(link, name, step.seed() % 2 == 0);
+            case SELECT_TOPICS -> link.name.equals(name) ? DataSteps.SKIPPED : selectTopics(link, step.seed());
+            case SELECT_GROUPS -> selectGroups(link, step.seed());
             case SPLIT -> mirrored ? split(link, name) : DataSteps.SKIPPED;
             default -> throw new IllegalArgumentException(step.toString());
         };
@@ -121,12 +127,37 @@ final class LinkSteps {
         return selected ? "deselected" : "selected";
     }
 
+    /** Selects no topic, all of them beside a filter that matches nothing, or simply all. */
+    private String selectTopics(Link link, int seed) {
+        List<String> patterns = choose(world.prefix + ".*", seed);
+        alter(
+                link,
+                AlterMirrorRequest.newBuilder()
+                        .setTopics(MirrorPatterns.newBuilder().addAllPatterns(patterns)));
+        return List.of("none", "all and nothing", "all").get(seed % 3);
+    }
+
+    private String selectGroups(Link link, int seed) {
+        List<String> patterns = choose(world.group, seed);
+        alter(
+                link,
+                AlterMirrorRequest.newBuilder()
+                        .setGroups(MirrorPatterns.newBuilder().addAllPatterns(patterns)));
+        return List.of("none", "all and nothing", "all").get(seed % 3);
+    }
+
+    private List<String> choose(String all, int seed) {
+        String nothing = world.prefix + NOTHING;
+        return List.of(List.of(nothing), List.of(all, nothing), List.of(all)).get(seed % 3);
+    }
+
     private String split(Link link, String name) {
         if (link.name.equals(name)) {
             return DataSteps.SKIPPED;
         }
         Link part = new Link(name, link.target);
         part.description = retrying(() -> world.mirrors(link).split(link.name, name, List.of(name)));
+        part.sinceMs = System.currentTimeMillis();
         world.links.add(part);
         return "done";
     }

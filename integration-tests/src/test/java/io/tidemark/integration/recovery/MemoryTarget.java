@@ -47,8 +47,8 @@ final class MemoryTarget implements RestoreTarget {
         SortedMap<Integer, Entry.Content> records = new TreeMap<>();
         for (ByteBuffer batch : batches.getOrDefault(partition, List.of())) {
             BatchRecords.of(batch)
-                    .forEach(each -> records.put(
-                            (int) each.offset(), TopicReader.content(each.timestampMs(), each.key(), each.value())));
+                    .forEach(each -> Reading.append(
+                            records, each.offset(), TopicReader.content(each.timestampMs(), each.key(), each.value())));
         }
         OffsetAndMetadata committed = committed(group).get(partition);
         Bounds log = boundsOf(partition);

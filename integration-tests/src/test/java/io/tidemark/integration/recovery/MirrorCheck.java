@@ -8,8 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorPartitionStatus;
+import io.tidemark.v1.MirrorSpec;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
 
 /** Compares what a link reports with the model, which {@link ContentCheck} has just compared with the clusters. */
 final class MirrorCheck {
@@ -58,32 +61,94 @@ final class MirrorCheck {
             } else if (!source.id().equals(copy.listing().origin())) {
                 NotYet.unless(
                         link.reports(copy.name(), MIRROR_PROBLEM_KIND_SOURCE_RECREATED), copy + " has another origin");
-            } else if (link.stopped().contains(copy.name())) {
+            } else {
+                for (int partition = 0;
+                        partition < Math.max(source.logs().size(), copy.logs().size());
+                        partition++) {
+                    requireCaughtUp(link, source, copy, partition);
+                }
+            }
+        }
+        if (!link.row().getPaused()) {
+            requireOmissions(link);
+        }
+    }
+
+    private void requireCaughtUp(Link link, Topic source, Topic copy, int partition) {
+        Optional<String> reason = link.stopReason(copy, partition);
+        if (reason.isPresent()) {
+            NotYet.unless(
+                    isTrue(reason.get(), link, source, copy, partition),
+                    "partition " + partition + " of " + copy + " has stopped without a cause: " + reason.get());
+        } else if (!link.isPaused(copy) && partition < source.logs().size()) {
+            Log wanted = source.log(partition);
+            Log found = copy.log(partition);
+            NotYet.unless(
+                    partition < copy.logs().size()
+                            && found.end() == wanted.end()
+                            && found.lacks(wanted).findAny().isEmpty()
+                            && hasCommit(link, wanted, found),
+                    copy + " differs from its source " + source);
+        }
+    }
+
+    /** Whether the history has the cause that a stopped partition gives. */
+    private boolean isTrue(String reason, Link link, Topic source, Topic copy, int partition) {
+        int lostFrom = world.causes.lostFrom(source.listing(), partition);
+        if (partition >= source.logs().size()) {
+            return lostFrom == 0;
+        } else if (reason.startsWith("the source was truncated")) {
+            return lostFrom < copy.log(partition).end();
+        } else if (reason.contains("which the mirror lacks")) {
+            return world.causes.mayBeUntrimmed(source.listing(), partition);
+        }
+        // Kafka does not mark expired tombstones, so any record that compaction has removed may have been one.
+        return reason.startsWith("tombstones of")
+                && world.causes.expiresTombstones(source.listing())
+                && source.log(partition).entries().stream()
+                        .skip(copy.log(partition).end())
+                        .anyMatch(entry -> entry.content.value() == null || world.isKafka(link.source()));
+    }
+
+    /** The link names each filter that matches nothing, and exactly the deleted topics that it never copied. */
+    private void requireOmissions(Link link) {
+        MirrorSpec spec = link.row().getSpec();
+        String nothing = world.prefix + LinkSteps.NOTHING;
+        NotYet.unless(
+                spec.getTopicsList().contains(nothing) == link.omits("Topic filters", nothing),
+                "the topic filter of " + link + " is misreported");
+        NotYet.unless(
+                spec.getGroupsList().contains(nothing) == link.omits("Group filters", nothing),
+                "the group filter of " + link + " is misreported");
+        SiteModel target = world.model(link.target);
+        List<UUID> copied = Stream.concat(
+                        target.topics.values().stream(), target.deleted.stream().map(SiteModel.Deletion::topic))
+                .flatMap(topic -> Stream.ofNullable(topic.listing().origin()))
+                .toList();
+        List<UUID> named = link.description.getReport().getUnseen().getTopicsList().stream()
+                .map(topic -> Uuids.of(topic.getTopicId()))
+                .toList();
+        NotYet.unless(named.stream().noneMatch(copied::contains), link + " names a topic that it has copied");
+        for (SiteModel.Deletion deletion : world.model(link.source()).deleted) {
+            Topic topic = deletion.topic();
+            if (!world.isKafka(link.source())
+                    && deletion.timeMs() > link.sinceMs
+                    && topic.listing().isWritable()
+                    && link.selects(topic.name())
+                    && !copied.contains(topic.id())) {
                 NotYet.unless(
-                        world.rolledBack || world.family(copy.listing()).expiresTombstones,
-                        copy + " has stopped without a cause");
-            } else if (!link.isPaused(copy)) {
-                Optional<String> difference = difference(source, copy);
-                NotYet.unless(difference.isEmpty(), difference.orElse(""));
+                        named.contains(topic.id()) && link.omits("Deleted topics", topic.name()),
+                        topic + " came and went, and " + link + " does not name it");
+                world.tally.add("uncopied deleted topic named");
             }
         }
     }
 
-    private static Optional<String> difference(Topic source, Topic copy) {
-        for (int partition = 0; partition < source.logs().size(); partition++) {
-            Log wanted = source.log(partition);
-            Log found = copy.log(partition);
-
-            if (partition >= copy.logs().size()
-                    || found.end() != wanted.end()
-                    || found.lacks(wanted).findAny().isPresent()
-                    || (wanted.committed() >= 0
-                            && found.committed() != wanted.committed()
-                            && !keepsOwnCommit(wanted, found))) {
-                return Optional.of(copy + " differs from its source " + source);
-            }
-        }
-        return Optional.empty();
+    private boolean hasCommit(Link link, Log wanted, Log found) {
+        return !link.selectsGroup(world.group)
+                || wanted.committed() < 0
+                || found.committed() == wanted.committed()
+                || keepsOwnCommit(wanted, found);
     }
 
     /** A commit that a client made in this cluster yields to any client's commit in the source, but not to an older copy. */
@@ -96,7 +161,7 @@ final class MirrorCheck {
     /** A switchover has moved every selected topic with all its records and offsets, except one that appeared too late. */
     void checkSwitchover(Link link) {
         for (Topic old : selectedOriginals(link)) {
-            if (link.writableAtStart.contains(old.id()) && !isListed(link, old)) {
+            if (link.writableAtStart.containsKey(old.id())) {
                 Topic moved = world.model(link.target)
                         .named(old.name())
                         .orElseThrow(() -> new AssertionError(old + " was not moved"));
@@ -104,15 +169,13 @@ final class MirrorCheck {
                         .as("%s is writable", moved)
                         .isTrue();
                 for (int partition = 0; partition < old.logs().size(); partition++) {
-                    Log wanted = old.log(partition);
-                    Log found = moved.log(partition);
-                    assertThat(found.lacks(wanted))
-                            .as("offsets that %s has lost of %s", moved, old)
-                            .isEmpty();
-                    if (wanted.committed() >= 0 && !keepsOwnCommit(wanted, found)) {
-                        assertThat(found.committed())
-                                .as("the group in %s, moved from %s", moved, old)
-                                .isEqualTo(wanted.committed());
+                    if (!isListedAsLate(link, old, partition)) {
+                        assertThat(moved.log(partition).lacks(old.log(partition)))
+                                .as("offsets that %s has lost of %s", moved, old)
+                                .isEmpty();
+                        assertThat(hasCommit(link, old.log(partition), moved.log(partition)))
+                                .as("%s has the group of %s", moved, old)
+                                .isTrue();
                     }
                 }
             }
@@ -120,16 +183,17 @@ final class MirrorCheck {
     }
 
     /** A partition that is added and written during the drain is not copied if the promotion comes first. */
-    private boolean isListed(Link link, Topic old) {
-        return link.row().getTailsList().stream()
-                .anyMatch(tail -> tail.getTopic().equals(old.name()));
+    private static boolean isListedAsLate(Link link, Topic old, int partition) {
+        return partition >= link.writableAtStart.getOrDefault(old.id(), 0)
+                && link.row().getTailsList().stream()
+                        .anyMatch(tail -> tail.getTopic().equals(old.name()) && tail.getPartition() == partition);
     }
 
     /** After a reversal, each record of the old source is on the new one, or is kept and listed. */
     void checkReversal(Link link) {
         for (Topic old : selectedOriginals(link)) {
             Topic now = world.model(link.source()).topics.get(old.id());
-            if (now != null && now.listing().isWritable() && !link.writableAtStart.contains(old.id())) {
+            if (now != null && now.listing().isWritable() && !link.writableAtStart.containsKey(old.id())) {
                 // It was created after the reversal.
                 continue;
             }
@@ -173,9 +237,9 @@ final class MirrorCheck {
                 .named(old.name())
                 .map(topic -> topic.log(partition))
                 .orElse(Log.EMPTY);
-        return world.rolledBack
+        return offset >= world.causes.lostFrom(old.listing(), partition)
                 && offset < promoted.end()
-                && (world.family(old.listing()).compacted
+                && (world.causes.isCompacted(old.listing())
                         || promoted.entries().get(offset).isRemovable());
     }
 
@@ -198,7 +262,7 @@ final class MirrorCheck {
     /** After an abort, the source takes writes as before. */
     void checkAbort(Link link) {
         assertThat(world.model(link.source()).topics.values())
-                .filteredOn(topic -> link.writableAtStart.contains(topic.id()) && link.selects(topic.name()))
+                .filteredOn(topic -> link.writableAtStart.containsKey(topic.id()) && link.selects(topic.name()))
                 .as("topics after the abort")
                 .allMatch(topic -> topic.listing().isWritable());
     }

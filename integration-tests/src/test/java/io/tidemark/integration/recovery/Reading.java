@@ -12,6 +12,14 @@ import java.util.stream.IntStream;
  * @param committed the offset of the history's group, or -1
  */
 record Reading(long start, int end, SortedMap<Integer, Entry.Content> records, long committed) {
+    /** Adds the next record that a partition has served. A map alone would hide a repeated or reordered offset. */
+    static void append(SortedMap<Integer, Entry.Content> records, long offset, Entry.Content content) {
+        if (!records.isEmpty() && offset <= records.lastKey()) {
+            throw new AssertionError("offset " + offset + " is served after " + records.lastKey());
+        }
+        records.put((int) offset, content);
+    }
+
     /**
      * Why this is not the beginning of a log; empty if it is.
      *

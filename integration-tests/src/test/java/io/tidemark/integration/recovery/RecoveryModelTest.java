@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -64,6 +65,33 @@ class RecoveryModelTest {
     @Test
     @Tag("full")
     void newHistoriesFromKafkaMatchTheModel() throws IOException, InterruptedException {
+        withKafka(kafka -> runCampaign(
+                seeds -> Batch.run(seeds, kafka, true, directory, tally), 2 * Batch.SIZE, "recovery point checked"));
+    }
+
+    @Test
+    @Tag("full")
+    void scriptedHistoriesMatchTheModel() {
+        assertThat(Batch.run(Scripts.ALL, null, directory, tally)).isEmpty();
+        assertThat(tally.seen())
+                .contains(
+                        "missing topic named",
+                        "uncopied deleted topic named",
+                        "SELECT_TOPICS: none",
+                        "SELECT_GROUPS: none",
+                        "BACKUP_PART: done",
+                        "RESTORE_PART: done");
+    }
+
+    @Test
+    @Tag("full")
+    void scriptedHistoriesFromKafkaMatchTheModel() throws IOException, InterruptedException {
+        withKafka(kafka ->
+                assertThat(Batch.run(Scripts.ALL, kafka, directory, tally)).isEmpty());
+        assertThat(tally.seen()).contains("SELECT_TOPICS: none", "SELECT_GROUPS: none", "DELETE: deleted");
+    }
+
+    private void withKafka(Consumer<KafkaSite> run) throws IOException, InterruptedException {
         try (KafkaBroker kafka = new KafkaBroker(directory, "PLAINTEXT", KAFKA_SETTINGS)) {
             NotYet.await(() -> {
                 try {
@@ -72,10 +100,7 @@ class RecoveryModelTest {
                     throw new NotYet("Kafka has not started: " + e.getMessage());
                 }
             });
-            runCampaign(
-                    seeds -> Batch.run(seeds, new KafkaSite(kafka.address()), true, directory, tally),
-                    2 * Batch.SIZE,
-                    "recovery point checked");
+            run.accept(new KafkaSite(kafka.address()));
         }
     }
 

@@ -3,17 +3,21 @@ package io.tidemark.integration.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.backup.catalog.Catalog;
+import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.restore.plan.RestorePlan;
-import io.tidemark.backup.restore.plan.TopicPlan;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Compares a restore with what its cluster held at the restored time. */
 final class RestoreCheck {
+    private static final Pattern MISSING = Pattern.compile("Topic ([^ ,]+)(?:, later named (\\S+))? existed at ");
+
     private final World world;
+    private final Archive archive;
     private final RestorePlan plan;
     private final boolean promised;
     private final List<SiteModel.Moment> later;
@@ -30,6 +34,7 @@ final class RestoreCheck {
         SiteModel model = world.model(archive.side);
         this.promised = archive.promises.contains(plan.timeMs());
         this.world = world;
+        this.archive = archive;
         this.plan = plan;
         this.before = promised ? model.from(plan.timeMs()).get(0) : model.surviving(plan.timeMs());
         this.later = model.from(before.timeMs());
@@ -39,51 +44,84 @@ final class RestoreCheck {
         this.subject = "the restore of " + archive.side + " to " + plan.timeMs() + " " + plan.warnings();
     }
 
-    /**
-     * A point that a backup has reported can be restored, unless there was no topic. Before its first listing, a backup
-     * knows of a topic only by its records.
-     */
-    void checkAccepted(long firstBackupMs) {
-        List<UUID> known = before.topics().values().stream()
-                .filter(topic -> plan.timeMs() >= firstBackupMs
-                        || topic.logs().stream().anyMatch(log -> !log.entries().isEmpty()))
-                .map(Topic::id)
+    /** Checks what a plan claims, and returns whether it can run. */
+    boolean checkPlan(RestoreOptions options) {
+        List<Topic> wanted = before.topics().values().stream()
+                .filter(topic -> options.selects(topic.name()) && archive.selects(topic.listing(), plan.timeMs()))
+                .filter(topic -> around.stream().allMatch(moment -> isUnchanged(topic, moment, options)))
                 .toList();
-        if (around.stream().allMatch(moment -> known.stream().anyMatch(moment.topics()::containsKey))) {
+        if (promised && !around.isEmpty()) {
+            checkAccepted(wanted);
+        }
+        boolean runs = plan.problems().isEmpty();
+        if (runs) {
+            assertThat(plan.topics())
+                    .as("the topics of %s", subject)
+                    .allMatch(topic -> options.selects(topic.sourceName()));
+            (around.isEmpty() ? List.<Topic>of() : wanted).forEach(this::checkHeldOrNamed);
+            plan.omissions().forEach(this::checkExisted);
+        }
+        world.tally.add(
+                !runs ? "point not restorable" : plan.omissions().isEmpty() ? "point restored" : "point inexact");
+        return runs;
+    }
+
+    private static boolean isUnchanged(Topic topic, SiteModel.Moment moment, RestoreOptions options) {
+        Topic same = moment.topics().get(topic.id());
+        return same != null && options.selects(same.name());
+    }
+
+    /** A point that a backup has reported can be restored, unless the backup has none of its topics. */
+    private void checkAccepted(List<Topic> wanted) {
+        if (!wanted.stream().allMatch(this::isNamedAsMissing)) {
             assertThat(plan.problems())
                     .as("problems of %s, a point that was reported", subject)
                     .isEmpty();
         }
     }
 
-    /** Checks that no topic in the backup is silently omitted. */
-    void checkComplete(Catalog catalog) {
-        for (Topic topic : before.topics().values()) {
-            boolean known = promised || catalog.topic(topic.id()).isPresent();
-            boolean hadRecords = topic.logs().stream()
-                    .anyMatch(log -> log.entries().stream().anyMatch(entry -> !entry.isRemovable()));
-            if (known
-                    && hadRecords
-                    && !around.isEmpty()
-                    && around.stream().allMatch(moment -> moment.topics().containsKey(topic.id()))) {
-                assertThat(plan.topics().stream()
-                                        .anyMatch(each -> each.sourceId().equals(topic.id()))
-                                || (!promised
-                                        && plan.warnings().stream()
-                                                .anyMatch(warning -> warning.contains(
-                                                        topic.listing().family()))))
-                        .as("%s has %s", subject, topic)
-                        .isTrue();
-            }
+    private void checkHeldOrNamed(Topic topic) {
+        if (plan.topics().stream().noneMatch(each -> each.sourceId().equals(topic.id()))) {
+            assertThat(isNamedAsMissing(topic)
+                            || isNamed(topic.name(), "was replaced between")
+                            || isNamed(topic.name(), "is not in the backup"))
+                    .as("%s has or names %s", subject, topic)
+                    .isTrue();
+            world.tally.add("missing topic named");
         }
     }
 
-    void checkTopic(TopicPlan topic, List<Reading> partitions) {
+    private boolean isNamedAsMissing(Topic topic) {
+        return plan.omissions().stream()
+                .map(MISSING::matcher)
+                .filter(Matcher::lookingAt)
+                .anyMatch(line ->
+                        topic.name().equals(line.group(1)) || topic.name().equals(line.group(2)));
+    }
+
+    private boolean isNamed(String topic, String cause) {
+        return plan.omissions().stream().anyMatch(line -> line.startsWith("Topic " + topic + " " + cause));
+    }
+
+    /** A topic that is named as missing existed around that time. */
+    private void checkExisted(String omission) {
+        Matcher line = MISSING.matcher(omission);
+        if (line.lookingAt() && !around.isEmpty()) {
+            String family = new Listing(new UUID(0, 0), line.group(1), 1).family();
+            assertThat(around.stream().flatMap(moment -> moment.topics().values().stream()))
+                    .as("topics around the time of %s", subject)
+                    .anyMatch(topic -> topic.listing().family().equals(family));
+        }
+    }
+
+    void checkTopic(UUID id, String name, List<Reading> partitions) {
+        // The log may then be the one that replaced the tail.
+        boolean truncated = isNamed(name, "may lack records that it held");
         List<Topic> states = later.stream()
-                .flatMap(moment -> Stream.ofNullable(moment.topics().get(topic.sourceId())))
+                .flatMap(moment -> Stream.ofNullable(moment.topics().get(id)))
                 .toList();
-        Listing listing = new Listing(topic.sourceId(), topic.sourceName(), partitions.size());
-        Topic held = before.topics().getOrDefault(topic.sourceId(), new Topic(listing, List.of()));
+        Listing listing = new Listing(id, name, partitions.size());
+        Topic held = before.topics().getOrDefault(id, new Topic(listing, List.of()));
         Family family = world.family(listing);
         for (int number = 0; number < Math.max(partitions.size(), held.logs().size()); number++) {
             int partition = number;
@@ -92,7 +130,7 @@ final class RestoreCheck {
             String what =
                     subject + ": " + listing + " partition " + partition + " has " + reading + ", and held " + held;
             // A copy may have grown and been deleted between two moments.
-            Stream<List<Entry>> candidates = held.listing().isWritable()
+            Stream<List<Entry>> candidates = held.listing().isWritable() && !truncated
                     ? states.stream().map(state -> state.log(partition).entries())
                     : Stream.of(
                                     Stream.of(List.<Entry>of()),
@@ -100,8 +138,9 @@ final class RestoreCheck {
                                             .map(state -> state.log(partition).entries()),
                                     family.versions(partition).stream())
                             .flatMap(logs -> logs);
+            Log required = truncated ? Log.EMPTY : required(held, states, partition);
             assertThat(candidates.anyMatch(
-                            log -> isStateAtTheTime(reading, log, required(held, states, partition), family.compacted)))
+                            log -> isStateAtTheTime(reading, log, required, world.causes.isCompacted(listing))))
                     .as(what)
                     .isTrue();
             assertThat(reading.committed())
@@ -123,7 +162,9 @@ final class RestoreCheck {
                 .orElse(log.end());
         Log kept = new Log(log.entries().subList(0, common), -1, false);
         // A mirror follows a trim by offset, even if a rollback has put other records at those offsets in its source.
-        return world.rolledBack && held.listing().isMirror() && states.size() > 1
+        return world.causes.lostFrom(held.listing(), partition) < log.end()
+                        && held.listing().isMirror()
+                        && states.size() > 1
                 ? kept.withRemovalsOf(states.get(1).log(partition), plan.timeMs())
                 : kept;
     }

@@ -16,7 +16,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Restores into memory, to check a repository, and into a cluster. */
@@ -41,16 +43,52 @@ final class RestoreSteps {
             List<RestoreOptions> points = new ArrayList<>(List.of(LATEST));
             archive.promises.forEach(timeMs -> points.add(LATEST.withTime(timeMs)));
             IntStream.range(0, RANDOM_POINTS).forEach(count -> points.add(anyPoint(archive, random)));
-            for (RestoreOptions options : points) {
-                MemoryTarget target = new MemoryTarget();
-                Restore restore = Restore.prepare(repository, target, options);
-                if (isAccepted(archive, repository, restore.plan())) {
-                    restore.run();
-                    RestoreCheck check = new RestoreCheck(world, archive, restore.plan());
-                    restore.plan().topics().forEach(topic -> check.checkTopic(topic, target.read(topic, world.group)));
-                }
-            }
+            // The times at which a deleted topic last existed are too few to be drawn.
+            world.model(archive.side).deleted.stream()
+                    .map(deletion -> world.model(archive.side)
+                            .from(deletion.timeMs() - 1)
+                            .get(0)
+                            .timeMs())
+                    .forEach(timeMs -> points.add(LATEST.withTime(timeMs)));
+            points.forEach(options -> check(archive, repository, options));
         });
+    }
+
+    /** Restores some points with filters that match one topic, nothing, or both. */
+    String checkParts(Archive archive, SplittableRandom random) {
+        Repository repository = archive.open().orElse(null);
+        if (repository == null) {
+            return DataSteps.SKIPPED;
+        }
+        Pattern nothing = Pattern.compile(world.prefix + LinkSteps.NOTHING);
+        for (RestoreOptions point : List.of(LATEST, anyPoint(archive, random), anyPoint(archive, random))) {
+            for (String topic : List.of("a", "b", "d")) {
+                Pattern part = Pattern.compile(world.prefix + topic);
+                check(archive, repository, point.withTopics(part));
+                RestorePlan plan = plan(repository, point.withAnyTopicOf(List.of(part, nothing)));
+                assertThat(Stream.concat(plan.problems().stream(), plan.omissions().stream()))
+                        .anyMatch(line -> line.contains(nothing.pattern()));
+            }
+            assertThat(plan(repository, point.withTopics(nothing)).problems()).isNotEmpty();
+        }
+        return "done";
+    }
+
+    private static RestorePlan plan(Repository repository, RestoreOptions options) {
+        return Restore.prepare(repository, new MemoryTarget(), options).plan();
+    }
+
+    private void check(Archive archive, Repository repository, RestoreOptions options) {
+        MemoryTarget target = new MemoryTarget();
+        Restore restore = Restore.prepare(repository, target, options);
+        RestoreCheck check = new RestoreCheck(world, archive, restore.plan());
+        if (check.checkPlan(options)) {
+            restore.run();
+            restore.plan()
+                    .topics()
+                    .forEach(topic ->
+                            check.checkTopic(topic.sourceId(), topic.sourceName(), target.read(topic, world.group)));
+        }
     }
 
     /** Restores under other names, sometimes with a crash and a second attempt, and deletes the result. */
@@ -67,7 +105,7 @@ final class RestoreSteps {
         try (RestoreTarget target = RestoreTarget.connect(world.cluster(into).config())) {
             Restore restore = Restore.prepare(repository, fuse.guard(RestoreTarget.class, target, ""), options);
             plan = restore.plan();
-            if (!isAccepted(archive, repository, plan)) {
+            if (!new RestoreCheck(world, archive, plan).checkPlan(options)) {
                 return "refused";
             }
             survived = fuse.survives(restore::run);
@@ -85,26 +123,10 @@ final class RestoreSteps {
                     .filter(each -> each.name().equals(topic.destination().name()))
                     .findFirst()
                     .orElseThrow();
-            check.checkTopic(topic, Objects.requireNonNull(readings.get(listing.id())));
+            check.checkTopic(topic.sourceId(), topic.sourceName(), Objects.requireNonNull(readings.get(listing.id())));
             assertThat(world.wire(into).delete(listing)).isEqualTo(Errors.NONE);
         }
         return survived ? "done" : "resumed";
-    }
-
-    /** A plan with omissions claims no exact result, and exits with code 3. */
-    private boolean isAccepted(Archive archive, Repository repository, RestorePlan plan) {
-        RestoreCheck check = new RestoreCheck(world, archive, plan);
-        boolean promised = archive.promises.contains(plan.timeMs());
-        if (promised) {
-            check.checkAccepted(archive.createdMs);
-        }
-        boolean exact = plan.problems().isEmpty() && plan.omissions().isEmpty();
-        if (exact) {
-            check.checkComplete(repository.catalog());
-        }
-        world.tally.add(
-                exact ? "point restored" : plan.problems().isEmpty() ? "point inexact" : "point not restorable");
-        return exact;
     }
 
     private RestoreOptions anyPoint(Archive archive, SplittableRandom random) {

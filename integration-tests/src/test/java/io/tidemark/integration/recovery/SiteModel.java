@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -17,7 +18,13 @@ final class SiteModel {
     /** The topics after a step. */
     record Moment(long timeMs, Map<UUID, Topic> topics) {}
 
+    /** A topic as it was when a client asked to delete it. */
+    record Deletion(long timeMs, Topic topic) {}
+
     final Map<UUID, Topic> topics = new LinkedHashMap<>();
+
+    /** The deletions that no rollback has undone. */
+    final List<Deletion> deleted = new ArrayList<>();
 
     /** Each topic as it was when clients last wrote to it here. A switch must account for these records. */
     final Map<UUID, Topic> originals = new HashMap<>();
@@ -40,8 +47,8 @@ final class SiteModel {
         }
     }
 
-    void remove(UUID id) {
-        topics.remove(id);
+    void remove(UUID id, long timeMs) {
+        deleted.add(new Deletion(timeMs, Objects.requireNonNull(topics.remove(id))));
         originals.remove(id);
     }
 
@@ -64,6 +71,7 @@ final class SiteModel {
     }
 
     void rollBack() {
+        deleted.removeIf(deletion -> deletion.timeMs() >= moments.get(saved).timeMs());
         moments.subList(saved + 1, moments.size()).forEach(moment -> undone.add(moment.timeMs()));
         topics.clear();
         topics.putAll(moments.get(saved).topics());

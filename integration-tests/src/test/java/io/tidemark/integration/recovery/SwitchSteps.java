@@ -152,8 +152,7 @@ final class SwitchSteps {
         if (link.pending == null) {
             link.writableAtStart = world.model(link.source()).topics.values().stream()
                     .filter(topic -> topic.listing().isWritable())
-                    .map(Topic::id)
-                    .collect(Collectors.toSet());
+                    .collect(Collectors.toMap(Topic::id, topic -> topic.logs().size()));
         }
         link.pending = kind;
         link.plan = plan.getMirror();
@@ -183,6 +182,7 @@ final class SwitchSteps {
             check.checkReversal(link);
             link.row().getFullCopiesList().forEach(world::note);
             link.target = link.source();
+            link.sinceMs = System.currentTimeMillis();
             new Checks(world).run();
             assertThat(link.isSteady()).as("the reversed link is mirroring").isTrue();
         }

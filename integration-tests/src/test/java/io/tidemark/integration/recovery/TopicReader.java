@@ -121,7 +121,8 @@ record TopicReader(Wire wire, String group) {
                 offset = Math.max(offset, batch.nextOffset());
                 for (var record : batch) {
                     if (!batch.isControlBatch() && record.offset() >= from) {
-                        records.put((int) record.offset(), content(record.timestamp(), record.key(), record.value()));
+                        Reading.append(
+                                records, record.offset(), content(record.timestamp(), record.key(), record.value()));
                     }
                 }
             }

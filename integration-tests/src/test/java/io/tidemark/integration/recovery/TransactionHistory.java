@@ -143,7 +143,10 @@ final class TransactionHistory implements AutoCloseable {
         List<Long> agesMs = target.admin().mirrors().describe(name).getPartitionsList().stream()
                 .map(MirrorPartitionStatus::getRecoveryPointMs)
                 .toList();
-        target.admin().mirrors().failover(name);
+        List<String> warnings =
+                target.admin().mirrors().failover(name).getLink().getFailoverWarningsList();
+        // No partition is paused, stopped or added, so the cut never leaves one behind.
+        assertThat(warnings).noneMatch(line -> line.contains("is behind the others"));
         dropped = checkTarget("the failover", agesMs.contains(-1L) ? 0 : describedMs - Collections.max(agesMs));
         dropped.forEach(attempt -> attempt.lost = true);
         boolean voided = target.admin().mirrors().describe(name).getPartitionsList().stream()
@@ -280,6 +283,26 @@ final class TransactionHistory implements AutoCloseable {
                 .forEach(topic ->
                         ledger.checkInput(subject, memory.read(topic, "").get(0).start(), positions, trimmedBefore));
         tally.add("restore");
+        checkPart(store, timeMs, values);
+    }
+
+    /** A restore of one output says so if that leaves out the other part of a transaction. */
+    private void checkPart(MemoryStore store, long timeMs, List<String> allValues) {
+        MemoryTarget memory = new MemoryTarget();
+        RestoreOptions options = RestoreOptions.defaults().withTime(timeMs).withTopics(Pattern.compile(name + "a"));
+        RestorePlan plan = Restore.prepare(Repository.open(store, null), memory, options)
+                .run()
+                .plan();
+        List<String> values = memory.read(plan.topics().get(0), "").stream()
+                .flatMap(reading -> reading.records().values().stream())
+                .map(Entry.Content::key)
+                .toList();
+        List<String> ids = values.stream().map(Attempt::idOf).toList();
+        assertThat(allValues).containsAll(values);
+        if (allValues.stream().anyMatch(value -> ids.contains(Attempt.idOf(value)) && !values.contains(value))) {
+            assertThat(plan.omissions()).anyMatch(line -> line.contains("which this restore leaves out"));
+            tally.add("restore of a part of a transaction");
+        }
     }
 
     private static List<String> read(Cluster cluster, Map<TopicPartition, Long> starts) {

@@ -22,8 +22,7 @@ final class World implements AutoCloseable {
     final List<Link> links = new ArrayList<>();
     final Tally tally;
 
-    /** Whether a cluster has started from an older disk, which may stop a copy. */
-    boolean rolledBack;
+    final Causes causes = new Causes();
 
     private final Map<Side, Site> sites;
     private final Map<Side, SiteModel> models = new EnumMap<>(Side.class);
@@ -94,7 +93,27 @@ final class World implements AutoCloseable {
 
     /** Whether the brokers may change the states and names of topics at any moment. */
     boolean isSwitching() {
-        return links.stream().anyMatch(link -> link.pending != null || link.isUnfenced());
+        return links.stream().anyMatch(Link::isSwitching);
+    }
+
+    /** Whether they may change those of one topic. */
+    boolean isSwitching(String topic) {
+        return !links.isEmpty() && linkOf(topic).isSwitching();
+    }
+
+    /** Puts a side's model back to its snapshot, and notes what each partition has lost. */
+    void rollBack(Side side) {
+        List<Topic> before = Stream.concat(
+                        model(side).topics.values().stream(),
+                        model(side).deleted.stream().map(SiteModel.Deletion::topic))
+                .toList();
+        model(side).rollBack();
+        for (Topic topic : before) {
+            Topic after = model(side).topics.get(topic.id());
+            if (after != null && topic.listing().isWritable()) {
+                causes.onRollback(topic, after);
+            }
+        }
     }
 
     /** Adds a line to the report of a failure. */

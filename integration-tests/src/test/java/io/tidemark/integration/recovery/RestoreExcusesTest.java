@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.integration.recovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.backup.restore.plan.RestoreOptions;
+import io.tidemark.backup.restore.plan.RestorePlan;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** Each excuse of a backup or restore holds for its own topic and cause, and a fault beside it is still reported. */
+class RestoreExcusesTest extends InventedWorld {
+    private static final String MISSING = "Topic h1-a existed at T, and this restore lacks it";
+
+    private final Archive east = new Archive(Side.EAST, "east");
+    private final Archive west = new Archive(Side.WEST, "west");
+    private final long timeMs;
+
+    RestoreExcusesTest() {
+        world.model(Side.EAST).remember();
+        world.model(Side.WEST).remember();
+        timeMs = System.currentTimeMillis();
+    }
+
+    @Test
+    void onlyAnOmissionThatNamesATopicExcusesItsAbsence() {
+        checkPlan(List.of(), List.of(MISSING));
+
+        assertReported(() -> checkPlan(List.of(), List.of()));
+        assertReported(() -> checkPlan(List.of(), List.of(MISSING.replace("h1-a", "h1-b"))));
+        assertReported(() -> checkPlan(List.of(), List.of("Topic h1-a is backed up until T")));
+        assertReported(() -> checkPlan(List.of(), List.of(MISSING, MISSING.replace("h1-a", "h1-b"))));
+    }
+
+    @Test
+    void aReportedPointMayBeRefusedOnlyIfItNamesEveryTopicAsMissing() {
+        List<String> problems = List.of("The backup has no topic");
+        checkPlan(problems, List.of());
+        east.promises.add(timeMs);
+
+        checkPlan(problems, List.of(MISSING));
+        assertReported(() -> checkPlan(problems, List.of()));
+    }
+
+    @Test
+    void aBackupOfAPartExcusesOnlyTheOtherTopicsAndOnlyForItsTimes() {
+        Listing other = new Listing(new UUID(5, 5), "h1-b", 1);
+        east.onComplete(10);
+        east.onPartial();
+        east.onComplete(20);
+
+        assertThat(List.of(10L, 11L, 19L, 20L))
+                .map(each -> east.selects(other, each))
+                .containsExactly(true, false, false, true);
+        assertThat(east.selects(original, 15)).isTrue();
+    }
+
+    @Test
+    void anOmissionAboutAnotherTopicOrCauseExcusesNoRecord() {
+        Reading whole = serving(logs.get(0), 0, 0, 1, 2);
+        List<String> others =
+                List.of("Topic h1-b may lack records that it held at T", "Topic h1-a is backed up until T");
+
+        checkTopic(east, original, others, whole, serving(logs.get(1), 0, 0, 1, 2));
+        faultsOf(logs.get(1)).forEach(fault -> assertReported(() -> checkTopic(east, original, others, whole, fault)));
+    }
+
+    @Test
+    void aFailbackThatIsNamedExcusesOnlyAShorterLog() {
+        Reading whole = serving(logs.get(0), 0, 0, 1, 2);
+        List<String> truncated = List.of("Topic h1-a may lack records that it held at T");
+
+        checkTopic(east, original, truncated, whole, serving(logs.get(1), 0, 0));
+        assertReported(() -> checkTopic(east, original, List.of(), whole, serving(logs.get(1), 0, 0)));
+        faultsOf(logs.get(1))
+                .forEach(fault -> assertReported(() -> checkTopic(east, original, truncated, whole, fault)));
+    }
+
+    @Test
+    void aRestoredMirrorFollowsAnotherHistorysTrimOnlyInThePartitionThatWasRolledBack() {
+        List<Entry> trimmed = entries("new", 3);
+        trimmed.forEach(entry -> entry.allowRemoval(0));
+        world.family(original).add(0, trimmed);
+        world.family(original).add(1, trimmed);
+        put(Side.WEST, mirror, trimmed, trimmed);
+        NotYet.await(() -> NotYet.unless(System.currentTimeMillis() > timeMs, "the next moment must be later"));
+        world.model(Side.WEST).remember();
+        Reading empty = serving(trimmed, 3);
+        assertReported(() -> checkTopic(west, mirror, List.of(), empty, serving(logs.get(1), 0, 0, 1, 2)));
+        rollBackPartitionZero();
+
+        checkTopic(west, mirror, List.of(), empty, serving(logs.get(1), 0, 0, 1, 2));
+        assertReported(() -> checkTopic(west, mirror, List.of(), empty, empty));
+    }
+
+    @Test
+    void aBackupMayStallOnlyOnACopy() {
+        assertThat(BackupSteps.explainsStall(world, Side.WEST, "Partition h1-a-0: behind"))
+                .isTrue();
+
+        assertThat(BackupSteps.explainsStall(world, Side.EAST, "Partition h1-a-0: behind"))
+                .isFalse();
+        assertThat(BackupSteps.explainsStall(world, Side.WEST, "Partition __consumer_offsets-0: behind"))
+                .isFalse();
+        put(Side.WEST, new Listing(new UUID(5, 5), "h1-b", 2), List.of(), List.of());
+        assertThat(BackupSteps.explainsStall(world, Side.WEST, "Partition h1-b-0: behind"))
+                .isFalse();
+    }
+
+    private void checkPlan(List<String> problems, List<String> omissions) {
+        check(east, problems, omissions).checkPlan(RestoreOptions.defaults());
+    }
+
+    private void checkTopic(Archive archive, Listing topic, List<String> omissions, Reading first, Reading second) {
+        check(archive, List.of(), omissions).checkTopic(topic.id(), NAME, List.of(first, second));
+    }
+
+    private RestoreCheck check(Archive archive, List<String> problems, List<String> omissions) {
+        return new RestoreCheck(
+                world,
+                archive,
+                new RestorePlan(timeMs, List.of(), new TreeMap<>(), problems, List.of(MISSING), omissions));
+    }
+}
