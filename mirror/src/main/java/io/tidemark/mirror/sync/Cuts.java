@@ -281,7 +281,7 @@ public final class Cuts {
     }
 
     /** The selected source topics of which only a copy is left that a resync has renamed. A topic that is gone gets no new one. */
-    private static List<String> awaitingResync(ClusterImage image, MirrorLink link) {
+    static List<String> awaitingResync(ClusterImage image, MirrorLink link) {
         Set<String> copied = Links.topicsOf(image, link).stream()
                 .map(topic -> topic.status().getOrigins(0).getTopic())
                 .collect(Collectors.toSet());

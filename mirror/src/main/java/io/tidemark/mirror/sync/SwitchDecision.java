@@ -289,7 +289,14 @@ public final class SwitchDecision {
         Links.require(
                 MirrorLinks.isFollowing(link), "the mirror's topics have been promoted, so there is nothing to resync");
         Set<String> taken = Reversal.takenNames(image.topicIds().keySet());
+        List<String> begun = Cuts.awaitingResync(image, link).stream()
+                .map(new LinkFilter(link)::localName)
+                .toList();
         for (String name : request.getTopicsCount() > 0 ? new TreeSet<>(request.getTopicsList()) : stoppedTopics()) {
+            if (begun.contains(name)) {
+                plan.addSteps("Wait for the resync of " + name + ", which has begun.");
+                continue;
+            }
             TopicImage topic = image.topic(name);
             if (topic == null || !mirror.getTopicsList().contains(name)) {
                 throw new LinkException("topic " + name + " does not belong to this mirror");
@@ -299,7 +306,7 @@ public final class SwitchDecision {
             plan.addSteps(
                     "Keep " + name + " read-only as " + kept.getNewName() + ", and copy it again from the start.");
         }
-        if (change.getTopicsCount() == 0) {
+        if (plan.getStepsCount() == 0) {
             plan.addSteps("Nothing to do: no topic needs a resync.");
         } else {
             plan.addWarnings("A failover before the new copies have caught up promotes incomplete topics.");
