@@ -45,6 +45,7 @@ import io.tidemark.metadata.control.internal.broker.ListenerRegistration;
 import io.tidemark.metadata.control.internal.cluster.BackupRecording;
 import io.tidemark.metadata.control.internal.cluster.ClusterFormat;
 import io.tidemark.metadata.control.internal.cluster.FeatureUpgrade;
+import io.tidemark.metadata.control.internal.cluster.LifetimeRecording;
 import io.tidemark.metadata.control.internal.cluster.ProducerIdBlocks;
 import io.tidemark.metadata.control.internal.cluster.SecurityChanges;
 import io.tidemark.metadata.control.internal.draft.ClusterDraft;
@@ -134,7 +135,8 @@ public final class ClusterController {
                             + ", but the cluster is at level " + image.featureLevel()
                             + "; run `tidemark features upgrade` first");
         }
-        return NameOwnership.enforce(draft, command, applyRule(draft, command));
+        return LifetimeRecording.complete(
+                draft, command, NameOwnership.enforce(draft, command, applyRule(draft, command)));
     }
 
     static Decision applyRule(ClusterDraft draft, ClusterCommand command) {

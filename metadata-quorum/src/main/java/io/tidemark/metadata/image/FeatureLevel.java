@@ -92,6 +92,12 @@ public final class FeatureLevel {
     /** Logs store digests of the idempotent batches that are deleted or compacted. */
     public static final int BATCH_DIGESTS = 11;
 
+    /** The quorum records when topics and links are created, and when topics are deleted. */
+    public static final int TOPIC_LIFETIMES = 11;
+
+    /** A link's cut has the log ends that it needs. */
+    public static final int CUT_ENDS = 11;
+
     /** The highest level that this software supports. */
     public static final int LATEST = OWNED_NAMES;
 

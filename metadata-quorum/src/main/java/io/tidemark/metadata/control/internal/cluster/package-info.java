@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Decisions on the cluster's id, features, producer ids, security and backup records. */
+/** Decisions on the cluster's id, features, producer ids, security, topic lifetimes and backup records. */
 @NullMarked
 package io.tidemark.metadata.control.internal.cluster;
 
