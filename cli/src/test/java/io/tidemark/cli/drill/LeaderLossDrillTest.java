@@ -40,7 +40,8 @@ class LeaderLossDrillTest {
 
     @BeforeAll
     static void start() {
-        cluster = EmbeddedCluster.of(3, Map.of("broker.session.timeout.ms", "1500", "broker.stall.timeout.ms", "0"));
+        // The drill refuses an unhealthy cluster, and a busy machine can delay a heartbeat by the default timeout.
+        cluster = EmbeddedCluster.of(3, Map.of("broker.session.timeout.ms", "3000", "broker.stall.timeout.ms", "0"));
         admin = Admin.create(cluster.clientConfig());
         admin.createTopic("orders", 3, 3, Map.of());
     }
@@ -71,11 +72,6 @@ class LeaderLossDrillTest {
 
     private CommandRun run(int exitCode, String command) {
         CommandRun run = execute(command);
-        // On a busy machine, a broker can miss a heartbeat between the test's health check and the drill's own.
-        for (int retry = 0; retry < 3 && run.err().contains("wait until 'tidemark cluster health' passes"); retry++) {
-            awaitHealth();
-            run = execute(command);
-        }
         assertThat(run.exitCode()).as(run.out() + run.err()).isEqualTo(exitCode);
         return run;
     }
@@ -83,7 +79,7 @@ class LeaderLossDrillTest {
     @Test
     void aMissedBudgetExitsWith3AndNothingIsLostOrLeftBehind() {
         JsonObject report = JsonParser.parseString(
-                        run(3, "drill leader-loss --duration 2s --max-pause 500ms --yes -o json")
+                        run(3, "drill leader-loss --duration 4s --max-pause 500ms --yes -o json")
                                 .out())
                 .getAsJsonObject();
 
