@@ -7,6 +7,7 @@ import io.tidemark.integration.mirror.KafkaBroker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -34,6 +36,8 @@ class RecoveryModelTest {
             "log.index.size.max.bytes=4096");
 
     private final Tally tally = new Tally();
+    private final AtomicInteger historiesRun = new AtomicInteger();
+    private final Instant end = Instant.now().plusSeconds(Integer.getInteger("recovery.seconds", Integer.MAX_VALUE));
 
     @TempDir
     Path directory;
@@ -107,6 +111,9 @@ class RecoveryModelTest {
 
     /** Prints each failure at once, and returns their first lines. */
     private List<String> runBatch(List<Long> seeds, Function<List<Long>, List<String>> batches) {
+        if (Instant.now().isAfter(end)) {
+            return List.of();
+        }
         List<String> reports;
         try {
             reports = batches.apply(seeds);
@@ -122,6 +129,7 @@ class RecoveryModelTest {
                         .totalCpuDuration()
                         .orElseThrow()
                         .toSeconds() + " s");
+        System.out.println(historiesRun.addAndGet(seeds.size()) + " histories so far");
         return reports.stream()
                 .map(report -> report.lines().findFirst().orElseThrow())
                 .toList();
