@@ -6,7 +6,6 @@ import io.tidemark.chaos.cleanup.CleanupWorkload;
 import io.tidemark.chaos.fault.Battlefield;
 import io.tidemark.chaos.fault.Injury;
 import io.tidemark.chaos.fault.Nemesis;
-import io.tidemark.chaos.process.ClusterSetup;
 import io.tidemark.chaos.process.LoopbackNetwork;
 import io.tidemark.chaos.process.NamespaceNetwork;
 import io.tidemark.chaos.process.Network;
@@ -16,8 +15,10 @@ import io.tidemark.chaos.process.ProcessCluster;
 import io.tidemark.chaos.process.ProxyNetwork;
 import io.tidemark.chaos.process.StateWatch;
 import io.tidemark.chaos.process.StoppedLogs;
+import io.tidemark.chaos.report.ReportPage;
 import io.tidemark.chaos.report.RunFigures;
 import io.tidemark.chaos.report.Verdict;
+import io.tidemark.chaos.runner.internal.Run;
 import io.tidemark.chaos.security.SecurityWorkload;
 import io.tidemark.chaos.transaction.TransactionWorkload;
 import io.tidemark.chaos.workload.AtRest;
@@ -32,7 +33,6 @@ import io.tidemark.chaos.workload.NodeSample;
 import io.tidemark.chaos.workload.RunRecord;
 import io.tidemark.chaos.workload.WorkloadPlan;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +42,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -51,11 +50,12 @@ import org.jspecify.annotations.Nullable;
  * One run: starts a cluster, lets clients work, does faults one after the other and heals each, stops all, reads every
  * replica's files, and judges.
  */
-public final class ChaosRun implements ObservedRun {
+final class ChaosRun {
     private static final String TOPIC = "chaos";
     /** Whose batches are compared; not the compacted one's, of which each replica keeps others. */
     private static final List<String> TOPICS = List.of(TOPIC, WorkloadPlan.registerTopic(TOPIC));
 
+    private static final String INJECTED = "confirmed injections of ";
     private static final int WRITERS = 6;
     private static final int READERS = 2;
     private static final long FLOWING = 100;
@@ -65,60 +65,54 @@ public final class ChaosRun implements ObservedRun {
 
     private static final Duration WHOLE = Duration.ofSeconds(90);
 
+    /** How long the clients may continue after the faults until they have written enough. */
+    private static final Duration OVERTIME = Duration.ofMinutes(3);
+
     private static final Pattern KEEPS_LEADERS = Pattern.compile(".*half-lease|slow-.*|full-disk.*|clock-.*");
 
+    private final Run run;
     private final RunPlan plan;
-    private final Consumer<PlannedFaults> onPlanned;
     private final Random random;
     private final List<FaultRecord> faults = new ArrayList<>();
-    private final Map<String, List<String>> seen = new TreeMap<>();
-    private final List<String> unproven = new ArrayList<>();
     private final MachineStalls stalls = new MachineStalls();
     private @Nullable TransactionWorkload transactions;
-    private Supplier<SoFar> soFar = () -> SoFar.NOTHING;
 
-    /**
-     * What a run left.
-     *
-     * @param record everything that was seen
-     * @param verdict what it came to
-     * @param figures its numbers
-     * @param kills processes ended by force
-     */
-    public record Result(RunRecord record, Verdict verdict, RunFigures figures, int kills) {}
+    /** What has been recorded, for the report of a run that breaks off. */
+    private Supplier<RunRecord> soFar = () -> RunRecord.of(new History(List.of(), new TreeMap<>()));
 
-    /**
-     * Its files stay in the plan's directory.
-     *
-     * @param onPlanned receives the planned faults before the first is injected
-     */
-    ChaosRun(RunPlan plan, Consumer<PlannedFaults> onPlanned) {
+    /** Carries out a plan. The tests of the workloads that make plans replace it. */
+    interface Performer {
+        void perform(Run run, RunPlan plan) throws IOException, InterruptedException;
+    }
+
+    private ChaosRun(Run run, RunPlan plan) {
+        this.run = run;
         this.plan = plan;
-        this.onPlanned = onPlanned;
         this.random = new Random(plan.seed());
     }
 
-    @Override
-    public Result run() throws IOException, InterruptedException {
-        Files.createDirectories(plan.setup().directory());
+    static void perform(Run run, RunPlan plan) throws IOException, InterruptedException {
+        new ChaosRun(run, plan).perform();
+    }
+
+    private void perform() throws IOException, InterruptedException {
+        run.fact("seconds of load", plan.load().toMillis() / 1_000.0);
+        run.fact("topic configs", plan.topicConfig());
+        run.reportWith(unused -> report(run, soFar.get()));
         stalls.start();
         try {
-            return runToTheEnd();
+            ProcessCluster cluster =
+                    run.start(plan.setup().withDefault("log.retention.check.interval.ms", "500"), network());
+            exercise(cluster);
+            run.count("processes killed", cluster.killCount());
         } finally {
             stalls.stop();
         }
     }
 
-    @Override
-    public SoFar soFar() {
-        return soFar.get();
-    }
-
-    private Result runToTheEnd() throws IOException, InterruptedException {
-        Path directory = plan.setup().directory();
-        ClusterSetup setup = plan.setup().withDefault("log.retention.check.interval.ms", "500");
-        try (ProcessCluster cluster = ProcessCluster.start(setup, network());
-                CleanupWorkload cleanup = new CleanupWorkload(cluster);
+    private void exercise(ProcessCluster cluster) throws IOException, InterruptedException {
+        Path directory = run.directory();
+        try (CleanupWorkload cleanup = new CleanupWorkload(cluster);
                 SecurityWorkload security = new SecurityWorkload(cluster);
                 BackupWorkload backup = plan.hasBackup() ? new BackupWorkload(cluster) : null;
                 TransactionWorkload transactional = plan.hasTransactions() ? new TransactionWorkload(cluster) : null;
@@ -130,47 +124,65 @@ public final class ChaosRun implements ObservedRun {
             History history;
             List<NodeSample> samples;
             long loadNanos;
+            long loadEndNanos;
             List<Membership> members;
             PlannedFaults planned;
             try (StateWatch watch =
                     new StateWatch(cluster, TOPIC, recorder::nowNanos, directory.resolve("states.jsonl"))) {
-                soFar = () -> soFar(recorder.finish(new TreeMap<>()), watch.samples(), cluster.killCount());
+                soFar = () -> soFar(recorder.finish(new TreeMap<>()), watch.samples());
                 Battlefield field =
                         new Battlefield(cluster, TOPIC, plan.topicConfig(), watch, recorder::nowNanos, random);
                 planned = planned(field);
                 security.start(TOPIC);
                 loadNanos = load(workload, cleanup, planned, field, recorder);
-                security.finish(this::note, unproven::add);
+                loadEndNanos = recorder.nowNanos();
+                security.finish(run::violation, run::unproven);
                 stop(cleanup);
                 history = stop(workload, recorder);
                 checkTransactions();
-                unproven.addAll(workload.unproven());
-                noteOpenEnds(cluster);
+                workload.unproven().forEach(run::unproven);
+                run.checkNodes();
+                cluster.forcedStops().forEach(stop -> late("NodesLeaveInGoodOrder", stop));
                 members = LastMembers.of(work, TOPICS);
                 if (members.isEmpty()) {
                     late("NodesTellWhoHoldsWhat", "no node answered before the stop");
                 }
                 samples = watch.samples();
             }
-            soFar = () -> soFar(history, samples, cluster.killCount());
+            soFar = () -> soFar(history, samples);
             checkRestore(backup, history, recorder);
             if (!cluster.stop(cluster.nodeIds())) {
                 late("NodesLeaveInGoodOrder", "not every node shut down gracefully");
             }
             StoppedLogs.Found left = StoppedLogs.read(cluster.nodes(), TOPIC, TOPICS);
-            left.unreadable().forEach(log -> note(ExternalEvidence.LOGS_CAN_BE_READ, log));
-            cleanup.check(line -> note(ExternalEvidence.COMPACTION_KEEPS_LATEST_VALUES, line), unproven::add);
+            left.unreadable().forEach(log -> run.violation(ExternalEvidence.LOGS_CAN_BE_READ, log));
+            cleanup.check(line -> run.violation(ExternalEvidence.COMPACTION_KEEPS_LATEST_VALUES, line), run::unproven);
             AtRest rest = new AtRest(TOPIC, left.logs(), members);
-            Conditions conditions = new Conditions(loadNanos, stalls.isHeavy() ? stalls.describe() : "");
+            Conditions conditions = new Conditions(loadEndNanos, stalls.isHeavy() ? stalls.describe() : "");
             RunRecord record = new RunRecord(history, rest, samples, List.copyOf(faults), conditions);
-            soFar = () -> new SoFar(record, seen, cluster.killCount());
-            unproven.addAll(planned.gaps(faults));
-            Verdict verdict = Verdict.of(record, seen, unproven, loadNanos, areElectionsExpected());
-            if (verdict.isGood()) {
-                cluster.forgoData();
-            }
-            return new Result(record, verdict, RunFigures.of(record), cluster.killCount());
+            soFar = () -> record;
+            planned.gaps(faults).forEach(run::unproven);
+            Verdict verdict = Verdict.of(record, loadNanos, areElectionsExpected());
+            verdict.anomalies().forEach((property, found) -> found.forEach(each -> run.violation(property, each)));
+            verdict.gaps().forEach(run::unproven);
         }
+    }
+
+    /** Adds the figures to the summary, and writes {@code report.html}. */
+    static void report(Run run, RunRecord record) throws IOException {
+        RunFigures figures = RunFigures.of(record);
+        run.fact("share of sends acknowledged", figures.okShare());
+        run.count("operations", figures.operations());
+        run.count("values sent", figures.sent());
+        run.count("values acknowledged", figures.acknowledged());
+        run.count("records polled", figures.polled());
+        run.count("leader changes of partitions", figures.elections());
+        run.count("seconds with a leader change", figures.electionMoments());
+        run.count("group generations", figures.generations());
+        run.count("group commits", figures.commits());
+        record.faults().forEach(fault -> run.count(INJECTED + fault.fault(), fault.isProven() ? 1 : 0));
+        Path page = run.directory().resolve("report.html");
+        ReportPage.write(page, "Chaos run " + run.seed(), run.description(), record, run.verdict());
     }
 
     private void prepare(ProcessCluster cluster, WorkloadPlan work, CleanupWorkload cleanup) {
@@ -186,7 +198,8 @@ public final class ChaosRun implements ObservedRun {
     private void checkTransactions() throws IOException, InterruptedException {
         try {
             if (transactions != null) {
-                transactions.finish(line -> note(TransactionWorkload.TRANSACTIONS_ARE_ISOLATED, line), unproven::add);
+                transactions.finish(
+                        line -> run.violation(TransactionWorkload.TRANSACTIONS_ARE_ISOLATED, line), run::unproven);
             }
         } catch (IllegalStateException e) {
             late("ClientsGoOn", e + (e.getCause() == null ? "" : ": " + e.getCause()));
@@ -204,17 +217,22 @@ public final class ChaosRun implements ObservedRun {
             throws InterruptedException {
         if (backup != null) {
             backup.check(history, TOPIC, CleanupWorkload.COMPACTED, recorder.nowNanos())
-                    .forEach(line -> note(ExternalEvidence.RESTORE_EQUALS_HISTORY, line));
+                    .forEach(line -> run.violation(ExternalEvidence.RESTORE_EQUALS_HISTORY, line));
         }
     }
 
-    private SoFar soFar(History history, List<NodeSample> samples, int kills) {
-        return new SoFar(new RunRecord(history, List.of(), samples, List.copyOf(faults)), seen, kills);
+    private RunRecord soFar(History history, List<NodeSample> samples) {
+        return new RunRecord(history, List.of(), samples, List.copyOf(faults));
     }
 
-    private PlannedFaults planned(Battlefield field) {
+    private PlannedFaults planned(Battlefield field) throws IOException {
         PlannedFaults planned = PlannedFaults.of(plan, nemesis -> nemesis.suits(field));
-        onPlanned.accept(planned);
+        run.fact("planned faults", planned.planned().stream().map(Nemesis::name).toList());
+        run.fact(
+                "faults that do not suit this cluster",
+                planned.unsuited().stream().map(Nemesis::name).toList());
+        // The summary then lists a fault that no run has injected.
+        planned.suiting().forEach(nemesis -> run.count(INJECTED + nemesis.name(), 0));
         if (planned.suiting().isEmpty()) {
             throw new IllegalArgumentException("none of the faults suits this cluster");
         }
@@ -223,7 +241,8 @@ public final class ChaosRun implements ObservedRun {
 
     /**
      * Runs the workload and the faults. Stops the clients even if the harness fails, so that they do not disturb the
-     * next run.
+     * next run. Returns the duration that determines how much a valid run does. On a slow machine the clients then
+     * continue until they have that many writes.
      */
     private long load(
             LogWorkload workload,
@@ -241,7 +260,14 @@ public final class ChaosRun implements ObservedRun {
             throw e;
         }
         pause(REST);
-        return recorder.nowNanos();
+        long loadNanos = recorder.nowNanos();
+        while (workload.acknowledged() < Verdict.leastAcknowledged(loadNanos)
+                && recorder.nowNanos() - loadNanos < OVERTIME.toNanos()
+                && run.verdict().isGood()) {
+            pause(Duration.ofMillis(100));
+        }
+        run.fact("seconds of overtime for writes", (recorder.nowNanos() - loadNanos) / 1_000_000_000);
+        return loadNanos;
     }
 
     private WorkloadPlan workload(ProcessCluster cluster) {
@@ -347,23 +373,13 @@ public final class ChaosRun implements ObservedRun {
                 .anyMatch(fault -> !KEEPS_LEADERS.matcher(fault.fault()).matches());
     }
 
-    private void noteOpenEnds(ProcessCluster cluster) {
-        cluster.selfExits().forEach(exit -> note("NodesGoOn", exit));
-        cluster.forcedStops().forEach(stop -> late("NodesLeaveInGoodOrder", stop));
-        cluster.endedByThemselves().forEach(nodeId -> note("NodesGoOn", "node " + nodeId + " ended by itself"));
-    }
-
     /** Lateness is the cluster's fault only on a machine that lets the harness itself run on time. */
     private void late(String property, String what) {
         if (stalls.isHeavy()) {
-            unproven.add(property + ": " + what + ", but " + stalls.describe());
+            run.unproven(property + ": " + what + ", but " + stalls.describe());
         } else {
-            note(property, what);
+            run.violation(property, what);
         }
-    }
-
-    private void note(String property, String what) {
-        seen.computeIfAbsent(property, unused -> new ArrayList<>()).add(what);
     }
 
     private static void pause(Duration time) {

@@ -2,6 +2,8 @@
 package io.tidemark.chaos;
 
 import io.tidemark.chaos.invariant.RunInvariant;
+import io.tidemark.chaos.runner.internal.Run;
+import io.tidemark.chaos.runner.internal.RunResult;
 import io.tidemark.chaos.security.SecurityWorkload;
 import io.tidemark.chaos.transaction.TransactionWorkload;
 import java.util.List;
@@ -14,9 +16,6 @@ import java.util.TreeSet;
  * node went on: where one ended itself that is what kept it from getting on, and it did so because it had checked itself.
  */
 final class ExternalEvidence {
-    /** A node exited by itself. Only the node reports that, so it is never evidence. */
-    static final String OWN_END = "NodesGoOn";
-
     /** What {@link ChaosRun} itself sees while it waits, and properties of the run that say how long it may take. */
     static final Set<String> LIVENESS = Set.of(
             "ClientsGoOn",
@@ -56,7 +55,7 @@ final class ExternalEvidence {
         if (!result.word().equals(RunResult.ANOMALIES)) {
             return List.of();
         }
-        boolean hasLiveness = !result.reasons().contains(OWN_END);
+        boolean hasLiveness = !result.reasons().contains(Run.NODES_GO_ON);
         return result.reasons().stream()
                 .filter(reason -> LIVENESS.contains(reason) ? hasLiveness : SAFETY.contains(reason))
                 .toList();

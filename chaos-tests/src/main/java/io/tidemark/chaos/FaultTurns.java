@@ -13,7 +13,7 @@ import java.util.Random;
 
 /** Which fault comes next: first the planned ones, then any, as long as there is time. One thread. */
 final class FaultTurns {
-    /** A busy machine makes recoveries longer than planned; one that is slower still shall end and be done again. */
+    /** A busy machine makes recoveries longer than planned; on a slower one still, the run ends as invalid. */
     private static final Duration LEAST_OVERTIME = Duration.ofMinutes(3);
 
     private final PlannedFaults faults;

@@ -2,6 +2,7 @@
 package io.tidemark.chaos;
 
 import io.tidemark.chaos.mutation.Mutant;
+import io.tidemark.chaos.runner.internal.RunResult;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -39,7 +40,7 @@ final class KnownBadTable {
         int run = 0;
         for (RunResult result : results) {
             run++;
-            tookSeconds += result.counts().tookSeconds();
+            tookSeconds += result.seconds();
             if (shows(result)) {
                 return String.format(
                         Locale.ROOT, " | %d | %d | %s", run, tookSeconds, words(ExternalEvidence.of(result)));

@@ -3,7 +3,9 @@ package io.tidemark.chaos;
 
 import io.tidemark.chaos.fault.Nemeses;
 import io.tidemark.chaos.fault.Nemesis;
+import io.tidemark.chaos.process.ClusterSetup;
 import io.tidemark.chaos.process.Storage;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
@@ -15,7 +17,6 @@ import java.util.Map;
  * @param isNamespaced whether nodes live in network namespaces
  * @param storage what data directories lie on
  * @param extraBrokers nodes beside the three voters
- * @param hasSeams whether clocks and disks of nodes can be tampered with
  * @param topicConfig configs of the topic beyond the usual
  */
 record Mix(
@@ -24,34 +25,29 @@ record Mix(
         boolean isNamespaced,
         Storage storage,
         int extraBrokers,
-        boolean hasSeams,
         Map<String, String> topicConfig) {
     private static final String KILL = "kill-leader";
 
     /** On plain directories, without network namespaces. */
     static Mix of(String name, String... nemeses) {
-        return new Mix(name, List.of(nemeses), false, Storage.PLAIN, 0, false, Map.of());
+        return new Mix(name, List.of(nemeses), false, Storage.PLAIN, 0, Map.of());
     }
 
     Mix on(Storage other) {
-        return new Mix(name, nemeses, isNamespaced, other, extraBrokers, hasSeams, topicConfig);
+        return new Mix(name, nemeses, isNamespaced, other, extraBrokers, topicConfig);
     }
 
     Mix inNamespaces() {
-        return new Mix(name, nemeses, true, storage, extraBrokers, hasSeams, topicConfig);
+        return new Mix(name, nemeses, true, storage, extraBrokers, topicConfig);
     }
 
     Mix withExtraBroker() {
-        return new Mix(name, nemeses, isNamespaced, storage, 1, hasSeams, topicConfig);
-    }
-
-    Mix withSeams() {
-        return new Mix(name, nemeses, isNamespaced, storage, extraBrokers, true, topicConfig);
+        return new Mix(name, nemeses, isNamespaced, storage, 1, topicConfig);
     }
 
     Mix flushed() {
         Map<String, String> config = Map.of("durability", "flushed");
-        return new Mix(name, nemeses, isNamespaced, storage, extraBrokers, hasSeams, config);
+        return new Mix(name, nemeses, isNamespaced, storage, extraBrokers, config);
     }
 
     /** The rows of the matrix. Those that need root come last. */
@@ -69,23 +65,22 @@ record Mix(
                 Mix.of("freeze", "freeze"),
                 Mix.of("partition", "partition", "slow-links"),
                 Mix.of(
-                                "overlap",
-                                "two-at-once",
-                                "kill-successor",
-                                "kill-in",
-                                "kill-last",
-                                "kill-elr",
-                                "kill-beside",
-                                "kill-at",
-                                "freeze",
-                                "partition")
-                        .withSeams(),
+                        "overlap",
+                        "two-at-once",
+                        "kill-successor",
+                        "kill-in",
+                        "kill-last",
+                        "kill-elr",
+                        "kill-beside",
+                        "kill-at",
+                        "freeze",
+                        "partition"),
                 Mix.of("restart", "rolling", "kill-any", "kill-controller"),
                 Mix.of("damage", "bit-flip", "truncated", "damaged", KILL),
-                Mix.of("clock", "clock", KILL).withSeams(),
-                Mix.of("slow-disk", "slow-disk", KILL).withSeams(),
-                Mix.of("disk-error", "disk-error", KILL).withSeams(),
-                Mix.of("gray", "hung-disk", "half-open", KILL).withSeams(),
+                Mix.of("clock", "clock", KILL),
+                Mix.of("slow-disk", "slow-disk", KILL),
+                Mix.of("disk-error", "disk-error", KILL),
+                Mix.of("gray", "hung-disk", "half-open", KILL),
                 Mix.of("moves", "moved-replicas", KILL).withExtraBroker(),
                 Mix.of("voters", "voter-away", KILL),
                 Mix.of("rollback", "rollback-snapshot", KILL),
@@ -94,6 +89,12 @@ record Mix(
                 Mix.of("power", "power-cut", "rollback-remount", KILL, "partition-isolated-leader")
                         .on(Storage.IMAGE),
                 Mix.of("outage", "outage", "kill-all", KILL).on(Storage.IMAGE).flushed());
+    }
+
+    /** The cluster that its faults need. */
+    ClusterSetup setup(Path home, Path directory) {
+        boolean hasSeams = faults().stream().anyMatch(Nemesis::usesSeams);
+        return ClusterSetup.threeNodes(home, directory).on(storage).having(extraBrokers, hasSeams);
     }
 
     boolean needsRoot() {

@@ -31,19 +31,6 @@ public record RunPlan(
         long turn,
         boolean hasBackup,
         boolean hasTransactions) {
-    /** Without transactional clients. */
-    public RunPlan(
-            long seed,
-            ClusterSetup setup,
-            boolean isNamespaced,
-            List<Nemesis> nemeses,
-            Duration load,
-            Map<String, String> topicConfig,
-            long turn,
-            boolean hasBackup) {
-        this(seed, setup, isNamespaced, nemeses, load, topicConfig, turn, hasBackup, false);
-    }
-
     /** Of a row whose runs have seeds one after the other. */
     public RunPlan(
             long seed,
@@ -52,7 +39,7 @@ public record RunPlan(
             List<Nemesis> nemeses,
             Duration load,
             Map<String, String> topicConfig) {
-        this(seed, setup, isNamespaced, nemeses, load, topicConfig, seed, false);
+        this(seed, setup, isNamespaced, nemeses, load, topicConfig, seed, false, false);
     }
 
     /** Whether nodes outside network namespaces need proxies. */

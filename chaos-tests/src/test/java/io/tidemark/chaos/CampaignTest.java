@@ -3,42 +3,55 @@ package io.tidemark.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.chaos.Campaign.Planned;
+import io.tidemark.chaos.runner.internal.Runner;
+import io.tidemark.chaos.workload.FaultRecord;
+import io.tidemark.chaos.workload.History;
+import io.tidemark.chaos.workload.RunRecord;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import picocli.CommandLine;
+import org.junit.jupiter.api.io.TempDir;
 
 class CampaignTest {
-    private static Campaign campaign(String... words) {
-        Campaign campaign = new Campaign();
-        new CommandLine(campaign).setCaseInsensitiveEnumValuesAllowed(true).parseArgs(words);
-        return campaign;
+    @TempDir
+    Path directory = Path.of("");
+
+    private int invocations;
+
+    private record Planned(RunPlan plan, String command) {}
+
+    private List<Planned> planned(String... words) {
+        List<Planned> planned = new ArrayList<>();
+        Campaign campaign = new Campaign((run, plan) -> planned.add(
+                new Planned(plan, Objects.requireNonNull(run.description().get("repeat with")))));
+        Stream<String> folder = Stream.of("--dir=" + directory.resolve("campaign-" + invocations++));
+        assertThat(Runner.execute(
+                        campaign, Stream.concat(Stream.of(words), folder).toArray(String[]::new)))
+                .isZero();
+        return planned;
     }
 
-    private static void assertRepeats(Campaign campaign) {
-        for (Planned run : campaign.planned()) {
-            List<String> words = new ArrayList<>(
-                    List.of(campaign.replay(run).replace("'", "").split(" ", -1)));
-            assertThat(words.subList(0, 2)).containsExactly("chaos-tests/chaos", "campaign");
-            Campaign again = campaign(words.subList(2, words.size()).toArray(String[]::new));
-            assertThat(again.planned()).containsExactly(run);
-            RunPlan first = campaign.plan(run);
-            RunPlan second = again.plan(run);
-            assertThat(second.load()).isEqualTo(first.load());
-            assertThat(second.turn()).isEqualTo(first.turn());
-            assertThat(second.topicConfig()).isEqualTo(first.topicConfig());
-            assertThat(second.isNamespaced()).isEqualTo(first.isNamespaced());
-            assertThat(second.setup().jvmOptions()).isEqualTo(first.setup().jvmOptions());
-            assertThat(second.setup().storage()).isEqualTo(first.setup().storage());
+    private void assertRepeats(List<Planned> runs) {
+        for (Planned run : runs) {
+            List<String> words = List.of(run.command().replace("'", "").split(" ", -1));
+            assertThat(words).startsWith("chaos-tests/chaos", "campaign").endsWith("--dir=NEW-FOLDER");
+            assertThat(planned(words.subList(2, words.size() - 1).toArray(String[]::new)))
+                    .singleElement()
+                    .usingRecursiveComparison()
+                    .ignoringFields("plan.setup.directory")
+                    .isEqualTo(run);
         }
     }
 
     @Test
     void givesACommandThatRepeatsARunOfARow() {
-        assertRepeats(campaign(
+        assertRepeats(planned(
                 "--runs=4",
                 "--seed=7",
                 "--minutes=0.25",
@@ -53,55 +66,73 @@ class CampaignTest {
 
     @Test
     void givesACommandThatRepeatsARunOfChosenFaults() {
-        assertRepeats(campaign(
+        assertRepeats(planned(
                 "--runs=2", "--nemesis=kill-leader,partition", "--network=namespaces", "--storage=image", "--turn=9"));
     }
 
     @Test
     void securityCombinesWithKafkaClientsAndIsRepeated() {
-        Campaign campaign = campaign("--runs=1", "--mix=kill", "--secure", "--kafka-clients");
+        List<Planned> runs = planned("--runs=1", "--mix=kill", "--secure", "--kafka-clients");
 
-        assertThat(campaign.plan(campaign.planned().get(0)).setup())
-                .matches(setup -> setup.isSecure() && setup.hasKafka());
-        assertRepeats(campaign);
+        assertThat(runs.get(0).plan().setup()).matches(setup -> setup.isSecure() && setup.hasKafka());
+        assertRepeats(runs);
     }
 
     @Test
-    void startsAtARandomSeed() {
-        assertThat(Stream.generate(() -> campaign("--mix=kill").planned().get(0).seed())
-                        .limit(3)
-                        .distinct())
-                .hasSizeGreaterThan(1);
-    }
+    void theRunsOfEachRowTakeTurnsAndALaterInvocationContinues() {
+        List<Planned> runs = planned("--runs=6", "--seed=5", "--mix=kill,freeze,overlap");
+        runs.addAll(planned("--runs=3", "--seed=11", "--mix=kill,freeze,overlap"));
 
-    @Test
-    void quotesWhatAShellWouldTakeApart() {
-        Campaign campaign = campaign("--mix=kill", "--runs=1", "--jvm-option=-Dx=it's $HOME");
-        assertThat(campaign.replay(campaign.planned().get(0))).contains(" --jvm-option '-Dx=it'\\''s $HOME' ");
-    }
-
-    @Test
-    void letsTheRunsOfEachRowTakeTurnsOneAfterTheOther() {
-        Map<String, List<Long>> turns = new java.util.TreeMap<>();
-        for (Planned run :
-                campaign("--runs=9", "--seed=5", "--mix=kill,freeze,overlap").planned()) {
-            turns.computeIfAbsent(run.row().name(), unused -> new ArrayList<>()).add(run.turn());
+        assertThat(runs).hasSize(9);
+        for (int i = 3; i < runs.size(); i++) {
+            RunPlan earlier = runs.get(i - 3).plan();
+            assertThat(runs.get(i).plan().nemeses()).hasSameSizeAs(earlier.nemeses());
+            assertThat(runs.get(i).plan().turn()).isEqualTo(earlier.turn() + 1);
         }
-        assertThat(turns.values()).hasSize(3).allSatisfy(ofRow -> {
-            assertThat(ofRow.get(1)).isEqualTo(ofRow.get(0) + 1);
-            assertThat(ofRow.get(2)).isEqualTo(ofRow.get(0) + 2);
+    }
+
+    @Test
+    void anUnknownRowOrFaultIsAUsageError() {
+        Campaign idle = new Campaign((run, plan) -> {});
+
+        assertThat(Runner.execute(idle, "--mix=kill,unknown")).isEqualTo(2);
+        assertThat(Runner.execute(idle, "--nemesis=unknown")).isEqualTo(2);
+    }
+
+    @Test
+    void aRunThatBreaksOffHasAReportOfWhatWasRecorded() {
+        FaultRecord fault = new FaultRecord("kill-leader", "nodes [1]", 5, 6, 7, true, "gone", 0);
+        RunRecord record = new RunRecord(new History(List.of(), new TreeMap<>()), List.of(), List.of(), List.of(fault));
+        Campaign campaign = new Campaign((run, plan) -> {
+            run.reportWith(unused -> ChaosRun.report(run, record));
+            run.violation("NoLostWrites", "value 3");
+            throw new IllegalStateException("no such call");
         });
+
+        assertThat(Runner.execute(campaign, "--runs=1", "--seed=7", "--mix=kill", "--dir=" + directory))
+                .isEqualTo(1);
+        assertThat(directory.resolve("run-7-kill/report.html")).content().contains("kill-leader", "value 3");
+        assertThat(directory.resolve("summary.md"))
+                .content()
+                .contains("no such call", "confirmed injections of kill-leader: 1");
     }
 
     @Test
-    void goesOnInALaterSittingWithTheTurnAfterTheLast() {
-        List<Planned> first =
-                campaign("--runs=6", "--seed=1", "--mix=kill,freeze,overlap").planned();
-        List<Planned> second =
-                campaign("--runs=3", "--seed=7", "--mix=kill,freeze,overlap").planned();
-        for (int row = 0; row < 3; row++) {
-            assertThat(second.get(row).row()).isEqualTo(first.get(row).row());
-            assertThat(second.get(row).turn()).isEqualTo(first.get(row + 3).turn() + 1);
-        }
+    void onlyRowsWithClockOrDiskFaultsHaveTheAgent() {
+        assertThat(Mix.matrix())
+                .filteredOn(mix -> mix.setup(directory, directory).hasSeams())
+                .extracting(Mix::name)
+                .containsExactly("overlap", "clock", "slow-disk", "disk-error", "gray");
+    }
+
+    @Test
+    void everyRowHasItsOwnNameAndIsPartOfTheQualification() throws IOException {
+        List<String> qualified = Files.readAllLines(Path.of("../build/qualify-parts")).stream()
+                .flatMap(line -> Stream.of(line.split(" +", -1)))
+                .filter(word -> word.startsWith("--mix="))
+                .flatMap(word -> Stream.of(word.substring("--mix=".length()).split(",", -1)))
+                .toList();
+
+        assertThat(Mix.matrix()).extracting(Mix::name).doesNotHaveDuplicates().isSubsetOf(qualified);
     }
 }

@@ -3,97 +3,59 @@ package io.tidemark.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import org.junit.jupiter.api.BeforeEach;
+import io.tidemark.chaos.runner.internal.RealRuns;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * A few short runs on real processes, sockets and disks; {@link Campaign} does long ones over all faults. A run in which too
- * little happened, on a machine that was busy with other things, is done again; one that never proves anything is a failure,
- * for nobody would notice a proof that is always passed over. What there is to look at lies below {@link #DIRECTORY}.
- */
+/** A few short runs on real processes, sockets and disks. A run that proves nothing fails, like one with an anomaly. */
 @Tag("exclusive")
-@Timeout(1_200)
+@Timeout(900)
 class ChaosSelectionTest {
-    private static final Path HOME = Path.of(System.getProperty("tidemark.home"));
-    private static final Path DIRECTORY = Path.of("target", "chaos-selection").toAbsolutePath();
-    private static final Duration LOAD = Duration.ofSeconds(Boolean.getBoolean("tidemark.full") ? 30 : 20);
+    /** In the gate, the load is just long enough for its two faults, so that no further one follows them. */
+    private static final int LOAD_SECONDS = Boolean.getBoolean("tidemark.full") ? 30 : 18;
 
-    /** Two slow cores barely reach the write rate of a conclusive run. A run with an anomaly is never repeated. */
-    private static final int ATTEMPTS = 7;
-
-    @BeforeEach
-    void theDistributionIsBuilt() {
-        assertThat(HOME.resolve("lib"))
-                .as("built by the cli module's package phase")
-                .isDirectory();
+    @Test
+    @Tag("full")
+    void losesNothingWhenLeadersControllersOrAllNodesDie() throws IOException {
+        check(1, "kill-leader,kill-controller,kill-all");
     }
 
     @Test
     @Tag("full")
-    void losesNothingWhenLeadersControllersOrAllNodesDie() throws Exception {
-        check(1, Mix.of("deaths", "kill-leader", "kill-controller", "kill-all"));
+    void losesNothingWhenALeaderIsCutOffOrFreezesAndComesBack() throws IOException {
+        check(2, "partition-isolated-leader,partition-leader-unheard,freeze-leader-over-lease");
     }
 
     @Test
     @Tag("full")
-    void losesNothingWhenALeaderIsCutOffOrFreezesAndComesBack() throws Exception {
-        check(
-                2,
-                Mix.of(
-                        "absences",
-                        "partition-isolated-leader",
-                        "partition-leader-unheard",
-                        "freeze-leader-over-lease"));
+    void losesNothingWhenFaultsOverlapAndFilesAreDamaged() throws IOException {
+        check(3, "kill-successor,kill-in-recovery,bit-flip");
+    }
+
+    @Test
+    void losesNothingWhenALeaderIsKilledAndAnotherIsPartitioned() throws IOException {
+        check(4, "kill-leader,partition-isolated-leader");
     }
 
     @Test
     @Tag("full")
-    void losesNothingWhenFaultsOverlapAndFilesAreDamaged() throws Exception {
-        check(3, Mix.of("overlaps", "kill-successor", "kill-in-recovery", "bit-flip"));
+    void keepsTransactionsWholeWhenLeadersAndCoordinatorsDie() throws IOException {
+        check(5, "kill-leader,kill-coordinator", "--transactions");
     }
 
-    @Test
-    void losesNothingWhenALeaderIsKilledAndAnotherIsPartitioned() throws Exception {
-        check(4, Mix.of("mixed", "kill-leader", "partition-isolated-leader"));
-    }
-
-    @Test
-    @Tag("full")
-    void keepsTransactionsWholeWhenLeadersAndCoordinatorsDie() throws Exception {
-        check(5, Mix.of("transactions", "kill-leader", "kill-coordinator"), true);
-    }
-
-    private static void check(long seed, Mix row) throws Exception {
-        check(seed, row, false);
-    }
-
-    private static void check(long seed, Mix row, boolean hasTransactions) throws Exception {
-        String replay = "chaos-tests/chaos campaign --runs 1 --seed " + seed + " --minutes " + LOAD.toSeconds() / 60.0
-                + " --nemesis " + String.join(",", row.nemeses()) + (hasTransactions ? " --transactions" : "")
-                + " --dir NEW-FOLDER";
-        RunResult result = Attempts.of(ATTEMPTS, () -> {
-            RunPlan plan = new RunPlan(
-                    seed,
-                    RunFolder.setup(HOME, DIRECTORY, seed, row),
-                    row.isNamespaced(),
-                    row.faults(),
-                    LOAD,
-                    row.topicConfig(),
-                    seed,
-                    false,
-                    hasTransactions);
-            return new RunFolder(plan, row.name(), replay).run();
+    private static void check(long seed, String faults, String... more) throws IOException {
+        List<String> options = new ArrayList<>(
+                List.of("--runs=1", "--seed=" + seed, "--minutes=" + LOAD_SECONDS / 60.0, "--nemesis=" + faults));
+        options.addAll(List.of(more));
+        Campaign campaign = new Campaign((run, plan) -> {
+            ChaosRun.perform(run, plan);
+            assertThat(run.description().get("planned faults")).contains(faults.split(",", -1));
         });
-        Path failure = Path.of(result.folder(), "failure.txt");
-        String details = Files.exists(failure) ? Files.readString(failure) : "";
-        assertThat(result.word())
-                .as("%s; see %s%n%.4000s", result.reasons(), result.folder(), details)
-                .isEqualTo(RunResult.GOOD);
-        assertThat(result.choice().planned()).hasSameSizeAs(row.faults());
+
+        RealRuns.assertPasses(campaign, options.toArray(String[]::new));
     }
 }

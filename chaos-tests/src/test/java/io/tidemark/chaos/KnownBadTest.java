@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.chaos.mutation.Mutant;
 import io.tidemark.chaos.process.Storage;
+import io.tidemark.chaos.runner.internal.Run;
+import io.tidemark.chaos.runner.internal.RunResult;
+import io.tidemark.chaos.runner.internal.Runner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,29 +25,24 @@ import org.junit.jupiter.api.io.TempDir;
 
 class KnownBadTest {
     private static final Path SOURCES = Path.of("src", "main", "java", "io", "tidemark", "chaos");
-    private static final Pattern SEEN_BY_THE_HARNESS = Pattern.compile("\\b(?:late|note)\\(\\s*\"(\\w+)\"");
+    private static final Pattern SEEN_BY_THE_HARNESS = Pattern.compile("\\b(?:late|violation)\\(\\s*\"(\\w+)\"");
     private static final Mutant BAD = new Mutant("bad", "G0", List.of());
 
     @TempDir
     Path folder = Path.of("");
 
     private static RunResult result(String commit, long seed, String word, String... reasons) {
-        RunResult.Counts counts = new RunResult.Counts(1_200, 1_000, 0.9, 4, 3, 9, 200, 2, 70);
-        return new RunResult(
-                commit, seed, "bad", 60, word, List.of(reasons), counts, List.of(), "folder", RunResult.Choice.NONE);
+        return new RunResult(commit, seed, "bad", "command", word, List.of(reasons), Map.of(), 70, "folder");
     }
 
     private static RunResult anomalies(String... properties) {
         return result("abc", 1, RunResult.ANOMALIES, properties);
     }
 
-    private KnownBadHunt hunt(String commit, int runs) {
-        return new KnownBadHunt(new ResultsFile(folder.resolve("known-bad.jsonl")), commit, 1, runs, 60);
-    }
-
-    private static List<RunResult> hunted(KnownBadHunt hunt, KnownBadHunt.Runner runner)
-            throws IOException, InterruptedException {
-        return hunt.hunt("bad", result -> !result.word().equals(RunResult.BROKEN), KnownBadTable::shows, runner);
+    /** Hunts two builds, and returns the exit code. */
+    private int hunt(int runs, ChaosRun.Performer performer) {
+        return Runner.execute(
+                new KnownBad(performer), "--dir=" + folder, "--runs=" + runs, "--build=lost-wake-up,epoch-checks-off");
     }
 
     @Test
@@ -73,17 +71,15 @@ class KnownBadTest {
     }
 
     @Test
-    void allThatTheHarnessSeesItselfIsEitherLivenessOrANodesOwnEnd() throws IOException {
+    void allThatTheHarnessSeesItselfIsLiveness() throws IOException {
         Set<String> seen = new TreeSet<>();
         try (Stream<Path> files = Files.list(SOURCES)) {
             files.filter(Files::isRegularFile)
                     .forEach(file ->
                             SEEN_BY_THE_HARNESS.matcher(text(file)).results().forEach(call -> seen.add(call.group(1))));
         }
-        Set<String> known = new TreeSet<>(ExternalEvidence.LIVENESS);
-        known.add(ExternalEvidence.OWN_END);
 
-        assertThat(seen).contains(ExternalEvidence.OWN_END).isSubsetOf(known);
+        assertThat(seen).isNotEmpty().isSubsetOf(ExternalEvidence.LIVENESS);
     }
 
     private static String text(Path file) {
@@ -123,53 +119,19 @@ class KnownBadTest {
     }
 
     @Test
-    void aHuntEndsWithTheFirstRunThatShowsTheBuild() throws IOException, InterruptedException {
-        List<RunResult> results = hunted(
-                hunt("abc", 10),
-                (build, seed) -> seed < 3
-                        ? result("abc", seed, RunResult.INVALID, "only 5 elections")
-                        : result("abc", seed, RunResult.ANOMALIES, "NoLostWrites"));
-
-        assertThat(results).extracting(RunResult::seed).containsExactly(1L, 2L, 3L);
-    }
-
-    @Test
-    void aHuntThatWasInterruptedGoesOnWithTheNextSeed() throws IOException, InterruptedException {
-        KnownBadHunt.Runner interrupted = (build, seed) -> {
-            if (seed == 3) {
-                throw new InterruptedException("the sitting ends");
-            }
-            return result("abc", seed, RunResult.GOOD);
-        };
-        assertThatThrownBy(() -> hunted(hunt("abc", 5), interrupted)).isInstanceOf(InterruptedException.class);
-        List<Long> ran = new ArrayList<>();
-
-        List<RunResult> results = hunted(hunt("abc", 5), (build, seed) -> {
-            ran.add(seed);
-            return result("abc", seed, seed == 4 ? RunResult.ANOMALIES : RunResult.GOOD, "NoLostWrites");
-        });
-
-        assertThat(ran).containsExactly(3L, 4L);
-        assertThat(results).extracting(RunResult::seed).containsExactly(1L, 2L, 3L, 4L);
-        assertThat(hunted(hunt("abc", 5), (build, seed) -> {
-                    throw new IllegalStateException("found before: nothing is left to run");
-                }))
-                .isEqualTo(results);
-    }
-
-    @Test
-    void resultsOfAnotherCommitAndRunsThatWereBrokenOffAreDoneAgain() throws IOException, InterruptedException {
-        hunted(hunt("abc", 2), (build, seed) -> result("abc", seed, seed == 1 ? RunResult.GOOD : RunResult.BROKEN));
-        List<Long> ran = new ArrayList<>();
-        KnownBadHunt.Runner runner = (build, seed) -> {
-            ran.add(seed);
-            return result("abc", seed, RunResult.GOOD);
+    void aHuntResumesAndEndsForEachBuildWithTheFirstRunThatShowsIt() {
+        List<String> ran = new ArrayList<>();
+        ChaosRun.Performer performer = (run, plan) -> {
+            boolean isFirst = plan.setup().jvmOptions().get(0).contains("=lost-wake-up");
+            ran.add((isFirst ? "first " : "second ") + run.seed());
+            run.violation(isFirst || run.seed() == 3 ? "NoLostWrites" : Run.NODES_GO_ON, "");
         };
 
-        hunted(hunt("abc", 2), runner);
-        assertThat(ran).containsExactly(2L);
-        hunted(hunt("other", 2), runner);
-        assertThat(ran).containsExactly(2L, 1L, 2L);
+        assertThat(hunt(2, performer)).isEqualTo(1);
+        assertThat(hunt(10, performer)).isZero();
+
+        assertThat(ran).containsExactly("first 1", "second 1", "second 2", "second 3");
+        assertThat(folder.resolve("known-bad.md")).content().contains("| 3 | 0 | NoLostWrites |");
     }
 
     @Test

@@ -17,6 +17,11 @@ public interface Nemesis {
         return false;
     }
 
+    /** Whether it needs the agent that changes a node's clock or disk. */
+    default boolean usesSeams() {
+        return false;
+    }
+
     /** Does it and returns at once. */
     Injury strike(Battlefield field) throws IOException;
 

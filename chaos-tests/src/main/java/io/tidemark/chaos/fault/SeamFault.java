@@ -28,6 +28,11 @@ final class SeamFault implements Nemesis {
     }
 
     @Override
+    public boolean usesSeams() {
+        return true;
+    }
+
+    @Override
     public boolean suits(Battlefield field) {
         return field.cluster().setup().hasSeams();
     }

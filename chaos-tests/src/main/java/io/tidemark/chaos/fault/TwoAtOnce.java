@@ -48,6 +48,12 @@ final class TwoAtOnce implements Nemesis {
     }
 
     @Override
+    public boolean usesSeams() {
+        return pairs.stream()
+                .anyMatch(pair -> pair.first().usesSeams() || pair.second().usesSeams());
+    }
+
+    @Override
     public Injury strike(Battlefield field) throws IOException {
         List<Pair> suiting = pairs.stream().filter(pair -> pair.suits(field)).toList();
         Pair pair = suiting.get(field.random().nextInt(suiting.size()));

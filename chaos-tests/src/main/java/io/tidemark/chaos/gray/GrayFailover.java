@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.gray;
 
-import io.tidemark.chaos.process.ClusterSetup;
 import io.tidemark.chaos.process.NodePages;
 import io.tidemark.chaos.process.NodePlan;
 import io.tidemark.chaos.process.ProcessCluster;
 import io.tidemark.chaos.process.ProxyNetwork;
 import io.tidemark.chaos.process.Storage;
+import io.tidemark.chaos.runner.internal.Run;
+import io.tidemark.chaos.runner.internal.Runner;
+import io.tidemark.chaos.runner.internal.Workload;
 import io.tidemark.cli.verify.DeliveryProof;
 import io.tidemark.cli.verify.Ledger;
 import io.tidemark.cli.verify.PacedWriter;
@@ -19,18 +21,14 @@ import io.tidemark.v1.PartitionRecord;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -39,8 +37,8 @@ import picocli.CommandLine.Option;
  * has a gray failure. Prints the write pauses. Exits with 1 if a pause exceeds the bound, a record is missing,
  * or the faulty node reports that it is ready.
  */
-@Command(name = "gray", mixinStandardHelpOptions = true, sortOptions = false)
-public final class GrayFailover implements Callable<Integer> {
+@Command(name = "gray", description = "Measure the write pause while one node has a gray failure.")
+public final class GrayFailover implements Workload {
     private static final int NODES = 3;
     private static final int ARRANGE_ATTEMPTS = 5;
     private static final int RECORDS_PER_PARTITION_PER_SECOND = 20;
@@ -53,12 +51,6 @@ public final class GrayFailover implements Callable<Integer> {
         BROKER,
         CONTROLLER
     }
-
-    @Option(names = "--home", description = "the distribution to run (${DEFAULT-VALUE})")
-    private Path home = Path.of("cli", "target", "tidemark");
-
-    @Option(names = "--dir", description = "parent of the directory for the nodes' files (${DEFAULT-VALUE})")
-    private Path directory = Path.of("target", "gray");
 
     @Option(names = "--faults", split = ",", description = "any of ${COMPLETION-CANDIDATES}; FROZEN_* need root")
     private List<GrayFault> faults = List.of(GrayFault.HALF_OPEN, GrayFault.HUNG_MAPPED, GrayFault.HUNG_WRITE);
@@ -74,49 +66,42 @@ public final class GrayFailover implements Callable<Integer> {
 
     private final PrintStream out = System.out;
 
-    /** For the command line. */
-    public GrayFailover() {}
+    @Override
+    public void validate() {
+        if (!storage().isPossible()) {
+            throw new IllegalArgumentException(
+                    "Freezing a file system needs root, mkfs.ext4 and a loop device; use the HUNG_* faults.");
+        }
+        if (seconds * 1_000L <= boundMs) {
+            throw new IllegalArgumentException(
+                    "--seconds must exceed --bound-ms, or the end of the fault would pass for a failover.");
+        }
+    }
 
-    /** Runs the command. */
-    public static void main(String[] arguments) {
-        System.exit(new CommandLine(new GrayFailover())
-                .setCaseInsensitiveEnumValuesAllowed(true)
-                .execute(arguments));
+    private Storage storage() {
+        return faults.stream().anyMatch(GrayFault::needsDiskImage) ? Storage.IMAGE : Storage.PLAIN;
     }
 
     @Override
-    public Integer call() throws IOException {
-        Storage storage = faults.stream().anyMatch(GrayFault::needsDiskImage) ? Storage.IMAGE : Storage.PLAIN;
-        if (!storage.isPossible()) {
-            System.err.println(
-                    "Freezing a file system needs root, mkfs.ext4 and a loop device; use the HUNG_* faults.");
-            return 2;
-        }
-        if (seconds * 1_000L <= boundMs) {
-            System.err.println("--seconds must exceed --bound-ms, or the end of the fault would pass for a failover.");
-            return 2;
-        }
-        Path run = Files.createTempDirectory(Files.createDirectories(directory), "run-");
-        boolean hasSeams = faults.stream().anyMatch(GrayFault::needsSeams);
-        ClusterSetup setup = new ClusterSetup(home, run, NODES, storage, List.of(), hasSeams, Map.of());
-        boolean passed = true;
-        try (ProcessCluster cluster = ProcessCluster.start(setup, new ProxyNetwork())) {
-            cluster.forgoData();
-            out.println("node logs: " + run);
-            out.println("| fault | victim | pause where it led, ms | where it followed, ms | records | its /ready |");
-            out.println("|---|---|---|---|---|---|");
-            int number = 0;
-            for (GrayFault fault : faults) {
-                for (Victim victim : victims) {
-                    passed &= measure(cluster, "gray-" + number++, fault, victim);
-                }
-            }
-        }
-        out.println(passed ? "the bounds hold" : "A BOUND IS BROKEN");
-        return passed ? 0 : 1;
+    public void run(Runner runner) throws IOException, InterruptedException {
+        runner.run("gray", Map.of(), this::perform);
     }
 
-    private boolean measure(ProcessCluster cluster, String topic, GrayFault fault, Victim victim) throws IOException {
+    private void perform(Run run) throws IOException {
+        boolean hasSeams = faults.stream().anyMatch(GrayFault::needsSeams);
+        ProcessCluster cluster = run.start(run.setup(NODES).on(storage()).having(0, hasSeams), new ProxyNetwork());
+        out.println("| fault | victim | pause where it led, ms | where it followed, ms | records | its /ready |");
+        out.println("|---|---|---|---|---|---|");
+        int number = 0;
+        for (GrayFault fault : faults) {
+            for (Victim victim : victims) {
+                measure(run, cluster, "gray-" + number++, fault, victim);
+            }
+        }
+    }
+
+    private void measure(Run run, ProcessCluster cluster, String topic, GrayFault fault, Victim victim)
+            throws IOException {
         cluster.createTopic(topic, NODES, Map.of());
         List<TopicPartition> partitions = IntStream.range(0, NODES)
                 .mapToObj(partition -> new TopicPartition(topic, partition))
@@ -152,9 +137,9 @@ public final class GrayFailover implements Callable<Integer> {
             boolean intact = new ProofReader(consumer, partitions, new DeliveryProof(ledger))
                     .readToEnd(READ_LIMIT)
                     .isProven();
-            out.printf(
+            String row = String.format(
                     Locale.ROOT,
-                    "| %s | %s %d | %s | %s | %s | %s |%n",
+                    "| %s | %s %d | %s | %s | %s | %s |",
                     fault,
                     victim,
                     nodeId,
@@ -162,7 +147,10 @@ public final class GrayFailover implements Callable<Integer> {
                     Objects.toString(pauses.get(false), "-"),
                     intact ? "intact" : "WRONG",
                     readiness);
-            return intact && !readiness.equals("ready") && Collections.max(pauses.values()) <= boundMs;
+            out.println(row);
+            if (!intact || readiness.equals("ready") || Collections.max(pauses.values()) > boundMs) {
+                run.violation("GrayNodeIsReplaced", row);
+            }
         }
     }
 

@@ -8,6 +8,9 @@ import io.tidemark.chaos.process.NodePlan;
 import io.tidemark.chaos.process.ProcessCluster;
 import io.tidemark.chaos.process.ProxyNetwork;
 import io.tidemark.chaos.process.Storage;
+import io.tidemark.chaos.runner.internal.Run;
+import io.tidemark.chaos.runner.internal.Runner;
+import io.tidemark.chaos.runner.internal.Workload;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
@@ -16,7 +19,6 @@ import io.tidemark.client.consumer.GroupConsumer;
 import io.tidemark.v1.MirrorSpec;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,12 +29,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -41,14 +41,8 @@ import picocli.CommandLine.Option;
  * Exits with 1 unless the target was always a prefix of the source's committed log, no group was ahead of its data, every
  * recovery point held, no transaction was torn, copying resumed after each fault, and no switch lost a record.
  */
-@Command(name = "mirror", mixinStandardHelpOptions = true, sortOptions = false)
-public final class MirrorChaos implements Callable<Integer> {
-    @Option(names = "--home", description = "the distribution to run (${DEFAULT-VALUE})")
-    private Path home = Path.of("cli", "target", "tidemark");
-
-    @Option(names = "--dir", description = "parent of the directory for the nodes' files (${DEFAULT-VALUE})")
-    private Path directory = Path.of("target", "mirror");
-
+@Command(name = "mirror", description = "Inject faults into two mirrored clusters, and switch between them.")
+public final class MirrorChaos implements Workload {
     @Option(names = "--rounds", description = "rounds of faults; every 5 cover each kind (${DEFAULT-VALUE})")
     private int rounds = 10;
 
@@ -66,61 +60,54 @@ public final class MirrorChaos implements Callable<Integer> {
     @Option(names = "--rate", description = "records per second, in steps of 50 (${DEFAULT-VALUE})")
     private int rate = 500;
 
-    @Option(names = "--seed", description = "selects the faults; random by default")
-    private long seed = System.nanoTime();
-
     private final PrintStream out = System.out;
-    private final List<MirrorHistory> histories =
-            Stream.generate(MirrorHistory::new).limit(PARTITIONS.size()).toList();
 
-    /** Runs the command. */
-    public static void main(String[] arguments) {
-        System.exit(new CommandLine(new MirrorChaos()).execute(arguments));
+    /** Those of the current run, by partition. */
+    private List<MirrorHistory> histories = List.of();
+
+    @Override
+    public void validate() {
+        if ((nodes != 1 && nodes != 3) || rounds < 0 || switches < 0 || seconds < 1 || rate < 1) {
+            throw new IllegalArgumentException(
+                    "--nodes must be 1 or 3, --rounds and --switches at least 0, and --seconds and --rate at least 1.");
+        }
     }
 
     @Override
-    public Integer call() throws IOException {
-        if ((nodes != 1 && nodes != 3) || rounds < 0 || switches < 0 || seconds < 1 || rate < 1) {
-            System.err.println(
-                    "--nodes must be 1 or 3, --rounds and --switches at least 0, and --seconds and --rate at least 1.");
-            return 2;
-        }
-        Path run = Files.createTempDirectory(Files.createDirectories(directory), "run-");
-        out.println("seed " + seed + ", node logs: " + run);
-        List<String> failures = new ArrayList<>();
-        try (ProcessCluster source = start(run.resolve("source"));
-                ProcessCluster target = start(run.resolve("target"));
-                Admin admin = Admin.create(target.config().with("default.api.timeout.ms", "15000"))) {
-            try {
-                run(new Sites(source, target, admin.mirrors()), new Random(seed));
-            } catch (IllegalStateException | TidemarkException | CompletionException e) {
-                failures.add(e.getMessage() + "\n" + describe(admin.mirrors()));
-            }
-            Map.of("source", source, "target", target).forEach((side, cluster) -> {
-                cluster.selfExits().forEach(exit -> failures.add(side + " " + exit));
-                cluster.endedByThemselves().forEach(nodeId -> failures.add(side + " node " + nodeId + " crashed"));
-            });
-        }
-        PARTITIONS.forEach(partition -> histories
-                .get(partition.partition())
-                .violations()
-                .forEach(violation -> failures.add(partition + ": " + violation)));
-        failures.forEach(out::println);
-        out.println(failures.isEmpty() ? "PASSED" : "FAILED with seed " + seed);
-        return failures.isEmpty() ? 0 : 1;
+    public void run(Runner runner) throws IOException, InterruptedException {
+        runner.run("mirror", Map.of(), this::perform);
     }
 
-    private ProcessCluster start(Path site) throws IOException {
+    private void perform(Run run) throws IOException {
+        histories = Stream.generate(MirrorHistory::new).limit(PARTITIONS.size()).toList();
+        ProcessCluster source = start(run, "source");
+        ProcessCluster target = start(run, "target");
+        try (Admin admin = Admin.create(target.config().with("default.api.timeout.ms", "15000"))) {
+            try {
+                exercise(new Sites(source, target, admin.mirrors()), new Random(run.seed()));
+            } catch (IllegalStateException | TidemarkException | CompletionException e) {
+                run.violation("MirrorRecoversAndSwitches", e.getMessage() + "\n" + describe(admin.mirrors()));
+            }
+        } finally {
+            PARTITIONS.forEach(partition -> histories
+                    .get(partition.partition())
+                    .violations()
+                    .forEach(violation -> run.violation("MirrorIsAPrefix", partition + ": " + violation)));
+        }
+    }
+
+    private ProcessCluster start(Run run, String name) throws IOException {
+        Path site = run.directory().resolve(name);
         Map<String, String> config =
-                new TreeMap<>(ClusterSetup.threeNodes(home, site).config());
+                new TreeMap<>(ClusterSetup.threeNodes(run.home(), site).config());
         config.put("offsets.topic.replication.factor", String.valueOf(nodes));
         config.put("transaction.state.log.replication.factor", String.valueOf(nodes));
         config.put("transaction.state.log.num.partitions", "3");
-        return ProcessCluster.start(
-                new ClusterSetup(home, site, nodes, Storage.PLAIN, List.of(), false, config), new ProxyNetwork());
+        return run.start(
+                new ClusterSetup(run.home(), site, nodes, Storage.PLAIN, List.of(), false, config), new ProxyNetwork());
     }
 
-    private void run(Sites sites, Random random) throws IOException {
+    private void exercise(Sites sites, Random random) throws IOException {
         sites.source.createTopic(Sites.TOPIC, PARTITIONS.size(), Map.of());
         sites.source.createOffsetsTopic(Sites.TOPIC, Map.of());
         String addresses = sites.source.nodes().stream().map(NodePlan::address).collect(Collectors.joining(","));

@@ -3,35 +3,32 @@ package io.tidemark.chaos.overload;
 
 import io.tidemark.chaos.overload.shares.Protocol;
 import io.tidemark.chaos.overload.shares.ShareRun;
+import io.tidemark.chaos.runner.internal.Run;
+import io.tidemark.chaos.runner.internal.Runner;
+import io.tidemark.chaos.runner.internal.Workload;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
-import java.util.concurrent.Callable;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** The {@code chaos overload} command. */
 @Command(
         name = "overload",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
         description = "Overload real nodes. Exits with 1 if a node exits or is fenced, or a well-behaved client fails.")
-public final class Overload implements Callable<Integer> {
+public final class Overload implements Workload {
     private static final double MAX_FACTOR = 100;
     private static final int MAX_FILL_SECONDS = 600;
 
-    @Option(names = "--home", description = "directory of the distribution (${DEFAULT-VALUE})")
-    private Path home = Path.of("cli", "target", "tidemark");
-
-    @Option(names = "--dir", description = "directory for the nodes' files (${DEFAULT-VALUE})")
-    private Path directory = Path.of("target", "overload");
+    /** The ratio of the profiles' heaps, rounded up. */
+    private static final int SERVER_SCALE = 11;
 
     @Option(names = "--load", split = ",", description = "loads to run (${DEFAULT-VALUE})")
     private List<String> names = new ArrayList<>(knownNames());
@@ -48,6 +45,9 @@ public final class Overload implements Callable<Integer> {
     @Option(names = "--shares", description = "run only the cases in which a greedy caller competes with a tenant")
     private boolean onlyShares;
 
+    @Option(names = "--no-shares", description = "leave out those cases")
+    private boolean noShares;
+
     @Option(names = "--protocol", split = ",", description = "protocols of those cases: grpc, kafka (both)")
     private List<Protocol> protocols = new ArrayList<>(List.of(Protocol.values()));
 
@@ -57,57 +57,66 @@ public final class Overload implements Callable<Integer> {
             description = "longest wait of such a case for its limit (${DEFAULT-VALUE})")
     private int fillSeconds = 60;
 
-    private Overload() {}
+    private record Share(String name, Protocol protocol) {}
 
-    /** Runs the command. */
-    public static void main(String[] arguments) {
-        System.exit(new CommandLine(new Overload())
-                .setCaseInsensitiveEnumValuesAllowed(true)
-                .execute(arguments));
+    @Override
+    public void validate() {
+        if (!knownNames().containsAll(names)) {
+            throw new IllegalArgumentException("--load must be among " + knownNames());
+        }
+        if (!(Math.min(backlog, clients) > 0 && Math.max(backlog, clients) <= MAX_FACTOR)) {
+            throw new IllegalArgumentException("--backlog and --clients must be above 0 and at most " + MAX_FACTOR);
+        }
+        if (fillSeconds < 1 || fillSeconds > MAX_FILL_SECONDS) {
+            throw new IllegalArgumentException("--fill-time must be 1 to " + MAX_FILL_SECONDS);
+        }
     }
 
     @Override
-    public Integer call() throws IOException {
-        if (!knownNames().containsAll(names)) {
-            System.err.println("error: --load must be among " + knownNames());
-            return CommandLine.ExitCode.USAGE;
-        }
-        if (!(Math.min(backlog, clients) > 0 && Math.max(backlog, clients) <= MAX_FACTOR)) {
-            System.err.println("error: --backlog and --clients must be above 0 and at most " + MAX_FACTOR);
-            return CommandLine.ExitCode.USAGE;
-        }
-        if (fillSeconds < 1 || fillSeconds > MAX_FILL_SECONDS) {
-            System.err.println("error: --fill-time must be 1 to " + MAX_FILL_SECONDS);
-            return CommandLine.ExitCode.USAGE;
-        }
-        boolean passed = true;
+    public void run(Runner runner) throws IOException, InterruptedException {
         for (OverloadRun.Profile profile : profiles) {
+            String size = profile.name().toLowerCase(Locale.ROOT);
             for (Load load : Load.ALL) {
                 if (!onlyShares && names.contains(load.name())) {
-                    passed &= run(load, profile);
+                    runner.run(
+                            load.name() + "-" + size,
+                            Map.of("--load", load.name(), "--profile", size),
+                            run -> new OverloadRun(run, load.nodeCount(), profile)
+                                    .apply(load, new Scale(clients, backlog)));
                 }
             }
-            passed &= new ShareReport(home, directory, profile, Duration.ofSeconds(fillSeconds)).run(names, protocols);
+            Deque<Share> left = shares();
+            while (!noShares && !left.isEmpty()) {
+                String loads = left.stream().map(Share::name).distinct().collect(Collectors.joining(","));
+                Share first = left.remove();
+                runner.run(
+                        "shares-" + size,
+                        Map.of("--load", loads, "--profile", size),
+                        run -> share(run, profile, first, left));
+            }
         }
-        return passed ? 0 : 1;
     }
 
-    private boolean run(Load load, OverloadRun.Profile profile) throws IOException {
-        Path files = Files.createTempDirectory(Files.createDirectories(directory), load.name() + "-");
-        try (OverloadRun run = new OverloadRun(home, files, load.nodeCount(), profile)) {
-            OverloadRun.Result result = run.apply(load, new Scale(clients, backlog));
-            String verdict = result.failures().isEmpty()
-                    ? "passed; slowest canary write "
-                            + Objects.requireNonNull(result.slowestWrite()).toMillis() + " ms"
-                    : "FAILED: " + String.join("; ", result.failures()) + "; node logs are in " + files;
-            System.out.printf(
-                    Locale.ROOT,
-                    "%-18s %-6s %4d s  %s%n",
-                    load.name(),
-                    profile,
-                    result.elapsed().toSeconds(),
-                    verdict);
-            return result.failures().isEmpty();
+    private Deque<Share> shares() {
+        Deque<Share> shares = new ArrayDeque<>();
+        for (String name : ShareRun.names(Protocol.GRPC)) {
+            protocols.stream()
+                    .filter(protocol ->
+                            names.contains(name) && ShareRun.names(protocol).contains(name))
+                    .forEach(protocol -> shares.add(new Share(name, protocol)));
+        }
+        return shares;
+    }
+
+    /** Runs cases on one cluster until a case disturbs its nodes. */
+    private void share(Run run, OverloadRun.Profile profile, Share first, Deque<Share> left) throws IOException {
+        int scale = profile == OverloadRun.Profile.SERVER ? SERVER_SCALE : 1;
+        try (ShareRun shares = new ShareRun(run, OverloadRun.setup(run, 3, profile), scale)) {
+            Share next = first;
+            while (next != null) {
+                boolean isIntact = shares.apply(next.name(), next.protocol(), Duration.ofSeconds(fillSeconds));
+                next = isIntact ? left.poll() : null;
+            }
         }
     }
 

@@ -16,7 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Numbers of a run.
@@ -121,24 +120,11 @@ public record RunFigures(
      * partition, milliseconds.
      */
     public static List<Long> pausesMs(RunRecord run) {
-        return pausesMs(
-                run,
-                run.history().sends().stream()
-                        .filter(send -> send.outcome() == Outcome.OK && send.partition() == 0)
-                        .map(SendOperation::completedNanos));
-    }
-
-    /** The same for commits of offsets, of whatever group. */
-    public static List<Long> commitPausesMs(RunRecord run) {
-        return pausesMs(
-                run,
-                run.history().operations(Function.COMMIT).stream()
-                        .filter(operation -> operation.outcome() == Outcome.OK)
-                        .map(Operation::completedNanos));
-    }
-
-    private static List<Long> pausesMs(RunRecord run, Stream<Long> acknowledged) {
-        List<Long> acknowledgedNanos = acknowledged.sorted().toList();
+        List<Long> acknowledgedNanos = run.history().sends().stream()
+                .filter(send -> send.outcome() == Outcome.OK && send.partition() == 0)
+                .map(SendOperation::completedNanos)
+                .sorted()
+                .toList();
         List<Long> pauses = new ArrayList<>();
         for (FaultRecord fault : run.faults()) {
             pauses.add(longestNanos(acknowledgedNanos, fault.startNanos(), fault.endNanos() + AFTER_NANOS) / 1_000_000);

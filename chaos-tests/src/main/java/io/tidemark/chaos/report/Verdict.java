@@ -26,41 +26,38 @@ public record Verdict(Map<String, List<String>> anomalies, List<String> gaps) {
     /**
      * Judges.
      *
-     * @param seen what the harness itself saw go wrong, by property
-     * @param unproven what else makes the run prove nothing
-     * @param loadNanos how long clients worked
+     * @param loadNanos how long clients worked, without the time that they needed for missing writes
      * @param electionsExpected whether the faults of the run must make leaders change
      */
-    public static Verdict of(
-            RunRecord run,
-            Map<String, List<String>> seen,
-            List<String> unproven,
-            long loadNanos,
-            boolean electionsExpected) {
-        Map<String, List<String>> anomalies = new TreeMap<>(seen);
-        List<String> late = new ArrayList<>();
+    public static Verdict of(RunRecord run, long loadNanos, boolean electionsExpected) {
+        Map<String, List<String>> anomalies = new TreeMap<>();
+        List<String> gaps = new ArrayList<>();
         for (RunInvariant invariant : RunInvariant.all()) {
             List<String> violations = invariant.violations(run);
             if (violations.isEmpty()) {
                 continue;
             }
             if (invariant.isAboutTime() && !run.conditions().stalls().isEmpty()) {
-                late.add(invariant.name() + ": " + violations.get(0) + ", but "
+                gaps.add(invariant.name() + ": " + violations.get(0) + ", but "
                         + run.conditions().stalls());
             } else {
                 anomalies.put(invariant.name(), violations);
             }
         }
-        List<String> gaps = new ArrayList<>(unproven);
-        gaps.addAll(late);
-        gaps.addAll(gaps(run, loadNanos / MINUTE_NANOS, electionsExpected));
+        gaps.addAll(gaps(run, loadNanos, electionsExpected));
         return new Verdict(anomalies, gaps);
     }
 
-    private static List<String> gaps(RunRecord run, double minutes, boolean electionsExpected) {
+    /** The number of acknowledged writes that a valid run with a load of this duration has. */
+    public static long leastAcknowledged(long loadNanos) {
+        return (long) Math.ceil(LEAST_ACKNOWLEDGED_PER_MINUTE * (loadNanos / MINUTE_NANOS));
+    }
+
+    private static List<String> gaps(RunRecord run, long loadNanos, boolean electionsExpected) {
+        double minutes = loadNanos / MINUTE_NANOS;
         RunFigures figures = RunFigures.of(run);
         List<String> gaps = new ArrayList<>();
-        if (figures.acknowledged() < LEAST_ACKNOWLEDGED_PER_MINUTE * minutes) {
+        if (figures.acknowledged() < leastAcknowledged(loadNanos)) {
             gaps.add("only " + figures.acknowledged() + " writes acknowledged");
         }
         if (figures.okShare() < LEAST_OK_SHARE) {

@@ -1,23 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.soak;
 
-import io.tidemark.chaos.process.ClusterSetup;
 import io.tidemark.chaos.process.LoopbackNetwork;
 import io.tidemark.chaos.process.MetadataStreams;
 import io.tidemark.chaos.process.ProcessCluster;
-import io.tidemark.chaos.process.Storage;
+import io.tidemark.chaos.runner.internal.Run;
+import io.tidemark.chaos.runner.internal.Runner;
+import io.tidemark.chaos.runner.internal.Workload;
 import io.tidemark.cli.verify.PacedWriter;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.metadata.remote.RemoteMetadataClient;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -25,17 +22,11 @@ import picocli.CommandLine.Option;
  * Three nodes, a steady load of writes with acks=all, every processor kept busy by others, no fault: nobody may be fenced
  * or demoted. Prints the counts and exits with 1 when a bound is broken.
  */
-@Command(name = "soak", mixinStandardHelpOptions = true, sortOptions = false)
-public final class Soak implements Callable<Integer> {
+@Command(name = "soak", description = "Check that CPU saturation fences or demotes no broker.")
+public final class Soak implements Workload {
     private static final String TOPIC = "soak";
     private static final int PARTITIONS = 6;
     private static final Duration WHOLE = Duration.ofSeconds(90);
-
-    @Option(names = "--home", description = "where the distribution was laid out (${DEFAULT-VALUE})")
-    private Path home = Path.of("cli", "target", "tidemark");
-
-    @Option(names = "--dir", description = "where the nodes' files go (${DEFAULT-VALUE})")
-    private Path directory = Path.of("target", "soak");
 
     @Option(names = "--minutes", description = "length of the load in minutes (${DEFAULT-VALUE})")
     private double minutes = 30;
@@ -51,23 +42,19 @@ public final class Soak implements Callable<Integer> {
 
     private final PrintStream out = System.out;
 
-    /** For the command line. */
-    public Soak() {}
-
-    /** Runs it. */
-    public static void main(String[] words) {
-        System.exit(new CommandLine(new Soak()).execute(words));
+    @Override
+    public void run(Runner runner) throws IOException, InterruptedException {
+        runner.run("soak", Map.of(), this::perform);
     }
 
-    @Override
-    public Integer call() throws IOException {
-        ClusterSetup setup = new ClusterSetup(home, directory, 3, Storage.PLAIN, List.of(), false, Map.of());
-        try (ProcessCluster cluster = ProcessCluster.start(setup, new LoopbackNetwork())) {
-            cluster.createTopic(TOPIC, PARTITIONS, Map.of());
-            cluster.awaitWhole(TOPIC, WHOLE);
-            SoakFigures figures = watch(cluster);
-            figures.lines().forEach(out::println);
-            return figures.hold() ? 0 : 1;
+    private void perform(Run run) throws IOException {
+        ProcessCluster cluster = run.start(run.setup(3), new LoopbackNetwork());
+        cluster.createTopic(TOPIC, PARTITIONS, Map.of());
+        cluster.awaitWhole(TOPIC, WHOLE);
+        SoakFigures figures = watch(cluster);
+        figures.lines().forEach(out::println);
+        if (!figures.hold()) {
+            run.violation("SaturationIsHarmless", String.join("; ", figures.lines()));
         }
     }
 

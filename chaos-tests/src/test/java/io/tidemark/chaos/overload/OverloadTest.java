@@ -1,33 +1,40 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.overload;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.tidemark.chaos.runner.internal.RealRuns;
+import io.tidemark.chaos.runner.internal.Runner;
+import io.tidemark.chaos.runner.internal.Workload;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine.Command;
 
 /** A small case of every load, on real nodes with the small profile. */
 @Tag("exclusive")
 @Timeout(600)
 class OverloadTest {
-    private static final Path HOME = Path.of(System.getProperty("tidemark.home"));
-
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
-    void nodesSurviveAndWellBehavedClientsFinish(int nodeCount, @TempDir Path directory) throws IOException {
-        try (OverloadRun run = new OverloadRun(HOME, directory, nodeCount, OverloadRun.Profile.SMALL)) {
-            for (Load load : Load.ALL) {
-                if (load.nodeCount() == nodeCount) {
-                    assertThat(run.apply(load, scaleOf(load)).failures())
-                            .as(load.name())
-                            .isEmpty();
+    void nodesSurviveAndWellBehavedClientsFinish(int nodeCount) throws IOException {
+        RealRuns.assertPasses(new SmallCases(nodeCount));
+    }
+
+    /** The loads that need a cluster of this size share one. */
+    @Command(name = "overload")
+    private record SmallCases(int nodeCount) implements Workload {
+        @Override
+        public void run(Runner runner) throws IOException, InterruptedException {
+            runner.run("small-cases", Map.of("--profile", "small"), run -> {
+                OverloadRun cluster = new OverloadRun(run, nodeCount, OverloadRun.Profile.SMALL);
+                for (Load load : Load.ALL) {
+                    if (load.nodeCount() == nodeCount && run.verdict().isGood()) {
+                        cluster.apply(load, scaleOf(load));
+                    }
                 }
-            }
+            });
         }
     }
 

@@ -9,7 +9,6 @@ import io.tidemark.chaos.workload.FaultRecord;
 import io.tidemark.chaos.workload.History;
 import io.tidemark.chaos.workload.RunRecord;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +24,7 @@ class LatenessTest {
                 List.of(),
                 List.of(NEVER_WHOLE),
                 new Conditions(60, stalls));
-        return Verdict.of(run, Map.of(), List.of(), 0, false);
+        return Verdict.of(run, 0, false);
     }
 
     @Test

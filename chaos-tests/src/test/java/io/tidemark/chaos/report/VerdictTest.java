@@ -72,7 +72,7 @@ class VerdictTest {
     }
 
     private static Verdict judge(RunRecord run) {
-        return Verdict.of(run, Map.of(), List.of(), MINUTE_NANOS, true);
+        return Verdict.of(run, MINUTE_NANOS, true);
     }
 
     @Test
@@ -101,17 +101,9 @@ class VerdictTest {
     }
 
     @Test
-    void keepsWhatTheHarnessSaw() {
-        Verdict verdict = Verdict.of(
-                run(5_000, 0, 4, PROVEN), Map.of("NodesGoOn", List.of("node 1 ended")), List.of(), MINUTE_NANOS, true);
-        assertThat(verdict.isGood()).isFalse();
-        assertThat(verdict.word()).contains("NodesGoOn");
-    }
-
-    @Test
     void isShownOnAPageThatNeedsNothingElse(@TempDir Path directory) throws IOException {
         RunRecord run = run(5_000, 10, 4, PROVEN);
-        Verdict verdict = Verdict.of(run, Map.of("A<B", List.of("value <7>")), List.of(), MINUTE_NANOS, true);
+        Verdict verdict = new Verdict(Map.of("A<B", List.of("value <7>")), List.of());
         ReportPage.write(directory.resolve("report.html"), "Run 7", Map.of("seed", "7"), run, verdict);
         assertThat(Files.readString(directory.resolve("report.html")))
                 .contains("<svg", "kill-leader", "A&lt;B", "value &lt;7&gt;", "partition 0")

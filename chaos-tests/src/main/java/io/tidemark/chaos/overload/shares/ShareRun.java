@@ -3,6 +3,7 @@ package io.tidemark.chaos.overload.shares;
 
 import io.tidemark.chaos.process.ClusterSetup;
 import io.tidemark.chaos.process.NodePages;
+import io.tidemark.chaos.runner.internal.Run;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.v1.QuotaChange;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +25,7 @@ public final class ShareRun implements AutoCloseable {
     private static final Duration BASELINE = Duration.ofSeconds(2);
     private static final Duration SCRAPE_INTERVAL = Duration.ofMillis(300);
 
+    private final Run run;
     private final SharedCluster cluster;
     private final int scale;
     private final Map<Protocol, Tenant> tenants = new EnumMap<>(Protocol.class);
@@ -39,12 +42,13 @@ public final class ShareRun implements AutoCloseable {
      * @param requests those of the greedy caller
      * @param disturbedNodes whether further cases need a new cluster, as after a node was fenced
      */
-    public record Result(
+    private record Result(
             List<String> failures, boolean reachedLimit, long keptPercent, long requests, boolean disturbedNodes) {}
 
     /** Starts the cluster. {@code scale} is the memory of its nodes in multiples of the small profile's. */
-    public ShareRun(ClusterSetup setup, int scale) throws IOException {
-        this.cluster = new SharedCluster(setup);
+    public ShareRun(Run run, ClusterSetup setup, int scale) throws IOException {
+        this.run = run;
+        this.cluster = new SharedCluster(run, setup);
         this.scale = scale;
     }
 
@@ -56,8 +60,11 @@ public final class ShareRun implements AutoCloseable {
                 .toList();
     }
 
-    /** Floods until the limit is reached or {@code fillTime} has passed, and then for four more seconds in which the tenant is measured. */
-    public Result apply(String name, Protocol protocol, Duration fillTime) throws IOException {
+    /**
+     * Floods until the limit is reached or {@code fillTime} has passed, and then for four more seconds in which the tenant
+     * is measured. Returns whether the cluster is fit for another case.
+     */
+    public boolean apply(String name, Protocol protocol, Duration fillTime) throws IOException {
         if (!prepared) {
             prepared = true;
             cluster.prepare();
@@ -66,11 +73,32 @@ public final class ShareRun implements AutoCloseable {
                 .filter(each -> each.name().equals(name))
                 .findFirst()
                 .orElseThrow();
+        Result result;
         try {
-            return apply(load, protocol, fillTime);
+            result = apply(load, protocol, fillTime);
         } catch (RuntimeException failed) {
-            return new Result(List.of(failed.toString()), false, 0, 0, true);
+            result = new Result(List.of(failed.toString()), false, 0, 0, true);
         }
+        report(name + " over " + protocol, result);
+        return !result.disturbedNodes();
+    }
+
+    private void report(String name, Result result) {
+        String verdict = "passed";
+        if (!result.failures().isEmpty()) {
+            verdict = "FAILED: " + String.join("; ", result.failures());
+            run.violation("TenantKeepsItsShare", name + " " + verdict);
+        } else if (!result.reachedLimit()) {
+            verdict = "INCONCLUSIVE: the limit was not reached; raise --fill-time";
+            run.unproven(name + " " + verdict);
+        }
+        System.out.printf(
+                Locale.ROOT,
+                "%-30s %6d requests; tenant kept %3d %%; %s%n",
+                name,
+                result.requests(),
+                result.keptPercent(),
+                verdict);
     }
 
     private Result apply(ShareCase load, Protocol protocol, Duration fillTime) throws IOException {
@@ -162,7 +190,7 @@ public final class ShareRun implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() {
         try {
             tenants.values().forEach(tenant -> tenant.clients().close());
         } finally {

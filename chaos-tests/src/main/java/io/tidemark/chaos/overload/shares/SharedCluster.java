@@ -6,7 +6,7 @@ import io.tidemark.chaos.process.ClusterSetup;
 import io.tidemark.chaos.process.LoopbackNetwork;
 import io.tidemark.chaos.process.NodePlan;
 import io.tidemark.chaos.process.ProcessCluster;
-import io.tidemark.chaos.process.Shell;
+import io.tidemark.chaos.runner.internal.Run;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.producer.Producer;
@@ -59,8 +59,8 @@ final class SharedCluster implements AutoCloseable {
     private int target;
     private List<Integer> epochs = List.of();
 
-    SharedCluster(ClusterSetup setup) throws IOException {
-        nodes = ProcessCluster.start(
+    SharedCluster(Run run, ClusterSetup setup) throws IOException {
+        nodes = run.start(
                 setup.secured()
                         .withKafka()
                         .withDefault("offsets.topic.num.partitions", "1")
@@ -199,13 +199,8 @@ final class SharedCluster implements AutoCloseable {
                 .toList();
     }
 
-    /** Kills the nodes and deletes their data. Their log files stay. */
     @Override
-    public void close() throws IOException {
+    public void close() {
         admin.close();
-        nodes.close();
-        for (NodePlan node : nodes.nodes()) {
-            Shell.run("rm", "-rf", node.dataDirectory().toString());
-        }
     }
 }

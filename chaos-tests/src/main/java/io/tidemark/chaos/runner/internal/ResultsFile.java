@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.chaos;
+package io.tidemark.chaos.runner.internal;
 
 import com.google.gson.Gson;
 import java.io.IOException;
@@ -9,7 +9,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A file with one result a line, to which every sitting adds. */
+/** A file with one result per line, to which every invocation adds. */
 final class ResultsFile {
     private static final Gson GSON = new Gson();
 
@@ -19,8 +19,8 @@ final class ResultsFile {
         this.path = path;
     }
 
-    /** All results so far; a last line that was torn by the end of a sitting counts for nothing. */
-    List<RunResult> read() throws IOException {
+    /** The results of a commit. An incomplete last line is ignored. */
+    List<RunResult> read(String commit) throws IOException {
         List<RunResult> results = new ArrayList<>();
         if (Files.exists(path)) {
             String text = Files.readString(path);
@@ -30,7 +30,7 @@ final class ResultsFile {
                 }
             }
         }
-        return results;
+        return results.stream().filter(result -> result.commit().equals(commit)).toList();
     }
 
     /** Adds a result; a torn last line goes. */
