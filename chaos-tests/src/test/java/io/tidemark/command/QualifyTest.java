@@ -1,0 +1,229 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.chaos.process.ProcessCluster;
+import io.tidemark.chaos.process.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code build/qualify} in a small repository, with scripts in place of Maven and the chaos runner. */
+@Timeout(120)
+class QualifyTest {
+    private static final String TWO_PARTS = "first - tests one/*\nrest - tests *\n";
+
+    /** Reports one test for each selected class, with $RESULT inside, and then runs $AFTER. */
+    private static final String MAVEN = """
+            #!/usr/bin/env bash
+            echo "mvn $*"
+            mkdir -p one/target/surefire-reports
+            [[ $* =~ -Dtest=([^ ]+) ]] && for class in ${BASH_REMATCH[1]//,/ }; do
+                printf '  <testcase name="a">\\n    %s\\n' "$RESULT" >"one/target/surefire-reports/TEST-$class.xml"
+            done
+            eval "$AFTER"
+            """;
+
+    private static final String FAILURE = "RESULT=<failure message=\"lost\"/>";
+
+    @TempDir
+    Path directory = Path.of("");
+
+    private String output = "";
+
+    private void commit(String parts) throws IOException {
+        String script = Files.readString(Path.of("../build/qualify"));
+        write("repo/build/qualify", script.replace("limit_seconds=1800", "limit_seconds=${LIMIT:-1800}"));
+        write("repo/build/qualify-parts", parts);
+        write("repo/.gitignore", "target/\n");
+        write("repo/one/src/test/java/a/OneTest.java", "");
+        write("repo/two/src/test/java/a/TwoTest.java", "");
+        write("repo/two/src/test/java/a/ThreeTest.java", "");
+        write("repo/chaos-tests/chaos", "#!/usr/bin/env bash\necho \"chaos $*\"\neval \"$CHAOS\"\n");
+        write("bin/mvn", MAVEN);
+        Shell.run(
+                "sh",
+                "-ec",
+                "cd \"$0\"; git init -q; git add .; git -c user.name=a -c user.email=a@b -c commit.gpgsign=false commit -qmx",
+                directory.resolve("repo").toString());
+    }
+
+    private void write(String name, String text) throws IOException {
+        Path file = directory.resolve(name);
+        Files.createDirectories(file.getParent());
+        assertThat(Files.writeString(file, text).toFile().setExecutable(true)).isTrue();
+    }
+
+    /** Words that contain '=' are environment variables. */
+    private Process start(String... words) throws IOException {
+        List<String> command = new ArrayList<>(List.of("bash", directory + "/repo/build/qualify"));
+        ProcessBuilder builder = new ProcessBuilder();
+        builder.environment().put("PATH", directory + "/bin:" + System.getenv("PATH"));
+        builder.environment().put("QUALIFY_DIR", directory + "/kept");
+        for (String word : words) {
+            String[] variable = word.split("=", 2);
+            if (variable.length == 2) {
+                builder.environment().put(variable[0], variable[1]);
+            } else {
+                command.add(word);
+            }
+        }
+        return builder.command(command)
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("output").toFile())
+                .start();
+    }
+
+    private int finish(Process process) throws Exception {
+        int exitCode = process.waitFor();
+        output = Files.readString(directory.resolve("output")).replaceAll(" +", " ");
+        return exitCode;
+    }
+
+    private int qualify(String... words) throws Exception {
+        return finish(start(words));
+    }
+
+    private String kept(String file) throws IOException {
+        return Shell.run("sh", "-c", "cat \"$0\"/kept/*/" + file, directory.toString());
+    }
+
+    /** Starts the first part, which waits until it is ended. */
+    private Process startWaiting(String result) throws IOException {
+        Path pid = directory.resolve("pid");
+        Files.deleteIfExists(pid);
+        Process process = start("first", result, "AFTER=echo $$ >../new; mv ../new ../pid; exec tail -f /dev/null");
+        ProcessCluster.await("the part runs", Duration.ofSeconds(60), () -> Files.exists(pid));
+        return process;
+    }
+
+    @Test
+    void aCommitQualifiesOnceEveryPartHasPassedAndEachClassHasRunOnce() throws Exception {
+        commit(TWO_PARTS);
+
+        assertThat(qualify("first")).isEqualTo(1);
+        assertThat(output).contains("first 001 passed", "1 tests", "rest - missing", "NOT qualified");
+        assertThat(qualify()).isZero();
+
+        assertThat(output)
+                .contains("rest 002 passed", "2 tests", "is qualified")
+                .doesNotContain(" 003 ");
+        assertThat(kept("001-first/log")).contains("-pl one ", "-Dtest=a.OneTest ");
+        assertThat(kept("002-rest/log")).contains("-pl two ", "-Dtest=a.ThreeTest,a.TwoTest ");
+    }
+
+    @Test
+    void aRerunDoesNotEraseAFailure() throws Exception {
+        commit("all - tests *\n");
+
+        assertThat(qualify(FAILURE, "AFTER=exit 1")).isEqualTo(1);
+        assertThat(qualify("all")).isEqualTo(1);
+
+        assertThat(output).contains("all 001 failed", "OneTest", "all 002 passed", "NOT qualified");
+        assertThat(kept("001-all/one/surefire-reports/TEST-a.OneTest.xml")).contains("lost");
+    }
+
+    @Test
+    void aSkippedTestOrAClassThatRanNothingIsNoPass() throws Exception {
+        commit("all - tests *\nempty - tests *\n");
+
+        qualify("RESULT=<skipped type=\"Aborted\"><![CDATA[Aborted: Assumption failed: run build/install-kafka");
+        assertThat(qualify("all", "AFTER=echo >one/target/surefire-reports/TEST-a.TwoTest.xml"))
+                .isEqualTo(1);
+
+        assertThat(output)
+                .containsPattern("all 001 incomplete .* skipped: run build/install-kafka")
+                .containsPattern("empty 002 incomplete .* nothing ran")
+                .containsPattern("all 003 incomplete .* no test of TwoTest ran");
+    }
+
+    @Test
+    void aChangedCheckoutOrATestWithoutAPartIsRefused() throws Exception {
+        commit(TWO_PARTS);
+
+        assertThat(qualify("AFTER=touch new-file")).isEqualTo(2);
+        assertThat(kept("001-first/result")).contains("incomplete", "the checkout changed");
+        assertThat(qualify("--report")).isEqualTo(2);
+        assertThat(output).contains("differs from its commit");
+
+        commit("first - tests one/*\n");
+        assertThat(qualify()).isEqualTo(2);
+        assertThat(output).contains("two/src/test/java/a/TwoTest.java");
+    }
+
+    @Test
+    void aShortenedCampaignShowsItsAmountAndDoesNotQualify() throws Exception {
+        commit("all - tests *\nseeds 15 simulate --swarm\n");
+
+        assertThat(qualify("--minutes", "2", "CHAOS=echo 100 seeds done; echo 123 seeds, 0 failed"))
+                .isEqualTo(1);
+
+        assertThat(output).contains("all 001 passed").containsPattern("seeds 002 shortened .* 123 seeds \\d+ needs 15");
+        assertThat(kept("002-seeds/log")).containsPattern("chaos simulate --minutes 2 --first \\d+ --swarm");
+    }
+
+    @Test
+    void anInvalidChaosRunMayBeRepeatedButAnAnomalyIsFinal() throws Exception {
+        commit("all - tests *\nfaults - chaos campaign\n");
+
+        qualify("faults", "CHAOS=echo 2 runs: 1 good, 0 with anomalies, 1 invalid, 0 broken off; exit 1");
+        qualify("faults", "CHAOS=echo 2 runs: 0 good, 1 with anomalies, 1 invalid, 0 broken off; exit 1");
+
+        assertThat(output)
+                .contains("faults 001 incomplete", "faults 002 failed", "Add a failing seed to ChaosSelectionTest");
+    }
+
+    @Test
+    void anInterruptionIsShownButHidesNoFailure() throws Exception {
+        commit(TWO_PARTS);
+
+        for (String result : List.of("RESULT=", FAILURE)) {
+            Process process = startWaiting(result);
+            process.destroy();
+            assertThat(finish(process)).isEqualTo(1);
+        }
+
+        assertThat(output).contains("first 001 interrupted", "first 002 failed");
+        assertThat(ProcessHandle.of(Long.parseLong(
+                        Files.readString(directory.resolve("pid")).strip())))
+                .isEmpty();
+    }
+
+    @Test
+    @Tag("full")
+    void aKilledAttemptBlocksOthersUntilItsPartEndsAndKeepsItsFailure() throws Exception {
+        commit(TWO_PARTS);
+        Process process = startWaiting(FAILURE);
+        List<ProcessHandle> part = process.descendants().toList();
+        try {
+            process.destroyForcibly().waitFor();
+            assertThat(qualify()).isEqualTo(2);
+            qualify("--report");
+            assertThat(output).contains("first 001 running");
+        } finally {
+            part.forEach(ProcessHandle::destroyForcibly);
+        }
+        Shell.run("sh", "-c", "flock \"$0\"/kept/*/lock true", directory.toString());
+
+        assertThat(qualify()).isEqualTo(1);
+        assertThat(output).contains("first 001 failed", "rest 002 passed");
+    }
+
+    @Test
+    @Tag("full")
+    void aPartThatHangsFails() throws Exception {
+        commit(TWO_PARTS);
+
+        qualify("first", "LIMIT=1", "AFTER=exec tail -f /dev/null");
+
+        assertThat(output).containsPattern("first 001 failed .* exceeded the time limit");
+    }
+}
