@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.overload;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import io.tidemark.chaos.runner.internal.RealRuns;
 import java.io.IOException;
-import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -18,11 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class AllBudgetsTest {
     @ParameterizedTest
     @EnumSource
-    void theNodeLivesRefusesClearlyAndRecovers(OverloadRun.Profile profile, @TempDir Path directory)
-            throws IOException {
-        Path home = Path.of(System.getProperty("tidemark.home"));
-        try (OverloadRun run = new OverloadRun(home, directory, AllBudgets.LOAD.nodeCount(), profile)) {
-            assertThat(run.apply(AllBudgets.LOAD, new Scale(1, 1)).failures()).isEmpty();
-        }
+    void theNodeLivesRefusesClearlyAndRecovers(OverloadRun.Profile profile) throws IOException {
+        RealRuns.assertPasses(new Overload(), "--load=" + AllBudgets.LOAD.name(), "--profile=" + profile);
     }
 }
