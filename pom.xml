@@ -24,6 +24,7 @@
     <module>backup</module>
     <module>backup-stores</module>
     <module>mirror</module>
+    <module>simulator</module>
     <module>kafka</module>
     <module>testkit</module>
     <module>testcontainers</module>
@@ -32,6 +33,7 @@
     <module>charts</module>
     <module>benchmarks</module>
     <module>chaos-tests</module>
+    <module>system-tests</module>
   </modules>
 
   <properties>

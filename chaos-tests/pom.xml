@@ -7,19 +7,22 @@
   <dependencies>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-cli</artifactId></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-charts</artifactId></dependency>
+    <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-simulator</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-engine</artifactId></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-client</artifactId></dependency>
     <dependency><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
-    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-testkit</artifactId><version>${project.version}</version><scope>test</scope></dependency>
-    <!-- Only orders the build: a separate process uses the module, so that Chronicle does not find its JNA here. -->
+    <!-- Only order the build: their tests would starve the real processes of this module. -->
     <dependency>
-      <groupId>io.tidemark</groupId><artifactId>tidemark-testcontainers</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+      <groupId>io.tidemark</groupId><artifactId>tidemark-integration-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
-    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
+    <dependency>
+      <groupId>io.tidemark</groupId><artifactId>tidemark-benchmarks</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
   </dependencies>
   <build>
     <plugins>
@@ -55,16 +58,4 @@
       </plugin>
     </plugins>
   </build>
-  <profiles>
-    <profile>
-      <id>full</id>
-      <dependencies>
-        <!-- Only orders the build: the long integration tests would starve the real processes of this module. -->
-        <dependency>
-          <groupId>io.tidemark</groupId><artifactId>tidemark-integration-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
-          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

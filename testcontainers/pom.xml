@@ -12,7 +12,7 @@
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <!-- For ContainersTest in chaos-tests. -->
+          <!-- For ContainersTest in system-tests. -->
           <execution>
             <id>libraries</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
             <configuration><includeScope>runtime</includeScope></configuration>

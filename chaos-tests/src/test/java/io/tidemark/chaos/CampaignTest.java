@@ -3,10 +3,10 @@ package io.tidemark.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.chaos.history.FaultRecord;
+import io.tidemark.chaos.history.History;
+import io.tidemark.chaos.history.RunRecord;
 import io.tidemark.chaos.runner.internal.Runner;
-import io.tidemark.chaos.workload.FaultRecord;
-import io.tidemark.chaos.workload.History;
-import io.tidemark.chaos.workload.RunRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.backup;
 
+import io.tidemark.chaos.history.History;
+import io.tidemark.chaos.history.Outcome;
+import io.tidemark.chaos.history.PollOperation.Seen;
+import io.tidemark.chaos.history.SendOperation;
 import io.tidemark.chaos.invariant.AcknowledgedRecordsSurvive;
-import io.tidemark.chaos.workload.History;
-import io.tidemark.chaos.workload.Outcome;
-import io.tidemark.chaos.workload.PollOperation.Seen;
-import io.tidemark.chaos.workload.SendOperation;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

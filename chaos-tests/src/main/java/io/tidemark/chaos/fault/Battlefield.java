@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.fault;
 
+import io.tidemark.chaos.history.NodeSample;
+import io.tidemark.chaos.history.PartitionSample;
 import io.tidemark.chaos.process.ProcessCluster;
 import io.tidemark.chaos.process.StateWatch;
-import io.tidemark.chaos.workload.NodeSample;
-import io.tidemark.chaos.workload.PartitionSample;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.v1.PartitionRecord;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.process;
 
-import io.tidemark.chaos.workload.ReplicaLog;
-import io.tidemark.chaos.workload.StoredBatch;
-import io.tidemark.chaos.workload.StoredRecord;
+import io.tidemark.chaos.history.ReplicaLog;
+import io.tidemark.chaos.history.StoredBatch;
+import io.tidemark.chaos.history.StoredRecord;
 import io.tidemark.engine.log.EpochStart;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.LogStore;

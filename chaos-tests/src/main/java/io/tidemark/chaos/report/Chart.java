@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.report;
 
-import io.tidemark.chaos.workload.FaultRecord;
+import io.tidemark.chaos.history.FaultRecord;
 import io.tidemark.charts.Markup;
 import io.tidemark.charts.Scale;
 import io.tidemark.charts.SvgCanvas;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.report;
 
-import io.tidemark.chaos.workload.NodeSample;
-import io.tidemark.chaos.workload.PartitionSample;
-import io.tidemark.chaos.workload.RunRecord;
+import io.tidemark.chaos.history.NodeSample;
+import io.tidemark.chaos.history.PartitionSample;
+import io.tidemark.chaos.history.RunRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.report;
 
-import io.tidemark.chaos.workload.FaultRecord;
-import io.tidemark.chaos.workload.RunRecord;
+import io.tidemark.chaos.history.FaultRecord;
+import io.tidemark.chaos.history.RunRecord;
 import io.tidemark.charts.Markup;
 import java.io.IOException;
 import java.nio.file.Files;

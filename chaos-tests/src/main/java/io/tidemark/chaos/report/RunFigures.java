@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.report;
 
-import io.tidemark.chaos.workload.FaultRecord;
-import io.tidemark.chaos.workload.NodeSample;
-import io.tidemark.chaos.workload.Operation;
-import io.tidemark.chaos.workload.Operation.Function;
-import io.tidemark.chaos.workload.Outcome;
-import io.tidemark.chaos.workload.PartitionSample;
-import io.tidemark.chaos.workload.RunRecord;
-import io.tidemark.chaos.workload.SendOperation;
-import io.tidemark.chaos.workload.Step;
+import io.tidemark.chaos.history.FaultRecord;
+import io.tidemark.chaos.history.NodeSample;
+import io.tidemark.chaos.history.Operation;
+import io.tidemark.chaos.history.Operation.Function;
+import io.tidemark.chaos.history.Outcome;
+import io.tidemark.chaos.history.PartitionSample;
+import io.tidemark.chaos.history.RunRecord;
+import io.tidemark.chaos.history.SendOperation;
+import io.tidemark.chaos.history.Step;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

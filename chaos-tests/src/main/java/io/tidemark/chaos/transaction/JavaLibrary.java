@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.transaction;
 
-import io.tidemark.chaos.workload.Outcome;
-import io.tidemark.chaos.workload.PollOperation.Seen;
+import io.tidemark.chaos.history.Outcome;
+import io.tidemark.chaos.history.PollOperation.Seen;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.ConsumerGroupMetadata;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.transaction;
 
+import io.tidemark.chaos.history.Outcome;
+import io.tidemark.chaos.history.PollOperation.Seen;
 import io.tidemark.chaos.isolation.Findings;
 import io.tidemark.chaos.isolation.IsolationChecker;
 import io.tidemark.chaos.isolation.Read;
@@ -8,8 +10,6 @@ import io.tidemark.chaos.isolation.Transaction;
 import io.tidemark.chaos.isolation.TransactionHistory;
 import io.tidemark.chaos.process.ProcessCluster;
 import io.tidemark.chaos.workload.KafkaConfigs;
-import io.tidemark.chaos.workload.Outcome;
-import io.tidemark.chaos.workload.PollOperation.Seen;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;

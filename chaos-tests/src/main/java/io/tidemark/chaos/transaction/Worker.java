@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.transaction;
 
+import io.tidemark.chaos.history.Outcome;
+import io.tidemark.chaos.history.PollOperation.Seen;
 import io.tidemark.chaos.isolation.Read;
 import io.tidemark.chaos.isolation.Transaction;
-import io.tidemark.chaos.workload.Outcome;
-import io.tidemark.chaos.workload.PollOperation.Seen;
 import io.tidemark.client.TidemarkException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.workload;
 
+import io.tidemark.chaos.history.Outcome;
+import io.tidemark.chaos.history.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** What one client does next. Values are drawn from a counter that all generators share, so each is unique. */
-final class Generator {
+public final class Generator {
     private static final int MOST_SENDS = 6;
     /** Bursts make longer batches. */
     private static final int BURST_ONE_IN = 8;
@@ -27,7 +29,7 @@ final class Generator {
     private long largeIntervalMs = LARGE_STEP_MS;
     private long sinceLargeMs;
 
-    Generator(long seed, AtomicLong nextValue, int partitionCount) {
+    public Generator(long seed, AtomicLong nextValue, int partitionCount) {
         this.random = new SplittableRandom(seed);
         this.nextValue = nextValue;
         this.partitionCount = partitionCount;
@@ -45,7 +47,7 @@ final class Generator {
     }
 
     /** How many of an operation's values are large, at most. Such operations become rarer, so that a long run fits its disks. */
-    int largeValues(long sinceLastOperationMs) {
+    public int largeValues(long sinceLastOperationMs) {
         sinceLargeMs += sinceLastOperationMs;
         if (sinceLargeMs < largeIntervalMs) {
             return 0;

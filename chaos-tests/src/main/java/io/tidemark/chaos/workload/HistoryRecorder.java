@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.workload;
 
-import io.tidemark.chaos.workload.Operation.Function;
-import io.tidemark.chaos.workload.PollOperation.Seen;
+import io.tidemark.chaos.history.History;
+import io.tidemark.chaos.history.Operation;
+import io.tidemark.chaos.history.Operation.Function;
+import io.tidemark.chaos.history.Outcome;
+import io.tidemark.chaos.history.PollOperation.Seen;
+import io.tidemark.chaos.history.Step;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.workload;
 
+import io.tidemark.chaos.history.Outcome;
+import io.tidemark.chaos.history.PollOperation;
+import io.tidemark.chaos.history.RecordValues;
+import io.tidemark.chaos.history.Step;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

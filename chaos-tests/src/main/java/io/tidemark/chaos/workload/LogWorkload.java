@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.workload;
 
-import io.tidemark.chaos.workload.PollOperation.Seen;
+import io.tidemark.chaos.history.History;
+import io.tidemark.chaos.history.PollOperation.Seen;
 import io.tidemark.client.TopicPartition;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.workload;
 
+import io.tidemark.chaos.history.Operation.Function;
+import io.tidemark.chaos.history.Outcome;
+import io.tidemark.chaos.history.Step;
 import io.tidemark.chaos.workload.HistoryRecorder.Invocation;
-import io.tidemark.chaos.workload.Operation.Function;
 import java.time.Duration;
 import java.util.List;
 

@@ -2,8 +2,10 @@
 package io.tidemark.chaos.workload;
 
 import io.grpc.StatusRuntimeException;
+import io.tidemark.chaos.history.Operation.Function;
+import io.tidemark.chaos.history.Outcome;
+import io.tidemark.chaos.history.Step;
 import io.tidemark.chaos.workload.HistoryRecorder.Invocation;
-import io.tidemark.chaos.workload.Operation.Function;
 import io.tidemark.v1.ErrorCode;
 import java.util.List;
 import java.util.function.Supplier;

@@ -3,8 +3,10 @@ package io.tidemark.chaos.workload;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
+import io.tidemark.chaos.history.Operation.Function;
+import io.tidemark.chaos.history.Outcome;
+import io.tidemark.chaos.history.Step;
 import io.tidemark.chaos.workload.HistoryRecorder.Invocation;
-import io.tidemark.chaos.workload.Operation.Function;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.TopicDescription;
 import java.util.List;
@@ -23,7 +25,7 @@ final class TopicLifeClient extends MetadataRegisterClient {
     /**
      * A topic as it was found.
      *
-     * @param number its creation; {@link Step.Register#NONE} when there is none
+     * @param number its creation; {@code Step.Register.NONE} when there is none
      */
     private record Found(long number, ByteString topicId) {}
 

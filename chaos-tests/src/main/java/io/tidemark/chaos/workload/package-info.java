@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What clients do to a cluster while things go wrong, and the history of what they saw. */
+/** What clients do to a cluster while things go wrong, and how they record it. */
 @NullMarked
 package io.tidemark.chaos.workload;
 

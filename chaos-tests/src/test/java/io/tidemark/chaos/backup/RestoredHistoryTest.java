@@ -3,11 +3,11 @@ package io.tidemark.chaos.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.chaos.workload.History;
-import io.tidemark.chaos.workload.Operation;
-import io.tidemark.chaos.workload.Outcome;
-import io.tidemark.chaos.workload.PollOperation.Seen;
-import io.tidemark.chaos.workload.Step;
+import io.tidemark.chaos.history.History;
+import io.tidemark.chaos.history.Operation;
+import io.tidemark.chaos.history.Outcome;
+import io.tidemark.chaos.history.PollOperation.Seen;
+import io.tidemark.chaos.history.Step;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -4,8 +4,8 @@ package io.tidemark.chaos.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
-import io.tidemark.chaos.workload.NodeSample;
-import io.tidemark.chaos.workload.PartitionSample;
+import io.tidemark.chaos.history.NodeSample;
+import io.tidemark.chaos.history.PartitionSample;
 import io.tidemark.engine.observe.PartitionSnapshot;
 import io.tidemark.engine.observe.StateDump;
 import io.tidemark.engine.replication.ReplicaState;

@@ -3,9 +3,9 @@ package io.tidemark.chaos.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.chaos.workload.ReplicaLog;
-import io.tidemark.chaos.workload.StoredBatch;
-import io.tidemark.chaos.workload.StoredRecord;
+import io.tidemark.chaos.history.ReplicaLog;
+import io.tidemark.chaos.history.StoredBatch;
+import io.tidemark.chaos.history.StoredRecord;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.chronicle.ChronicleLogStore;

@@ -3,11 +3,11 @@ package io.tidemark.chaos.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.chaos.workload.History;
-import io.tidemark.chaos.workload.NodeSample;
-import io.tidemark.chaos.workload.PartitionSample;
-import io.tidemark.chaos.workload.PartitionSample.Offsets;
-import io.tidemark.chaos.workload.RunRecord;
+import io.tidemark.chaos.history.History;
+import io.tidemark.chaos.history.NodeSample;
+import io.tidemark.chaos.history.PartitionSample;
+import io.tidemark.chaos.history.PartitionSample.Offsets;
+import io.tidemark.chaos.history.RunRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -3,16 +3,16 @@ package io.tidemark.chaos.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.chaos.workload.FaultRecord;
-import io.tidemark.chaos.workload.History;
-import io.tidemark.chaos.workload.NodeSample;
-import io.tidemark.chaos.workload.Operation;
-import io.tidemark.chaos.workload.Operation.Function;
-import io.tidemark.chaos.workload.Outcome;
-import io.tidemark.chaos.workload.PartitionSample;
-import io.tidemark.chaos.workload.PollOperation.Seen;
-import io.tidemark.chaos.workload.RunRecord;
-import io.tidemark.chaos.workload.Step;
+import io.tidemark.chaos.history.FaultRecord;
+import io.tidemark.chaos.history.History;
+import io.tidemark.chaos.history.NodeSample;
+import io.tidemark.chaos.history.Operation;
+import io.tidemark.chaos.history.Operation.Function;
+import io.tidemark.chaos.history.Outcome;
+import io.tidemark.chaos.history.PartitionSample;
+import io.tidemark.chaos.history.PollOperation.Seen;
+import io.tidemark.chaos.history.RunRecord;
+import io.tidemark.chaos.history.Step;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,8 +3,12 @@ package io.tidemark.chaos.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.chaos.workload.Operation.Function;
-import io.tidemark.chaos.workload.PollOperation.Seen;
+import io.tidemark.chaos.history.History;
+import io.tidemark.chaos.history.Operation.Function;
+import io.tidemark.chaos.history.Outcome;
+import io.tidemark.chaos.history.PollOperation.Seen;
+import io.tidemark.chaos.history.SendOperation;
+import io.tidemark.chaos.history.Step;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

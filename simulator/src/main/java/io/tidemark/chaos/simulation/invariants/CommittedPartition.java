@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.chaos.simulation.invariants;
+
+import io.tidemark.chaos.history.PollOperation.Seen;
+import io.tidemark.chaos.simulation.clients.BatchValues;
+import io.tidemark.chaos.simulation.cluster.Truth;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.record.TransactionMarker;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** An independent model of one partition's transactions, built from the batches that it has committed. */
+final class CommittedPartition {
+    private final Truth truth;
+    private final Map<Long, Open> open = new TreeMap<>();
+    private final List<Seen> visible = new ArrayList<>();
+    private final TreeMap<Long, Long> stableByWatermark = new TreeMap<>(Map.of(0L, 0L));
+    private long endOffset;
+
+    private record Open(long firstOffset, List<Seen> records) {}
+
+    CommittedPartition(Truth truth) {
+        this.truth = truth;
+    }
+
+    /** Takes in what was committed since the last call. */
+    CommittedPartition catchUp() {
+        endOffset = truth.replay(endOffset, this::add);
+        return this;
+    }
+
+    private void add(ByteBuffer batch) {
+        long producerId = RecordBatch.producerId(batch);
+        if (RecordBatch.isControl(batch)) {
+            Open ended = open.remove(producerId);
+            if (ended != null && TransactionMarker.of(batch).isCommit()) {
+                visible.addAll(ended.records());
+            }
+        } else {
+            List<Seen> records = RecordBatch.isTransactional(batch)
+                    ? open.computeIfAbsent(
+                                    producerId, unused -> new Open(RecordBatch.baseOffset(batch), new ArrayList<>()))
+                            .records()
+                    : visible;
+            long unused = BatchValues.readInto(records, batch, 0);
+        }
+        long end = RecordBatch.endOffset(batch);
+        stableByWatermark.put(
+                end, open.values().stream().mapToLong(Open::firstOffset).min().orElse(end));
+    }
+
+    long endOffset() {
+        return endOffset;
+    }
+
+    /** The last stable offset of a log that ends at this high watermark. */
+    long stableOffsetAt(long highWatermark) {
+        return Objects.requireNonNull(stableByWatermark.floorEntry(highWatermark))
+                .getValue();
+    }
+
+    Set<Long> openProducers() {
+        return open.keySet();
+    }
+
+    /** A transaction below the offset for which no leader has even appended a marker; null if there is none. */
+    @Nullable
+    String undecidedBelow(long offset) {
+        for (Map.Entry<Long, Open> entry : open.entrySet()) {
+            long firstOffset = entry.getValue().firstOffset();
+            if (firstOffset < offset && truth.originals().appended().lastMarkerOffset(entry.getKey()) < firstOffset) {
+                return "the transaction of producer " + entry.getKey() + " is open since offset " + firstOffset;
+            }
+        }
+        return null;
+    }
+
+    /** The committed records, in offset order. */
+    List<Seen> visible() {
+        return visible.stream().sorted(Comparator.comparingLong(Seen::offset)).toList();
+    }
+}
