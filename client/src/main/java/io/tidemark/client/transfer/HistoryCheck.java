@@ -158,11 +158,15 @@ public final class HistoryCheck {
         boolean timed = copied.isTimedLike(found);
         if (found.endOffset() == copied.endOffset() && found.content() == BatchMark.Content.RECORDS) {
             return lastEpoch < 0 || probe.firstEpoch() == lastEpoch ? Verdict.SAME : Verdict.DIFFERENT;
-        } else if (found.endOffset() <= copied.endOffset()) {
+        } else if (found.endOffset() == copied.endOffset()) {
+            // Older disks can have a log that was truncated since, with other and earlier batches at the same offsets.
+            boolean sameEpoch = lastEpoch < 0 || probe.firstEpoch() == lastEpoch;
+            boolean sameTime = copied.content() == BatchMark.Content.NONE || found.arrivalMs() == copied.arrivalMs();
+            return timed && sameEpoch && sameTime ? Verdict.SAME : Verdict.UNKNOWN;
+        } else if (found.endOffset() < copied.endOffset()) {
             // An epoch that had begun when the copied batch arrived is the same epoch, not one that reuses its number.
             // Ordinary reads check that it still reaches the end of the copy.
-            boolean sameEpoch = found.endOffset() == copied.endOffset() || probe.firstEpoch() == lastEpoch;
-            return timed && sameEpoch ? Verdict.SAME : Verdict.UNKNOWN;
+            return timed && probe.firstEpoch() == lastEpoch ? Verdict.SAME : Verdict.UNKNOWN;
         } else if (timed && found.baseOffset() > probe.logStartOffset()) {
             // Compaction keeps the header of each epoch's first batch.
             enter(Step.PREVIOUS, found.baseOffset() - 1);
