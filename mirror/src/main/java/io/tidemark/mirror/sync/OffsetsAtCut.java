@@ -4,6 +4,7 @@ package io.tidemark.mirror.sync;
 import static io.tidemark.engine.group.CommittedOffset.MIRRORED;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.client.transfer.internal.OffsetReplay;
 import io.tidemark.mirror.source.SourceOffset;
 import io.tidemark.v1.GroupOffsetKey;
 import io.tidemark.v1.GroupOffsetValue;
@@ -23,15 +24,12 @@ public final class OffsetsAtCut {
     static final int OFFSETS_MAX = 100_000;
 
     private final Map<String, Map<GroupOffsetKey, GroupOffsetValue>> groups = new HashMap<>();
-    private final Map<GroupOffsetKey, List<GroupOffsetValue>> waiting = new HashMap<>();
+    private final OffsetReplay replay;
     private int offsetCount;
-    private int waitingCount;
-    private long cutMs;
-    private long knownFromMs;
 
     /** Without offsets, at a cut. */
     public OffsetsAtCut(long cutMs) {
-        this.cutMs = cutMs;
+        this.replay = new OffsetReplay(new InEffect(), cutMs);
     }
 
     /**
@@ -42,18 +40,7 @@ public final class OffsetsAtCut {
      */
     public void add(
             GroupOffsetKey key, @Nullable GroupOffsetValue value, boolean mayReplaceUnread, long hiddenUntilMs) {
-        if (value == null || value.getTransactionCommitMs() != 0 || hiddenUntilMs <= cutMs || isRewind(key, value)) {
-            add(key, value, mayReplaceUnread);
-            return;
-        }
-        List<GroupOffsetValue> earlier = waiting.get(key);
-        long earlierMs = earlier == null ? 0 : earlier.get(earlier.size() - 1).getTransactionCommitMs();
-        add(
-                key,
-                value.toBuilder()
-                        .setTransactionCommitMs(Math.max(earlierMs, hiddenUntilMs))
-                        .build(),
-                mayReplaceUnread);
+        replay.add(key, value, mayReplaceUnread, hiddenUntilMs);
     }
 
     /**
@@ -63,77 +50,27 @@ public final class OffsetsAtCut {
      * @param mayReplaceUnread whether compaction may have removed the key's previous record before it was read
      */
     public void add(GroupOffsetKey key, @Nullable GroupOffsetValue value, boolean mayReplaceUnread) {
-        List<GroupOffsetValue> earlier = waiting.get(key);
-        if (earlier != null && value != null && value.getTransactionCommitMs() == 0 && !isRewind(key, value)) {
-            // It would skip the input of the transactions that a failover drops.
-            int last = earlier.size() - 1;
-            earlier.set(
-                    last,
-                    value.toBuilder()
-                            .setTransactionCommitMs(earlier.get(last).getTransactionCommitMs())
-                            .build());
-            return;
-        }
-        if (value == null || value.getTransactionCommitMs() <= cutMs) {
-            List<GroupOffsetValue> superseded = waiting.remove(key);
-            waitingCount -= superseded == null ? 0 : superseded.size();
-            put(key, value);
-            return;
-        }
-        waiting.computeIfAbsent(key, absent -> new ArrayList<>()).add(value);
-        if (mayReplaceUnread) {
-            knownFromMs = Math.max(knownFromMs, value.getTransactionCommitMs());
-        }
-        if (++waitingCount > 2 * OFFSETS_MAX) {
-            keepOnlyLatest();
-        }
-    }
-
-    private boolean isRewind(GroupOffsetKey key, GroupOffsetValue value) {
-        GroupOffsetValue current =
-                groups.getOrDefault(key.getGroupId(), Collections.emptyMap()).get(key);
-        return value.getOffset() <= (current == null ? 0 : current.getOffset());
-    }
-
-    /** The cut then has to skip the times in between. */
-    private void keepOnlyLatest() {
-        for (List<GroupOffsetValue> values : waiting.values()) {
-            values.subList(0, values.size() - 1).clear();
-            knownFromMs = Math.max(knownFromMs, values.get(0).getTransactionCommitMs());
-        }
-        waitingCount = waiting.size();
+        add(key, value, mayReplaceUnread, 0);
     }
 
     /** Whether there are too many offsets to continue. */
     public boolean isFull() {
-        return offsetCount > OFFSETS_MAX || waiting.size() > OFFSETS_MAX;
+        return offsetCount > OFFSETS_MAX || replay.waitingKeys() > OFFSETS_MAX;
     }
 
     /** Whether the records have what is needed for a cut at this time, provided that they are complete until then. */
     public boolean canMoveTo(long timeMs) {
-        return timeMs >= knownFromMs;
+        return replay.canMoveTo(timeMs);
     }
 
     /** The offsets that change if the cut moves to a time. */
     public Map<GroupOffsetKey, GroupOffsetValue> dueBy(long timeMs) {
-        Map<GroupOffsetKey, GroupOffsetValue> due = new HashMap<>();
-        waiting.forEach((key, values) -> {
-            int last = lastBy(values, timeMs);
-            if (last >= 0) {
-                due.put(key, values.get(last));
-            }
-        });
-        return due;
+        return replay.dueBy(timeMs);
     }
 
     /** Moves the cut. */
     public void moveTo(long timeMs) {
-        cutMs = timeMs;
-        dueBy(timeMs).forEach(this::put);
-        waiting.values()
-                .forEach(values -> values.subList(0, lastBy(values, timeMs) + 1).clear());
-        waiting.values().removeIf(List::isEmpty);
-        waitingCount = waiting.values().stream().mapToInt(List::size).sum();
+        replay.moveTo(timeMs);
     }
 
     /** The groups that have an offset. */
@@ -158,22 +95,24 @@ public final class OffsetsAtCut {
         return offsets;
     }
 
-    private void put(GroupOffsetKey key, @Nullable GroupOffsetValue value) {
-        Map<GroupOffsetKey, GroupOffsetValue> offsets =
-                groups.computeIfAbsent(key.getGroupId(), absent -> new HashMap<>());
-        offsetCount -= offsets.size();
-        offsets.compute(key, (same, old) -> value);
-        offsetCount += offsets.size();
-        if (offsets.isEmpty()) {
-            groups.remove(key.getGroupId());
+    private final class InEffect implements OffsetReplay.Offsets {
+        @Override
+        public long get(GroupOffsetKey key) {
+            GroupOffsetValue current = groups.getOrDefault(key.getGroupId(), Collections.emptyMap())
+                    .get(key);
+            return current == null ? 0 : current.getOffset();
         }
-    }
 
-    private static int lastBy(List<GroupOffsetValue> values, long timeMs) {
-        int last = values.size() - 1;
-        while (last >= 0 && values.get(last).getTransactionCommitMs() > timeMs) {
-            last--;
+        @Override
+        public void put(GroupOffsetKey key, @Nullable GroupOffsetValue value) {
+            Map<GroupOffsetKey, GroupOffsetValue> offsets =
+                    groups.computeIfAbsent(key.getGroupId(), absent -> new HashMap<>());
+            offsetCount -= offsets.size();
+            offsets.compute(key, (same, old) -> value);
+            offsetCount += offsets.size();
+            if (offsets.isEmpty()) {
+                groups.remove(key.getGroupId());
+            }
         }
-        return last;
     }
 }

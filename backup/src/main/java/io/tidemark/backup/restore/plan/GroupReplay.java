@@ -11,6 +11,8 @@ import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.source.TopicIds;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.OffsetAndMetadata;
+import io.tidemark.client.transfer.OffsetsLog;
+import io.tidemark.client.transfer.internal.OffsetReplay;
 import io.tidemark.record.BatchRecords;
 import io.tidemark.record.RecordView;
 import io.tidemark.v1.GroupOffsetKey;
@@ -28,11 +30,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Replays the log of group offsets from a snapshot on, and maps the result to the restored topics. Members and leader epochs are dropped. */
-final class GroupReplay {
+final class GroupReplay implements OffsetReplay.Offsets {
     /** About half a million offsets without metadata. */
     private static final long BYTES_MAX = 64 << 20;
 
@@ -44,6 +45,7 @@ final class GroupReplay {
     private final Map<ByteString, TopicPlan> topics = new HashMap<>();
     private final SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups = new TreeMap<>();
     private final Map<ByteString, UUID> unrestored = new HashMap<>();
+    private final Map<LogRange, OffsetReplay> replays = new HashMap<>();
     private final Set<UUID> otherInputs = new HashSet<>();
     private final String groupPrefix;
     private long bytes;
@@ -84,36 +86,40 @@ final class GroupReplay {
     }
 
     private void replay(LogRange range, List<ArrivedBatch> batches) {
+        OffsetReplay replay = replays.computeIfAbsent(range, unused -> new OffsetReplay(this, range.untilMs()));
         for (ArrivedBatch arrived : batches) {
             ByteBuffer batch = range.select(arrived.batch());
             if (batch != null) {
                 BatchRecords.of(batch)
-                        .forEach(record -> replay(
-                                record,
-                                commitMs -> (commitMs > 0 ? commitMs : arrived.arrivalMs()) <= range.untilMs()));
+                        .forEach(record -> replay(record, arrived.arrivalMs() <= range.untilMs(), replay));
             }
         }
     }
 
-    private void replay(RecordView record, LongPredicate isDue) {
-        ByteBuffer key = record.key();
-        if (key != null) {
-            replay(key, record.value(), record.offset(), isDue);
+    /** The offset of a transaction counts from its commit time, whenever it arrives. */
+    private void replay(RecordView record, boolean hasArrived, OffsetReplay replay) {
+        ByteBuffer keyBytes = record.key();
+        if (keyBytes != null) {
+            decode(keyBytes, record.value(), record.offset(), (key, value) -> {
+                if (hasArrived || (value != null && value.getTransactionCommitMs() > 0)) {
+                    replay.add(key, value, false, 0);
+                }
+            });
         }
     }
 
     private void replay(GroupSnapshot.Part part) {
         Base64.Decoder base64 = Base64.getDecoder();
         part.offsets()
-                .forEach((key, value) -> replay(
+                .forEach((key, value) -> decode(
                         ByteBuffer.wrap(base64.decode(key)),
                         ByteBuffer.wrap(base64.decode(value)),
                         part.endOffset() - 1,
-                        commitMs -> true));
+                        this::put));
     }
 
-    /** {@code isDue} gets the commit time of the record's transaction, or 0. */
-    private void replay(ByteBuffer keyBytes, @Nullable ByteBuffer value, long offset, LongPredicate isDue) {
+    /** Passes on the offsets in restored partitions. */
+    private void decode(ByteBuffer keyBytes, @Nullable ByteBuffer value, long offset, OffsetsLog.Listener receiver) {
         try {
             // Other kinds of record yield the default key, which names no topic.
             GroupOffsetKey key = GroupRecordKey.parseFrom(keyBytes).getOffset();
@@ -121,10 +127,7 @@ final class GroupReplay {
             if (topic != null
                     && key.getPartition() >= 0
                     && key.getPartition() < topic.partitions().size()) {
-                GroupOffsetValue parsed = value == null ? null : GroupOffsetValue.parseFrom(value);
-                if (isDue.test(parsed == null ? 0 : parsed.getTransactionCommitMs())) {
-                    apply(topic, key, parsed);
-                }
+                receiver.onOffset(key, value == null ? null : GroupOffsetValue.parseFrom(value));
             } else if (value != null
                     && unrestored.containsKey(key.getTopicId())
                     && GroupOffsetValue.parseFrom(value).getTransactionCommitMs() > 0) {
@@ -154,7 +157,22 @@ final class GroupReplay {
         return lastTransactionMs;
     }
 
-    private void apply(TopicPlan topic, GroupOffsetKey key, @Nullable GroupOffsetValue value) {
+    @Override
+    public long get(GroupOffsetKey key) {
+        Map<TopicPartition, OffsetAndMetadata> offsets = groups.get(TopicNames.prefixed(groupPrefix, key.getGroupId()));
+        OffsetAndMetadata current = offsets == null
+                ? null
+                : offsets.get(new TopicPartition(topicOf(key).destination().name(), key.getPartition()));
+        return current == null ? 0 : current.offset();
+    }
+
+    private TopicPlan topicOf(GroupOffsetKey key) {
+        return Objects.requireNonNull(topics.get(key.getTopicId()));
+    }
+
+    @Override
+    public void put(GroupOffsetKey key, @Nullable GroupOffsetValue value) {
+        TopicPlan topic = topicOf(key);
         lastTransactionMs = Math.max(lastTransactionMs, value == null ? 0 : value.getTransactionCommitMs());
         // A topic that an earlier attempt has completed keeps its offsets.
         if (topic.destination().action() == Destination.Action.DONE) {
