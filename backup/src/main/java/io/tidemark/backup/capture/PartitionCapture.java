@@ -8,8 +8,10 @@ import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.format.Index;
 import io.tidemark.backup.source.BackupSource;
 import io.tidemark.client.transfer.BatchMark;
-import io.tidemark.client.transfer.HistoryCheck;
-import io.tidemark.client.transfer.ReadSession;
+import io.tidemark.client.transfer.internal.Copy;
+import io.tidemark.client.transfer.internal.SourceEvent;
+import io.tidemark.client.transfer.internal.SourceFollower;
+import io.tidemark.client.transfer.internal.Tombstones;
 import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.text.Durations;
@@ -23,8 +25,7 @@ public final class PartitionCapture {
 
     private final PendingChanges pending;
     private final Capture.Output output;
-    private final HistoryCheck history = new HistoryCheck();
-    private final LeaderCheck leader;
+    private final SourceFollower follower;
     private TopicHistory topic;
     private Timeline timeline;
     private long highWatermark;
@@ -33,6 +34,7 @@ public final class PartitionCapture {
     /** The read position while searching for the last expired tombstone, or -1. */
     private long scanOffset = -1;
 
+    /** The end of the last expired tombstone that the search has found. */
     private long expiredEndOffset;
 
     /** Until when the previous timeline had its source, while this one waits for its first later record; otherwise -1. */
@@ -48,25 +50,20 @@ public final class PartitionCapture {
     private boolean hasCaughtUp;
 
     PartitionCapture(TopicHistory topic, Timeline timeline, PendingChanges pending, Capture.Output output, long nowMs) {
-        this.leader = new LeaderCheck(nowMs);
+        this.follower = SourceFollower.awaitingProof(nowMs);
         this.topic = topic;
         this.timeline = timeline;
         this.pending = pending;
         this.output = output;
         this.caughtUpMs = pending.resumedFromMs;
-        history.resumeAfter(TimelineDraft.lastBatch(timeline));
+        follower.resumeAfter(TimelineDraft.lastBatch(timeline));
     }
 
     public BackupSource.Position position() {
-        if (leader.isRunning()) {
-            return new BackupSource.Position(topic.id(), topic.name(), timeline.partition(), leader.offset(), -1);
-        }
+        SourceFollower.Position next =
+                follower.position(offset(), scanOffset < 0 ? timeline.resume().leaderEpoch() : -1);
         return new BackupSource.Position(
-                topic.id(),
-                topic.name(),
-                timeline.partition(),
-                history.isProbing() ? history.probeOffset() : offset(),
-                scanOffset < 0 && !history.isProbing() ? timeline.resume().leaderEpoch() : -1);
+                topic.id(), topic.name(), timeline.partition(), next.offset(), next.lastEpoch());
     }
 
     public boolean isCompleteUntil(long timeMs) {
@@ -86,119 +83,91 @@ public final class PartitionCapture {
 
     /** Takes the result of reading at {@link #position}. */
     public void accept(BackupSource.Read read, long nowMs) {
-        if (read instanceof BackupSource.Unavailable unavailable) {
-            problem = unavailable.reason();
-            pending.failedReads++;
-            history.onFailure();
-            leader.reset();
-        } else if (leader.isRunning()) {
-            leader.accept(read);
-        } else if (!(read instanceof BackupSource.Records records)) {
-            if (history.isProbing()) {
-                history.onBeyondEnd();
-            } else if (isFromLeader()) {
-                onDiverged(nowMs);
+        long readOffset = position().offset();
+        SourceEvent event = follower.classify(Responses.of(read, readOffset), copy(nowMs), nowMs)
+                .event();
+        switch (event) {
+            case RECORDS, TRIMMED, TOMBSTONES_EXPIRED -> onRecords((BackupSource.Records) read, event, nowMs);
+            case VERIFIED -> onVerified((BackupSource.Records) read, nowMs);
+            case UNAVAILABLE, TOPIC_GONE -> {
+                problem = ((BackupSource.Unavailable) read).reason();
+                pending.failedReads++;
             }
-        } else if (hasDeletedRecordsAgain(records)) {
-            if (isFromLeader()) {
-                startNewHistory(
-                        " begins at offset " + records.logStartOffset() + " again instead of " + logStartOffset()
-                                + ", as after a start from older data.",
-                        nowMs);
-            }
-        } else if (history.isProbing()) {
-            onProbe(records, nowMs);
-        } else if (records.logStartOffset() > offset() || history.admits(records.session())) {
-            onRecords(records, nowMs);
-        }
-    }
-
-    private boolean isFromLeader() {
-        problem = "a broker's log differs from the copy, and it has not confirmed that it is the leader";
-        return leader.believes();
-    }
-
-    /** A new leader that kept running has only missed the latest retention, and applies it soon. */
-    private boolean hasDeletedRecordsAgain(BackupSource.Records records) {
-        ReadSession session = records.session();
-        return session != null
-                && records.logStartOffset() < logStartOffset()
-                && session.brokerStartedMs() > timeline.completeUntilMs();
-    }
-
-    private void onProbe(BackupSource.Records records, long nowMs) {
-        long probeOffset = history.probeOffset();
-        if (records.logStartOffset() > probeOffset) {
-            history.onBelowStart(records.logStartOffset());
-            return;
-        }
-        HistoryCheck.Probe probe = probeOf(records);
-        BatchMark first = probe.first();
-        switch (history.onProbe(probe, timeline.resume().leaderEpoch(), timeline.completeUntilMs())) {
-            case PENDING, WAITING ->
+            case STALE_LEADER ->
+                problem = "a broker's log differs from the copy, and it has not confirmed that it is the leader";
+            case CHECKING, WAITING, SHORTER ->
                 problem = "its leader has not confirmed that it still has the records that were copied";
-            case DIFFERENT -> onDiverged(nowMs);
-            case UNKNOWN -> {
+            case TRUNCATED, ROLLED_BACK ->
+                startNewHistory(
+                        " was truncated below offset " + offset()
+                                + " in the cluster, by an unclean election or a start from older data.",
+                        nowMs);
+            case START_RECEDED ->
+                startNewHistory(
+                        " begins at offset " + ((BackupSource.Records) read).logStartOffset() + " again instead of "
+                                + logStartOffset() + ", as after a start from older data.",
+                        nowMs);
+            case EVIDENCE_COMPACTED -> {
                 updateTransactions(TimelineDraft::noteFork);
-                startTimeline(0, Math.min(logStartOffset(), records.logStartOffset()), nowMs, 0);
+                startTimeline(0, Math.min(logStartOffset(), ((BackupSource.Records) read).logStartOffset()), nowMs, 0);
             }
-            case DELETED -> {
+            case EVIDENCE_DELETED -> {
                 // The log may have had other records at the copied offsets until the deletion was seen.
-                if (probeOffset == timeline.endOffset() && logStartOffset() < probeOffset) {
+                if (readOffset == timeline.endOffset() && logStartOffset() < readOffset) {
                     updateTransactions(TimelineDraft::noteFork);
-                    startTimeline(nowMs, probeOffset, nowMs, 0);
-                }
-            }
-            case SAME -> {
-                if (first != null && first.endOffset() == offset() && first.content() == BatchMark.Content.RECORDS) {
-                    onRecords(records.withoutFirst(), nowMs);
+                    startTimeline(nowMs, readOffset, nowMs, 0);
                 }
             }
         }
     }
 
-    private static HistoryCheck.Probe probeOf(BackupSource.Records records) {
-        ArrivedBatch first =
-                records.batches().isEmpty() ? null : records.batches().get(0);
-        return new HistoryCheck.Probe(
-                records.session(),
-                first == null ? null : BatchMark.of(first.batch(), first.arrivalMs(), records.approximateEndOffset()),
-                first == null ? -1 : RecordBatch.leaderEpoch(first.batch()),
-                records.logStartOffset(),
-                records.highWatermark(),
-                records.completeUntilMs());
+    private Copy copy(long nowMs) {
+        Timeline.Resume resume = timeline.resume();
+        boolean isEmpty = resume.bytes() == 0;
+        // The batch that holds the log start may begin in a gap after the stored ones.
+        long boundaryOffset =
+                resume.leaderEpoch() >= 0 ? offset() : isEmpty ? 0 : GapList.startOfDeleted(timeline.gaps(), offset());
+        // After the base copy, every expired tombstone counts, whatever configs the backup saw.
+        boolean isWithinRetention = resume.baseBytes() < 0 && nowMs - resume.openedMs() < shortestDeleteRetentionMs();
+        return new Copy(
+                logStartOffset(),
+                offset(),
+                scanOffset < 0 ? boundaryOffset : 0,
+                resume.leaderEpoch(),
+                timeline.completeUntilMs(),
+                false,
+                isEmpty ? Tombstones.NONE_NEEDED : new Tombstones(resume.cleanedOffset(), isWithinRetention));
     }
 
-    private void onRecords(BackupSource.Records records, long nowMs) {
-        if (scanOffset >= 0 || continues(records)) {
-            problem = records.highWatermark()
-                            > records.batches().stream()
-                                    .mapToLong(each -> RecordBatch.endOffset(each.batch()))
-                                    .max()
-                                    .orElse(offset())
-                    ? "it is still being copied"
-                    : "its leader has not confirmed that it is complete (a transaction may be open, or a replica down)";
-            highWatermark = records.highWatermark() < 0 ? highWatermark : records.highWatermark();
-            if (scanOffset >= 0 || mayHaveMissedTombstones(records, nowMs)) {
-                scan(records, nowMs);
-            } else {
-                extend(records, nowMs);
+    /** The batches after the compared one are new. */
+    private void onVerified(BackupSource.Records records, long nowMs) {
+        if (!records.batches().isEmpty()) {
+            ByteBuffer first = records.batches().get(0).batch();
+            if (RecordBatch.endOffset(first) == offset() && RecordBatch.count(first) > 0) {
+                accept(records.withoutFirst(), nowMs);
             }
+        }
+    }
+
+    private void onRecords(BackupSource.Records records, SourceEvent event, long nowMs) {
+        List<ArrivedBatch> batches = records.batches();
+        long endOffset = batches.isEmpty()
+                ? offset()
+                : RecordBatch.endOffset(batches.get(batches.size() - 1).batch());
+        problem = records.highWatermark() > endOffset
+                ? "it is still being copied"
+                : "its leader has not confirmed that it is complete (a transaction may be open, or a replica down)";
+        highWatermark = records.highWatermark() < 0 ? highWatermark : records.highWatermark();
+        if (scanOffset >= 0 || event == SourceEvent.TOMBSTONES_EXPIRED) {
+            scan(records, Math.max(endOffset, records.logStartOffset()), nowMs);
         } else {
-            onDiverged(nowMs);
+            extend(records, nowMs);
         }
-    }
-
-    private void onDiverged(long nowMs) {
-        startNewHistory(
-                " was truncated below offset " + offset()
-                        + " in the cluster, by an unclean election or a start from older data.",
-                nowMs);
     }
 
     private void startNewHistory(String cause, long nowMs) {
         output.warn(name() + cause + " Copying it again; earlier points in time remain restorable.");
-        BatchMark last = history.last();
+        BatchMark last = follower.last();
         // A timeline that has not caught up yet is complete only until a time that its predecessor serves.
         long servedMs = Math.max(timeline.completeUntilMs(), timeline.fromMs() - 1);
         long lastSeenMs = last == null || last.arrivalMs() < 0 ? -1 : Math.max(last.arrivalMs(), servedMs);
@@ -261,25 +230,9 @@ public final class PartitionCapture {
         topic = latest;
     }
 
-    /** Only a placeholder may overlap the stored batches. The batch that holds the log start may begin in a gap after them. */
-    private boolean continues(BackupSource.Records records) {
-        if (records.batches().isEmpty()
-                || (timeline.resume().leaderEpoch() < 0 && timeline.resume().bytes() == 0)) {
-            return true;
-        }
-        ByteBuffer first = records.batches().get(0).batch();
-        long firstAllowed =
-                timeline.resume().leaderEpoch() < 0 ? GapList.startOfDeleted(timeline.gaps(), offset()) : offset();
-        return RecordBatch.baseOffset(first) >= firstAllowed || CompactedBatches.isPlaceholder(first);
-    }
-
     private void extend(BackupSource.Records records, long nowMs) {
         TimelineDraft draft = new TimelineDraft(timeline);
         long logStart = records.logStartOffset();
-        leader.reset();
-        if (logStart > logStartOffset() || !records.batches().isEmpty()) {
-            leader.onLearned(nowMs);
-        }
         if (logStart > logStartOffset()) {
             long seenMs = Math.max(nowMs, timeline.completeUntilMs() + 1);
             draft.raiseLogStart(logStart, seenMs);
@@ -297,6 +250,7 @@ public final class PartitionCapture {
                     || topic.versions().stream()
                             .anyMatch(version -> version.settings().isCompacted());
             dateNewHistory(draft, records);
+            draft.noteCompacted(records, expiredEndOffset);
             List<ArrivedBatch> batches = draft.append(records, compacted, nowMs);
             draft.noteTransactions(
                     batches, topic.name().equals(TopicSettings.GROUP_OFFSETS), pending.unselectedTopics, nowMs);
@@ -312,7 +266,7 @@ public final class PartitionCapture {
         timeline = pending.put(draft.toTimeline());
         confirmedAtFailures = pending.failedReads;
         hasCaughtUp = lag() == 0;
-        history.resumeAfter(timeline.resume().lastBatch());
+        follower.resumeAfter(timeline.resume().lastBatch());
         timeline.gaps().stream()
                 .filter(gap -> !GapList.isOpen(gap))
                 .forEach(gap -> pending.onEvent(gap.affected().lastMs() + 1));
@@ -331,25 +285,10 @@ public final class PartitionCapture {
         output.store(timeline.id(), batches);
     }
 
-    /**
-     * If a tombstone expires unread, a value that was copied earlier would return in a restore. After the base copy, every
-     * expired tombstone is such a one, whatever configs the backup saw. During it, the timeline has to be older than {@code
-     * delete.retention.ms}, since a tombstone outlives the values it deletes by that long.
-     */
-    private boolean mayHaveMissedTombstones(BackupSource.Records records, long nowMs) {
-        Timeline.Resume resume = timeline.resume();
-        return resume.bytes() > 0
-                && expiredEnd(records) > resume.cleanedOffset()
-                && (resume.baseBytes() >= 0 || nowMs - resume.openedMs() >= shortestDeleteRetentionMs());
-    }
-
     /** Reads to the end without storing, so that tombstones which have already expired do not stop the next copy too. */
-    private void scan(BackupSource.Records records, long nowMs) {
-        expiredEndOffset = Math.max(expiredEndOffset, expiredEnd(records));
-        scanOffset = records.batches().stream()
-                .mapToLong(each -> RecordBatch.endOffset(each.batch()))
-                .max()
-                .orElse(Math.max(offset(), records.logStartOffset()));
+    private void scan(BackupSource.Records records, long endOffset, long nowMs) {
+        expiredEndOffset = Math.max(scanOffset < 0 ? 0 : expiredEndOffset, expiredEnd(records));
+        scanOffset = endOffset;
         if (lag() == 0) {
             output.warn(
                     "Tombstones of " + name()
@@ -370,9 +309,9 @@ public final class PartitionCapture {
                 offset,
                 Timeline.Resume.opened(nowMs, cleanedOffset));
         scanOffset = -1;
-        expiredEndOffset = 0;
+        expiredEndOffset = cleanedOffset;
         lostAfterMs = -1;
-        history.resumeAfter(null);
+        follower.resumeAfter(null);
     }
 
     private static long expiredEnd(BackupSource.Records records) {

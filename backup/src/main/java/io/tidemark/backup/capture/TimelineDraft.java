@@ -38,6 +38,7 @@ final class TimelineDraft {
     private long completeUntilMs;
     private int leaderEpoch;
     private long logStartOffset;
+    private long cleanedOffset;
     private long baseBytes;
     private long bytes;
     private @Nullable BatchMark lastBatch;
@@ -62,6 +63,7 @@ final class TimelineDraft {
         completeUntilMs = timeline.completeUntilMs();
         leaderEpoch = timeline.resume().leaderEpoch();
         logStartOffset = Math.max(startOffset, timeline.resume().logStartOffset());
+        cleanedOffset = timeline.resume().cleanedOffset();
         baseBytes = timeline.resume().baseBytes();
         bytes = timeline.resume().bytes();
         lastBatch = lastBatch(timeline);
@@ -132,6 +134,20 @@ final class TimelineDraft {
             endOffset = offset;
             leaderEpoch = -1;
             lastBatch = null;
+        }
+    }
+
+    /**
+     * Precedes {@link #append}. Another replica may be less compacted than the one that the copy began with.
+     *
+     * @param expiredEndOffset the tombstones below it are known to have expired before the timeline began
+     */
+    void noteCompacted(BackupSource.Records read, long expiredEndOffset) {
+        if (!read.batches().isEmpty()) {
+            long compactedEndOffset = Math.min(read.compactedEndOffset(), read.highWatermark());
+            cleanedOffset = bytes == 0
+                    ? Math.max(cleanedOffset, compactedEndOffset)
+                    : Math.min(cleanedOffset, Math.max(expiredEndOffset, compactedEndOffset));
         }
     }
 
@@ -267,7 +283,7 @@ final class TimelineDraft {
         Timeline.Resume resume = new Timeline.Resume(
                 leaderEpoch,
                 logStartOffset,
-                origin.resume().cleanedOffset(),
+                cleanedOffset,
                 origin.resume().openedMs(),
                 baseBytes,
                 bytes,

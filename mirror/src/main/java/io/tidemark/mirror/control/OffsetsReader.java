@@ -91,13 +91,15 @@ final class OffsetsReader {
     }
 
     private void accept(ReadResult read) {
-        if (read.status() == ReadResult.Status.OK) {
-            Objects.requireNonNull(partitions.get(read.partition().partition())).accept(read);
-        } else if (read.status() == ReadResult.Status.OUT_OF_RANGE
-                && read.from().offset() == 0) {
-            reader.seek(new ReadPosition(read.partition(), read.logStartOffset()));
-        } else if (read.status() != ReadResult.Status.RETRY) {
+        if (read.status() == ReadResult.Status.FAILED) {
             throw CallFault.isAccessFailure(read.response().getError()) ? denied() : new LinkException(read.message());
+        }
+        SourceOffsetsPartition partition =
+                Objects.requireNonNull(partitions.get(read.partition().partition()));
+        partition.accept(read);
+        ReadPosition next = partition.position(read.partition());
+        if (read.status() != ReadResult.Status.OK || !next.equals(read.next())) {
+            reader.seek(next);
         }
     }
 

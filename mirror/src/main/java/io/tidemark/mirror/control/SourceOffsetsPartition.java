@@ -3,11 +3,18 @@ package io.tidemark.mirror.control;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.client.transfer.OffsetsLog;
+import io.tidemark.client.transfer.ReadPosition;
 import io.tidemark.client.transfer.ReadResult;
+import io.tidemark.client.transfer.TransferPartition;
+import io.tidemark.client.transfer.internal.Copy;
+import io.tidemark.client.transfer.internal.SourceEvent;
+import io.tidemark.client.transfer.internal.SourceFollower;
+import io.tidemark.client.transfer.internal.SourceResponse;
+import io.tidemark.client.transfer.internal.Tombstones;
+import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.OffsetsAtCut;
 import io.tidemark.record.CommitTimes;
-import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.GroupOffsetKey;
 import io.tidemark.v1.GroupOffsetValue;
@@ -39,6 +46,12 @@ final class SourceOffsetsPartition {
     /** The topics in which a selected group has had an offset. */
     private final Set<ByteString> consumed = new HashSet<>();
 
+    /** Reading from the start again is harmless, so a contradiction is believed at once. */
+    private final SourceFollower follower = SourceFollower.waiting(0);
+
+    private long endOffset;
+    private int lastEpoch = ReadPosition.NO_EPOCH;
+    private long lowestCompactedEndOffset = Long.MAX_VALUE;
     private long completeUntilMs;
     private long cleanedEndOffset;
     private boolean loaded;
@@ -57,24 +70,57 @@ final class SourceOffsetsPartition {
         this.offsets = offsets;
     }
 
-    /** Takes the next successful read. */
+    /** Where to read next. */
+    ReadPosition position(TransferPartition partition) {
+        SourceFollower.Position next = follower.position(endOffset, lastEpoch);
+        return new ReadPosition(partition, next.offset(), next.lastEpoch());
+    }
+
+    /**
+     * Takes the result of reading at {@link #position}.
+     *
+     * @throws LinkException if the offsets have to be read from their start again
+     */
     void accept(ReadResult read) {
-        // Leader epochs do not reveal a start from older data.
-        Links.require(
-                !loaded || read.session().brokerStartedMs() <= completeUntilMs || completeUntilMs == 0,
-                "a source broker has restarted");
+        SourceResponse response = SourceResponse.of(read);
+        Tombstones tombstones = new Tombstones(lowestCompactedEndOffset, !loaded);
+        Copy copy = new Copy(0, endOffset, endOffset, lastEpoch, completeUntilMs, true, tombstones);
+        SourceEvent event = follower.classify(response, copy, 0).event();
+        switch (event) {
+            case RECORDS -> onRecords(read, (SourceResponse.Records) response);
+            case CHECKING, WAITING, SHORTER, VERIFIED, STALE_LEADER, UNAVAILABLE -> {}
+            case TRIMMED -> {
+                Links.require(endOffset == 0, "the source has deleted group offsets that were not read");
+                endOffset = read.logStartOffset();
+            }
+            case TOMBSTONES_EXPIRED,
+                    TRUNCATED,
+                    ROLLED_BACK,
+                    START_RECEDED,
+                    TOPIC_GONE,
+                    EVIDENCE_COMPACTED,
+                    EVIDENCE_DELETED ->
+                throw new LinkException("the source's group offsets may differ from those that were read: " + event);
+        }
+    }
+
+    private void onRecords(ReadResult read, SourceResponse.Records records) {
         cleanedEndOffset = Math.max(cleanedEndOffset, read.cleanedEndOffset());
         Iterator<Long> arrivalsMs = read.batches().arrivalTimesMs().iterator();
         synchronized (offsets) {
-            for (ByteBuffer batch : read.batches().split()) {
-                Links.require(
-                        !loaded || !CompactedBatches.hasExpiredTombstones(batch), "tombstones have expired unread");
+            for (ByteBuffer batch : records.batches()) {
                 long arrivalMs = arrivalsMs.next();
                 log.read(batch, arrivalMs, new Records(arrivalMs, RecordBatch.baseOffset(batch) < cleanedEndOffset));
             }
         }
+        if (!records.batches().isEmpty()) {
+            lowestCompactedEndOffset = Math.min(lowestCompactedEndOffset, read.compactedEndOffset());
+        }
+        follower.onCopied(records, records.batches().size());
+        endOffset = read.next().offset();
+        lastEpoch = read.next().lastEpoch();
         completeUntilMs = Math.max(completeUntilMs, read.completeUntilMs());
-        loaded |= read.next().offset() >= read.highWatermark()
+        loaded |= endOffset >= read.highWatermark()
                 && read.completeUntilMs() >= read.session().brokerStartedMs();
     }
 

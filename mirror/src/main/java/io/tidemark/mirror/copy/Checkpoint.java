@@ -114,6 +114,12 @@ final class Checkpoint {
         change().setUnverifiedEndOffset(endOffset);
     }
 
+    void raiseUnverified(long endOffset) {
+        if (row.getUnverifiedEndOffset() < endOffset) {
+            putUnverified(endOffset);
+        }
+    }
+
     void putCutFrom(long offset) {
         change().setCutFromOffset(offset);
     }

@@ -3,7 +3,7 @@ package io.tidemark.mirror.copy;
 
 import io.tidemark.mirror.source.SourceRead;
 
-/** Gives the source the epoch at which a copy ends, and judges its response that the two logs differ. */
+/** Gives the source the epoch at which a copy ends, and knows what the source's response that the two logs differ can prove. */
 final class Divergence {
     /** Long enough to learn of a new source leader. */
     static final long CONFIRMATION_MS = 10_000;
@@ -12,14 +12,6 @@ final class Divergence {
 
     /** An upper bound on the source's epochs below the fork. */
     private int forkEpoch;
-
-    private long doubtedSinceMs = Long.MAX_VALUE;
-
-    enum Verdict {
-        NOTHING_LOST,
-        UNCONFIRMED,
-        TRUNCATED
-    }
 
     Divergence(CopyTask task, Checkpoint checkpoint) {
         this.forkEpoch = task.fork().sourceEpoch();
@@ -42,32 +34,24 @@ final class Divergence {
         return checkpoint.row().getGapsList().stream().anyMatch(gap -> gap.getEndOffset() == offset);
     }
 
-    /** Only an unbroken series of responses confirms a truncation. */
-    void interrupt() {
-        doubtedSinceMs = Long.MAX_VALUE;
-    }
-
-    /** @param keptFromOffset the copy keeps no record below this offset */
-    Verdict judge(SourceRead.Diverged diverged, CopyTask task, long endOffset, long keptFromOffset, long nowMs) {
-        if (endsWithOwnRecord(task, endOffset)
+    /** Whether the response only names an earlier epoch for the fork, which the next fetch then carries. */
+    boolean adoptsForkEpoch(SourceRead.Diverged diverged, CopyTask task, long endOffset) {
+        // The source only forgets epochs that have no records.
+        boolean adopts = endsWithOwnRecord(task, endOffset)
                 && diverged.endOffset() >= endOffset
                 && diverged.epoch() >= 0
-                && diverged.epoch() < forkEpoch) {
-            // The source only forgets epochs that have no records.
-            forkEpoch = diverged.epoch();
-            return Verdict.NOTHING_LOST;
-        }
-        if (lastEpoch(task, endOffset) != Checkpoint.NO_EPOCH || (endOffset > keptFromOffset && !isGapEnd(endOffset))) {
-            return Verdict.TRUNCATED;
-        }
-        // A copy that has skipped to the source's log start has no epoch to fence a deposed leader, whose log ends
-        // earlier.
-        if (checkpoint.row().getUnverifiedEndOffset() < endOffset) {
-            // If the truncation is real, a failback must not take the source's new records below this offset for
-            // copied.
-            checkpoint.putUnverified(endOffset);
-        }
-        doubtedSinceMs = Math.min(doubtedSinceMs, nowMs);
-        return nowMs - doubtedSinceMs < CONFIRMATION_MS ? Verdict.UNCONFIRMED : Verdict.TRUNCATED;
+                && diverged.epoch() < forkEpoch;
+        forkEpoch = adopts ? diverged.epoch() : forkEpoch;
+        return adopts;
+    }
+
+    /**
+     * A copy that has skipped to the source's log start has no epoch to fence a deposed leader, whose log ends earlier.
+     *
+     * @param keptFromOffset the copy keeps no record below this offset
+     */
+    boolean isFenced(CopyTask task, long endOffset, long keptFromOffset) {
+        return lastEpoch(task, endOffset) != Checkpoint.NO_EPOCH
+                || (endOffset > keptFromOffset && !isGapEnd(endOffset));
     }
 }

@@ -2,7 +2,7 @@
 package io.tidemark.mirror.copy;
 
 import io.tidemark.client.transfer.BatchMark;
-import io.tidemark.client.transfer.HistoryCheck;
+import io.tidemark.client.transfer.internal.SourceFollower;
 import io.tidemark.mirror.source.SourceRead;
 import io.tidemark.v1.MirrorPartitionRecordOrBuilder;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,7 @@ final class LocalEnd {
     /** How many batches without records are passed in search of one that has some. */
     private static final int EMPTY_BATCHES_MAX = 16;
 
-    private final HistoryCheck history;
+    private final SourceFollower follower;
     private final boolean needsRecords;
     private @Nullable BatchMark fallback;
     private long offset = -1;
@@ -20,8 +20,8 @@ final class LocalEnd {
     private boolean reading;
 
     /** With {@code needsRecords}, the source has no arrival times, so that an empty batch is no evidence. */
-    LocalEnd(HistoryCheck history, boolean needsRecords) {
-        this.history = history;
+    LocalEnd(SourceFollower follower, boolean needsRecords) {
+        this.follower = follower;
         this.needsRecords = needsRecords;
     }
 
@@ -35,7 +35,7 @@ final class LocalEnd {
         fallback = bounded && !needsRecords ? BatchMark.endingAt(endOffset, row.getCompleteUntilMs() + 1) : null;
         passed = 0;
         offset = endOffset - 1;
-        history.resumeAfter(null);
+        follower.resumeAfter(null);
     }
 
     boolean isKnown() {
@@ -58,7 +58,7 @@ final class LocalEnd {
             return;
         }
         BatchMark found = read instanceof SourceRead.Records records
-                ? Marks.probe(records).first()
+                ? Responses.ofRecords(records).mark(0)
                 : null;
         if (found == null) {
             if (read instanceof SourceRead.BelowStart) {
@@ -75,6 +75,6 @@ final class LocalEnd {
 
     private void finish(@Nullable BatchMark last) {
         offset = -1;
-        history.resumeAfter(last);
+        follower.resumeAfter(last);
     }
 }

@@ -5,12 +5,14 @@ import static io.tidemark.v1.ErrorCode.ERROR_CODE_BATCH_TOO_LARGE;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_REQUEST;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSPECIFIED;
 
-import io.tidemark.client.transfer.HistoryCheck;
+import io.tidemark.client.transfer.BatchMark;
+import io.tidemark.client.transfer.internal.Copy;
+import io.tidemark.client.transfer.internal.SourceFollower;
+import io.tidemark.client.transfer.internal.SourceResponse;
+import io.tidemark.client.transfer.internal.Tombstones;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.mirror.source.SourceFetch;
 import io.tidemark.mirror.source.SourceRead;
-import io.tidemark.record.Batches;
-import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.ImportRequest;
@@ -18,7 +20,6 @@ import io.tidemark.v1.ImportResponse;
 import io.tidemark.v1.MirrorPartitionRecord;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The state machine that copies one partition during one local leader epoch. It never truncates the local log. */
@@ -29,7 +30,7 @@ final class PartitionCopier {
     private final Checkpoint checkpoint;
     private final ImportQueue queue;
     private final RecoveryPoint recoveryPoint;
-    private final HistoryCheck continuity = new HistoryCheck();
+    private final SourceFollower follower = SourceFollower.waiting(Divergence.CONFIRMATION_MS);
     private final Divergence divergence;
     private final LocalEnd localEnd;
     private final CutProgress cut;
@@ -62,7 +63,7 @@ final class PartitionCopier {
     /** A {@code timed} source keeps arrival times. */
     PartitionCopier(
             CopyTask task, @Nullable MirrorPartitionRecord stored, boolean timed, CopyLimits limits, Clock clock) {
-        this.localEnd = new LocalEnd(continuity, !timed);
+        this.localEnd = new LocalEnd(follower, !timed);
         this.task = task;
         this.limits = limits;
         this.clock = clock;
@@ -119,11 +120,9 @@ final class PartitionCopier {
 
     SourceFetch.Position startFetch(Flight started) {
         flight = started;
-        if (continuity.isProbing()) {
-            return new SourceFetch.Position(task.source(), continuity.probeOffset(), Checkpoint.NO_EPOCH);
-        }
-        return new SourceFetch.Position(
-                task.source(), queue.endOffset(), divergence.lastEpoch(task, queue.endOffset()));
+        SourceFollower.Position next =
+                follower.position(queue.endOffset(), divergence.lastEpoch(task, queue.endOffset()));
+        return new SourceFetch.Position(task.source(), next.offset(), next.lastEpoch());
     }
 
     /** Anything can happen to the source during a pause, so the partition counts as copying again only once it responds. */
@@ -131,7 +130,7 @@ final class PartitionCopier {
         paused = true;
         flight = null;
         standstill.reset();
-        divergence.interrupt();
+        follower.interrupt();
         source.doubt();
     }
 
@@ -163,75 +162,86 @@ final class PartitionCopier {
         flight = null;
         behind = true;
         standstill.onRead(read, queue.endOffset(), clock.monotonicMs());
-        if (!(read instanceof SourceRead.Diverged)) {
-            divergence.interrupt();
-        }
         if (read instanceof SourceRead.Failed failed) {
             onFailed(failed);
-        } else if (continuity.isProbing()) {
-            onProbe(read);
-        } else if (read instanceof SourceRead.Diverged diverged) {
-            onDiverged(diverged);
-        } else if (read instanceof SourceRead.BelowStart below) {
-            skipTo(below.logStartOffset(), answered);
-        } else if (read instanceof SourceRead.Records records) {
-            if (!continuity.admits(records.session())) {
-                source.doubt();
-                return;
-            }
-            onRecords(records, answered);
-            behind = responseBytes > 0 && queue.endOffset() < records.lastStableOffset();
+        } else if (read instanceof SourceRead.Diverged diverged
+                && !follower.isChecking()
+                && divergence.adoptsForkEpoch(diverged, task, queue.endOffset())) {
+            return;
         }
-    }
-
-    private void onProbe(SourceRead read) {
-        if (read instanceof SourceRead.BelowStart below) {
-            continuity.onBelowStart(below.logStartOffset());
-        } else if (read instanceof SourceRead.Records records) {
-            long endOffset = Objects.requireNonNull(continuity.last()).endOffset();
-            switch (continuity.onProbe(
-                    Marks.probe(records), checkpoint.epochAt(endOffset - 1), recoveryPoint.completeUntilMs())) {
-                case DIFFERENT -> checkpoint.stop(StopReasons.replaced(task.source(), endOffset));
-                case WAITING ->
-                    source.fail(
-                            records.highWatermark() < endOffset ? CopyState.SOURCE_UNAVAILABLE : CopyState.STARTING,
-                            records.highWatermark() < endOffset
-                                    ? task.source() + " ends at offset " + records.highWatermark()
-                                            + ", below the copy; waiting to see whether it lost records"
-                                    : "",
-                            clock.monotonicMs());
-                case UNKNOWN -> checkpoint.putUnverified(endOffset);
-                case DELETED -> cut.onAllDeleted(endOffset, checkpoint);
-                case SAME, PENDING -> {}
-            }
+        SourceResponse response = null;
+        try {
+            response = Responses.of(read);
+        } catch (CorruptBatchException corrupt) {
+            reject(source, queue.endOffset(), String.valueOf(corrupt.getMessage()));
+        }
+        if (response == null) {
+            follower.interrupt();
         } else {
-            continuity.onBeyondEnd();
+            react(read, response, answered, responseBytes);
         }
     }
 
-    private void onDiverged(SourceRead.Diverged diverged) {
+    private void react(SourceRead read, SourceResponse response, Flight answered, long responseBytes) {
         long nowMs = clock.monotonicMs();
-        long endOffset = queue.endOffset();
-        long keptFromOffset = Math.max(sourceStartOffset, queue.logStartOffset());
-        switch (divergence.judge(diverged, task, endOffset, keptFromOffset, nowMs)) {
-            case TRUNCATED -> checkpoint.stop(StopReasons.truncated(task.source(), diverged.endOffset(), endOffset));
-            case UNCONFIRMED ->
+        BatchMark last = follower.last();
+        long lastEndOffset = last == null ? queue.endOffset() : last.endOffset();
+        Copy copy = copy(read, lastEndOffset);
+        SourceFollower.Finding finding = follower.classify(response, copy, nowMs);
+        switch (finding.event()) {
+            case RECORDS, TOMBSTONES_EXPIRED -> {
+                SourceRead.Records records = (SourceRead.Records) read;
+                earlier.onSourceStart(records.logStartOffset(), finding.startsEarlier(), copy);
+                onRecords(records, (SourceResponse.Records) response, finding.intactBatches(), answered);
+                behind = responseBytes > 0 && queue.endOffset() < records.lastStableOffset();
+            }
+            case TRIMMED -> skipTo(((SourceRead.BelowStart) read).logStartOffset(), answered);
+            case TRUNCATED ->
+                checkpoint.stop(StopReasons.truncated(
+                        task.source(), ((SourceRead.Diverged) read).endOffset(), copy.endOffset()));
+            case ROLLED_BACK, START_RECEDED -> checkpoint.stop(StopReasons.replaced(task.source(), lastEndOffset));
+            case STALE_LEADER -> {
+                // If the truncation is real, a failback must not take the source's new records for copied.
+                checkpoint.raiseUnverified(copy.endOffset());
                 source.fail(
-                        CopyState.SOURCE_UNAVAILABLE,
-                        task.source() + " ends below offset " + endOffset + "; waiting to see whether it lost records",
-                        nowMs);
-            case NOTHING_LOST -> {}
+                        CopyState.SOURCE_UNAVAILABLE, StopReasons.endsBelow(task.source(), copy.endOffset()), nowMs);
+            }
+            case SHORTER ->
+                source.fail(CopyState.SOURCE_UNAVAILABLE, StopReasons.endsBelow(task.source(), lastEndOffset), nowMs);
+            case WAITING -> source.fail(CopyState.STARTING, "", nowMs);
+            case CHECKING -> source.doubt();
+            case EVIDENCE_COMPACTED -> checkpoint.putUnverified(lastEndOffset);
+            case EVIDENCE_DELETED -> cut.onAllDeleted(lastEndOffset, checkpoint);
+            case VERIFIED, UNAVAILABLE, TOPIC_GONE -> {}
         }
+    }
+
+    private Copy copy(SourceRead read, long lastEndOffset) {
+        long endOffset = queue.endOffset();
+        return new Copy(
+                EarlierRecords.copyStart(sourceStartOffset, queue, task),
+                endOffset,
+                checkpoint.epochAt(endOffset - 1) == Checkpoint.NO_EPOCH ? 0 : endOffset,
+                checkpoint.epochAt(lastEndOffset - 1),
+                recoveryPoint.completeUntilMs(),
+                divergence.isFenced(task, endOffset, Math.max(sourceStartOffset, queue.logStartOffset())),
+                read instanceof SourceRead.Records records ? tombstones(records) : Tombstones.NONE_NEEDED);
+    }
+
+    /** Where a source marks expired tombstones, the age of the copy excuses none. */
+    private Tombstones tombstones(SourceRead.Records records) {
+        long safeSinceMs = Math.max(checkpoint.row().getStartedMs(), recoveryPoint.completeUntilMs());
+        boolean isRecent = records.history() == null && clock.wallMs() - safeSinceMs <= task.tombstoneRetentionMs();
+        return queue.isEmptyFrom(Math.max(sourceStartOffset, records.logStartOffset()))
+                ? Tombstones.NONE_NEEDED
+                : new Tombstones(checkpoint.row().getCleanedEndOffset(), isRecent);
     }
 
     private void onFailed(SourceRead.Failed failed) {
         long nowMs = clock.monotonicMs();
         switch (failed.cause()) {
             case RESOLVING -> source.fail(source.state(), source.message(), nowMs);
-            case UNAVAILABLE -> {
-                source.fail(CopyState.SOURCE_UNAVAILABLE, failed.message(), nowMs);
-                continuity.onFailure();
-            }
+            case UNAVAILABLE -> source.fail(CopyState.SOURCE_UNAVAILABLE, failed.message(), nowMs);
             case DELETED -> source.fail(CopyState.SOURCE_DELETED, failed.message(), nowMs);
             case RECREATED -> source.fail(CopyState.SOURCE_RECREATED, failed.message(), nowMs);
             case UNREADABLE -> reject(source, queue.endOffset(), failed.message());
@@ -271,31 +281,23 @@ final class PartitionCopier {
         }
         sourceStartOffset = startOffset;
         cut.onSkipped(startOffset, queue, recoveryPoint.completeUntilMs(), clock.wallMs());
-        continuity.resumeAfter(null);
+        follower.resumeAfter(null);
         requiredSequence = checkpoint.row().getSequence();
         queue.add(ImportRequest.newBuilder().setEndOffset(startOffset), requiredSequence, answered.buffer());
     }
 
-    private void onRecords(SourceRead.Records records, Flight answered) {
-        List<ByteBuffer> batches;
-        try {
-            batches = Batches.split(records.batches());
-        } catch (CorruptBatchException corrupt) {
-            reject(source, queue.endOffset(), String.valueOf(corrupt.getMessage()));
-            return;
-        }
+    private void onRecords(SourceRead.Records records, SourceResponse.Records split, int intact, Flight answered) {
+        List<ByteBuffer> batches = split.batches();
         source.succeed();
         alone = false;
         respondedMs = clock.monotonicMs();
         sourceStartOffset = Math.max(sourceStartOffset, records.logStartOffset());
-        earlier.onSourceStart(
-                records.logStartOffset(), sourceStartOffset, queue, task, recoveryPoint.completeUntilMs());
         sourceEndOffset = Math.max(queue.endOffset(), records.highWatermark());
         highestSourceEndOffset = Math.max(highestSourceEndOffset, sourceEndOffset);
         SourceRead.History history = records.history();
         long sequence = checkpoint.row().getSequence();
         earlier.record(checkpoint);
-        List<ByteBuffer> accepted = batches.subList(0, accept(batches, history, answered.sentWallMs()));
+        List<ByteBuffer> accepted = batches.subList(0, accept(batches, intact, history, answered.sentWallMs()));
         cut.onFetched(batches, history, queue.endOffset(), checkpoint, clock.wallMs());
         boolean writesFail = !target.message().isEmpty();
         cut.onSourceStart(sourceStartOffset, history, queue, recoveryPoint.completeUntilMs(), writesFail, clock);
@@ -310,7 +312,7 @@ final class PartitionCopier {
         for (ImportRequest.Builder chunk : ImportChunks.of(records, accepted, limits.chunkBytes(), suspectEndOffset)) {
             queue.add(chunk, requiredSequence, answered.buffer());
         }
-        Marks.last(accepted, history).ifPresent(continuity::onCopied);
+        follower.onCopied(split, accepted.size());
         if (history == null) {
             recoveryPoint.mark(highestSourceEndOffset, answered.sentWallMs());
         } else if (history.completeUntilMs() > 0 && accepted.size() == batches.size()) {
@@ -321,10 +323,10 @@ final class PartitionCopier {
     }
 
     /** Updates the checkpoint for the leading batches that may be imported, and returns their number. */
-    private int accept(List<ByteBuffer> batches, SourceRead.@Nullable History history, long sentWallMs) {
-        boolean empty = queue.isEmptyFrom(sourceStartOffset);
+    private int accept(List<ByteBuffer> batches, int intact, SourceRead.@Nullable History history, long sentWallMs) {
         long compactedEndOffset = history == null ? 0 : history.compactedEndOffset();
-        if (empty && (!batches.isEmpty() || checkpoint.row().getStartedMs() == 0)) {
+        if (queue.isEmptyFrom(sourceStartOffset)
+                && (!batches.isEmpty() || checkpoint.row().getStartedMs() == 0)) {
             checkpoint.begin(sentWallMs, compactedEndOffset);
         } else if (!batches.isEmpty()) {
             checkpoint.lowerCompactedEnd(compactedEndOffset);
@@ -339,7 +341,7 @@ final class PartitionCopier {
             } else if (endOffset <= offset) {
                 reject(source, offset, "the source returned a batch that ends at " + endOffset);
                 return i;
-            } else if (!empty && mayLackTombstones(batch, offset, history != null)) {
+            } else if (i == intact) {
                 checkpoint.stop(StopReasons.tombstonesExpired(task.source(), offset));
                 return i;
             } else if (!checkpoint.putEpoch(
@@ -350,22 +352,6 @@ final class PartitionCopier {
             offset = endOffset;
         }
         return batches.size();
-    }
-
-    /**
-     * Tidemark marks expired tombstones. Those below its compacted end at the start of the copy deleted nothing that was
-     * copied. Kafka leaves no mark, so any missing record counts once the copy is further behind than tombstones are kept.
-     */
-    private boolean mayLackTombstones(ByteBuffer batch, long offset, boolean marked) {
-        if (marked) {
-            return CompactedBatches.hasExpiredTombstones(batch)
-                    && RecordBatch.endOffset(batch) > checkpoint.row().getCleanedEndOffset();
-        }
-        boolean sparse = RecordBatch.baseOffset(batch) > offset
-                || (!CompactedBatches.isPlaceholder(batch)
-                        && RecordBatch.count(batch) <= RecordBatch.lastOffsetDelta(batch));
-        long safeSinceMs = Math.max(checkpoint.row().getStartedMs(), recoveryPoint.completeUntilMs());
-        return sparse && clock.wallMs() - safeSinceMs > task.tombstoneRetentionMs();
     }
 
     /** The import to send now, if any. */

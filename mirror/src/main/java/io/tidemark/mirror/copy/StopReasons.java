@@ -24,6 +24,10 @@ final class StopReasons {
                 + ", as after a start from older data" + REMEDY;
     }
 
+    static String endsBelow(SourcePartition source, long endOffset) {
+        return source + " ends below offset " + endOffset + "; waiting to see whether it lost records";
+    }
+
     static String tombstonesExpired(SourcePartition source, long offset) {
         return "tombstones of " + source + " after offset " + offset
                 + " may have expired before they were copied (delete.retention.ms), so deleted keys could survive here."
