@@ -12,6 +12,9 @@ final class Completeness {
     /** Each round costs a fetch by every idle follower. */
     private static final long ROUND_MS = 100;
 
+    /** How long before the end of a reader's poll the rounds for it begin. */
+    static final long LEAD_MS = 300;
+
     private final Leadership leadership;
     private final ReplicaLog log;
     private long wantedUntilMs = Long.MIN_VALUE;

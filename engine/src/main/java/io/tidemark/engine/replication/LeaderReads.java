@@ -31,7 +31,7 @@ final class LeaderReads {
             return;
         }
         if (fetch.wantsCompleteness()) {
-            completeness.wantUntil(Math.max(nowMs, fetch.deadlineMs()));
+            completeness.wantUntil(endsSoon(fetch, nowMs) ? Math.max(nowMs, fetch.deadlineMs()) : nowMs);
             proposeFloor(nowMs, out);
         }
         ReplicaError refusal = fenced != null ? fenced : rangeError(fetch);
@@ -45,6 +45,11 @@ final class LeaderReads {
         } else {
             pending.park(fetch);
         }
+    }
+
+    /** A long poll needs a recent promise only when it ends. */
+    private static boolean endsSoon(FetchInput.Consumer fetch, long nowMs) {
+        return fetch.deadlineMs() <= nowMs + Completeness.LEAD_MS;
     }
 
     /** Compares a reader's history with the log, as for a follower (R27). Returns whether the fetch was answered. */
@@ -143,6 +148,9 @@ final class LeaderReads {
     }
 
     void onTick(long nowMs, Effects out) {
+        if (pending.hasConsumer(fetch -> fetch.wantsCompleteness() && endsSoon(fetch, nowMs))) {
+            completeness.wantUntil(nowMs);
+        }
         proposeFloor(nowMs, out);
         pending.takeFollowers(
                 fetch -> fetch.deadlineMs() <= nowMs || knowsLessCommitted(fetch) || isAwaited(fetch),

@@ -31,6 +31,10 @@ final class PendingFetches {
         return followers.remove(replica);
     }
 
+    boolean hasConsumer(Predicate<FetchInput.Consumer> condition) {
+        return !consumers.isEmpty() && consumers.values().stream().anyMatch(condition);
+    }
+
     void takeFollowers(Predicate<FetchInput.Follower> condition, Consumer<FetchInput.Follower> receiver) {
         take(followers.values().iterator(), condition, receiver);
     }
