@@ -34,6 +34,9 @@ final class BackupLoop implements AutoCloseable {
 
     private static final long LISTING_RETRY_MS = 200;
 
+    /** A single run should not wait long for its quiet partitions. */
+    private static final long SINGLE_RUN_INTERVAL_MS = 2_000;
+
     private final BackupSource source;
     private final BackupOptions options;
     private final StopSignal stop;
@@ -77,7 +80,7 @@ final class BackupLoop implements AutoCloseable {
     }
 
     void runOnce() {
-        if (source.setReadAhead(true)) {
+        if (queue.readAhead(Math.min(options.intervalMs, SINGLE_RUN_INTERVAL_MS))) {
             readContinuously();
         }
         listAndCommit();
@@ -95,7 +98,7 @@ final class BackupLoop implements AutoCloseable {
     }
 
     void follow() {
-        source.setReadAhead(true);
+        queue.readAhead(options.intervalMs);
         readContinuously();
         listAndCommit();
         long checkedMs = source.nowMs();
@@ -149,7 +152,7 @@ final class BackupLoop implements AutoCloseable {
 
     @Override
     public void close() {
-        source.setReadAhead(false);
+        source.setReadAhead(0);
         recorder.close();
     }
 

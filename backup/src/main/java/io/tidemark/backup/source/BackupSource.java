@@ -109,10 +109,12 @@ public interface BackupSource extends AutoCloseable {
     Map<Position, Read> read(List<Position> positions, int maxBytes);
 
     /**
-     * Turns on or off the reading ahead of the positions last passed to {@link #read}, which then returns what has been read
-     * in the meantime. Returns false if the source does not support it.
+     * Starts or stops reading ahead. While it is on, a position that was passed to {@link #read} stays wanted until a call returns
+     * its result, and a call may wait briefly for one. Returns false if the source does not support it.
+     *
+     * @param renewalMs how often a partition without records should yield a result, which renews its completeness; 0 stops
      */
-    default boolean setReadAhead(boolean enabled) {
+    default boolean setReadAhead(int renewalMs) {
         return false;
     }
 

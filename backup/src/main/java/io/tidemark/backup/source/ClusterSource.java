@@ -166,8 +166,8 @@ public final class ClusterSource implements BackupSource {
     }
 
     @Override
-    public boolean setReadAhead(boolean enabled) {
-        reads.setReadAhead(enabled);
+    public boolean setReadAhead(int renewalMs) {
+        reads.setReadAhead(renewalMs);
         return true;
     }
 

@@ -33,8 +33,8 @@ final class LeaderReads implements AutoCloseable {
         return reads;
     }
 
-    void setReadAhead(boolean enabled) {
-        fetches.setEnabled(enabled);
+    void setReadAhead(int renewalMs) {
+        fetches.setRenewal(renewalMs);
     }
 
     /** Stops reading ahead in the topics that were deleted or renamed. */

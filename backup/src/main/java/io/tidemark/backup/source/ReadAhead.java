@@ -12,10 +12,15 @@ import io.tidemark.client.transfer.TransferClient;
 import io.tidemark.client.transfer.TransferPartition;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * <p>While it is enabled, each response is followed by a long poll at the next position, on a thread of its own. Records are
  * then read as they are committed, even while the caller lists the topics or waits for its store. It pauses when the results
  * that the caller has not taken amount to two reads. One thread calls it.
+ *
+ * <p>A poll costs the broker a read of each of its partitions, and any record ends it. So quiet partitions are spread over
+ * polls of their own, which otherwise last until the next renewal.
  */
 final class ReadAhead implements AutoCloseable {
     private static final int CHUNK_BYTES = 1 << 20;
@@ -47,16 +55,13 @@ final class ReadAhead implements AutoCloseable {
     private static final int SPACING_MIN_MS = 2;
     private static final int SPACING_MAX_MS = 50;
 
-    /** With more partitions, the quiet ones have polls of their own, which the records of the others do not end. */
-    private static final int SHARED_LANES_MAX = 200;
+    private static final long QUIET_AFTER_MS = 2_000;
 
-    private static final long QUIET_AFTER_MS = 10_000;
-    private static final int QUIET_POLL_MS = 1_000;
+    /** A quiet poll has up to this many partitions, or a sixteenth of all if that is more, and at least a quarter of that. */
+    private static final int QUIET_LANES = 64;
 
-    /** Lanes that share fetches. */
-    private static final class Group {
-        int fetches;
-    }
+    private static final int QUIET_SHARE = 16;
+    private static final int QUIET_POLL_BYTES = 128 << 10;
 
     /** The reads of one partition. */
     private static final class Lane {
@@ -66,13 +71,11 @@ final class ReadAhead implements AutoCloseable {
         @Nullable
         ReadPosition next;
 
-        boolean inFlight;
-
-        /** Whether the caller has asked for a result that has not arrived. */
+        /** Whether the caller has asked for a result that it has not received. */
         boolean awaited;
 
         int pollMs;
-        /** When it began, or last had records. */
+        /** When it began, or last had records to read. */
         long servedMs = MonotonicClock.nowMs();
 
         @Nullable
@@ -91,12 +94,19 @@ final class ReadAhead implements AutoCloseable {
             },
             new ThreadPoolExecutor.DiscardPolicy());
 
-    /** In the order of their priority. The monitor guards them and all other fields. */
-    private final Map<TransferPartition, Lane> lanes = new LinkedHashMap<>();
+    /** The monitor guards all fields. */
+    private final Map<TransferPartition, Lane> lanes = new HashMap<>();
 
-    private volatile boolean enabled;
-    private final Group busy = new Group();
-    private final Group quiet = new Group();
+    /** The lanes that can fetch and have no fetch in flight, in the order of their priority. */
+    private final Set<Lane> due = new LinkedHashSet<>();
+
+    /** The awaited lanes that have a result. */
+    private final Set<Lane> ready = new LinkedHashSet<>();
+
+    /** 0 while it is disabled. */
+    private volatile int renewalMs;
+
+    private int busyFetches;
     private long queuedBytes;
     private int maxBytes = 1;
     private int brokerCount = 1;
@@ -105,8 +115,9 @@ final class ReadAhead implements AutoCloseable {
         this.client = client;
     }
 
-    synchronized void setEnabled(boolean on) {
-        enabled = on;
+    /** Sets the longest poll; 0 disables reading ahead. */
+    synchronized void setRenewal(int periodMs) {
+        renewalMs = periodMs;
         retain(partition -> false);
     }
 
@@ -115,39 +126,41 @@ final class ReadAhead implements AutoCloseable {
         List.copyOf(lanes.keySet()).stream().filter(wanted.negate()).forEach(this::drop);
     }
 
-    /** The next result of each position that has one, after a short wait if none has. */
+    /**
+     * The next result of each awaited position that has one, after a short wait if none has. While it is enabled, the positions
+     * of earlier calls remain awaited.
+     */
     synchronized List<ReadResult> read(List<ReadPosition> positions, int bytes, int brokers) {
         maxBytes = bytes;
         brokerCount = brokers;
-        boolean needsFetch = false;
-        List<Lane> asked = new ArrayList<>();
+        if (renewalMs == 0) {
+            lanes.values().forEach(lane -> lane.awaited = false);
+            ready.clear();
+        }
         for (ReadPosition position : positions) {
             Lane lane = laneAt(position);
-            lane.awaited = lane.results.isEmpty();
-            needsFetch |= lane.awaited && !lane.inFlight;
-            asked.add(lane);
-        }
-        if (needsFetch) {
-            fetch();
-        }
-        awaitResult(asked);
-        boolean wasFull = isFull();
-        List<ReadResult> results = new ArrayList<>();
-        for (Lane lane : asked) {
+            lane.awaited = true;
             if (!lane.results.isEmpty()) {
-                results.add(lane.results.remove());
-                queuedBytes -= heapBytes(results.get(results.size() - 1));
+                ready.add(lane);
             }
         }
-        if (wasFull) {
-            fetch();
+        fetch();
+        awaitResult();
+        List<ReadResult> results = new ArrayList<>();
+        for (Lane lane : ready) {
+            ReadResult result = lane.results.remove();
+            queuedBytes -= heapBytes(result);
+            lane.awaited = false;
+            results.add(result);
         }
+        ready.clear();
+        fetch();
         return results;
     }
 
     @Override
     public void close() {
-        setEnabled(false);
+        setRenewal(0);
         thread.shutdownNow();
         client.close();
     }
@@ -160,6 +173,7 @@ final class ReadAhead implements AutoCloseable {
             lane = new Lane();
             lane.next = position;
             lanes.put(position.partition(), lane);
+            due.add(lane);
         }
         return lane;
     }
@@ -168,13 +182,15 @@ final class ReadAhead implements AutoCloseable {
         Lane lane = lanes.remove(partition);
         if (lane != null) {
             lane.results.forEach(result -> queuedBytes -= heapBytes(result));
+            due.remove(lane);
+            ready.remove(lane);
         }
     }
 
-    private void awaitResult(List<Lane> asked) {
+    private void awaitResult() {
         long deadlineMs = MonotonicClock.nowMs() + WAIT_MS;
         try {
-            while (asked.stream().allMatch(lane -> lane.results.isEmpty()) && MonotonicClock.nowMs() < deadlineMs) {
+            while (ready.isEmpty() && MonotonicClock.nowMs() < deadlineMs) {
                 wait(Math.max(1, deadlineMs - MonotonicClock.nowMs()));
             }
         } catch (InterruptedException e) {
@@ -187,48 +203,63 @@ final class ReadAhead implements AutoCloseable {
         return queuedBytes >= (long) READS_AHEAD * maxBytes;
     }
 
-    private synchronized void fetch() {
+    private void fetch() {
         long nowMs = MonotonicClock.nowMs();
-        fetch(busy, lane -> !isQuiet(lane, nowMs));
-        fetch(quiet, lane -> isQuiet(lane, nowMs));
-    }
-
-    private boolean isQuiet(Lane lane, long nowMs) {
-        return enabled && lanes.size() > SHARED_LANES_MAX && nowMs - lane.servedMs >= QUIET_AFTER_MS;
-    }
-
-    /** Starts one fetch for each leader of the group's lanes that have none in flight. */
-    private void fetch(Group group, Predicate<Lane> members) {
-        if (group.fetches >= FETCHES_PER_BROKER * brokerCount) {
-            return;
+        int periodMs = renewalMs;
+        List<Lane> quiet = due.stream()
+                .filter(lane -> periodMs > 0 && mayFetch(lane) && nowMs - lane.servedMs >= QUIET_AFTER_MS)
+                .toList();
+        int pollLanes = Math.max(QUIET_LANES, lanes.size() / QUIET_SHARE);
+        // Fewer stay in the polls of the busy lanes, where they gather.
+        int polls = quiet.size() < pollLanes / 4 ? 0 : (quiet.size() + pollLanes - 1) / pollLanes;
+        for (int i = 0; i < polls; i++) {
+            // They all end together, because a restorable point needs every partition.
+            ReadLimits limits = new ReadLimits(
+                    periodMs - Math.floorMod(nowMs, periodMs), Math.min(maxBytes, QUIET_POLL_BYTES), CHUNK_BYTES);
+            start(quiet.subList(i * quiet.size() / polls, (i + 1) * quiet.size() / polls), limits, false);
         }
-        Map<ReadPosition, Lane> due = new LinkedHashMap<>();
-        int pollMs = enabled ? POLL_MAX_MS : 0;
-        for (Lane lane : lanes.values()) {
-            if (lane.next != null && !lane.inFlight && (lane.awaited || !isFull()) && members.test(lane)) {
-                due.put(lane.next, lane);
-                pollMs = Math.min(pollMs, lane.pollMs);
-                lane.inFlight = true;
-            }
+        List<Lane> busy = due.stream().filter(this::mayFetch).toList();
+        if (!busy.isEmpty() && busyFetches < FETCHES_PER_BROKER * brokerCount) {
+            int pollMs = busy.stream().mapToInt(lane -> lane.pollMs).min().orElseThrow();
+            start(
+                    busy,
+                    new ReadLimits(Math.min(periodMs, pollMs), Math.max(1, maxBytes / brokerCount), CHUNK_BYTES),
+                    true);
+        }
+    }
+
+    private boolean mayFetch(Lane lane) {
+        return !isFull() || (lane.awaited && lane.results.isEmpty());
+    }
+
+    /** Starts one fetch for each leader of the lanes. */
+    private void start(List<Lane> members, ReadLimits limits, boolean isBusy) {
+        Map<ReadPosition, Lane> fetched = new LinkedHashMap<>();
+        for (Lane lane : members) {
+            fetched.put(Objects.requireNonNull(lane.next), lane);
+            due.remove(lane);
         }
         long startedMs = MonotonicClock.nowMs();
-        ReadLimits limits = new ReadLimits(
-                group.equals(quiet) ? QUIET_POLL_MS : pollMs, Math.max(1, maxBytes / brokerCount), CHUNK_BYTES);
-        for (LeaderFetch fetch : client.fetch(List.copyOf(due.keySet()), limits)) {
-            group.fetches++;
+        for (LeaderFetch fetch : client.fetch(List.copyOf(fetched.keySet()), limits)) {
+            busyFetches += isBusy ? 1 : 0;
             int spacingMs = Math.max(
                     SPACING_MIN_MS, Math.min(SPACING_MAX_MS, fetch.positions().size() / PARTITIONS_PER_MS));
             UnaryCall.whenDone(fetch.results(), (results, failure) -> {
-                long delayMs = enabled ? startedMs + spacingMs - MonotonicClock.nowMs() : 0;
+                long delayMs = renewalMs > 0 ? startedMs + spacingMs - MonotonicClock.nowMs() : 0;
                 var unused = thread.schedule(
-                        () -> onResponse(group, fetch.results().join(), due), delayMs, TimeUnit.MILLISECONDS);
+                        () -> onResponse(fetch.results().join(), fetched, isBusy), delayMs, TimeUnit.MILLISECONDS);
             });
         }
     }
 
-    private synchronized void onResponse(Group group, List<ReadResult> results, Map<ReadPosition, Lane> fetched) {
-        group.fetches--;
-        for (ReadResult result : results) {
+    private synchronized void onResponse(List<ReadResult> results, Map<ReadPosition, Lane> fetched, boolean isBusy) {
+        busyFetches -= isBusy ? 1 : 0;
+        // A partition that was served goes to the back, so that none starves.
+        List<ReadResult> servedLast = results.stream()
+                .sorted(Comparator.comparing(
+                        result -> !result.response().getBatches().isEmpty()))
+                .toList();
+        for (ReadResult result : servedLast) {
             Lane lane = lanes.get(result.partition());
             if (lane != null && lane.equals(fetched.get(result.from()))) {
                 enqueue(lane, result);
@@ -245,15 +276,16 @@ final class ReadAhead implements AutoCloseable {
         }
         lane.results.add(result);
         queuedBytes += heapBytes(result);
-        lane.next = enabled ? following(result) : null;
-        lane.inFlight = false;
-        lane.awaited = false;
+        lane.next = renewalMs > 0 ? following(result) : null;
+        if (lane.next != null) {
+            due.add(lane);
+        }
+        if (lane.awaited) {
+            ready.add(lane);
+        }
         lane.pollMs = Math.min(POLL_MAX_MS, Math.max(POLL_FIRST_MS, 2 * lane.pollMs));
-        if (!result.response().getBatches().isEmpty()) {
+        if (result.from().offset() < result.lastStableOffset()) {
             lane.servedMs = MonotonicClock.nowMs();
-            // A partition that was served moves to the back, so that none starves.
-            lanes.remove(result.partition());
-            lanes.put(result.partition(), lane);
         }
     }
 
