@@ -38,6 +38,9 @@ final class BackupLoop implements AutoCloseable {
 
     private static final long LISTING_RETRY_MS = 200;
 
+    /** A single run should not wait long for its quiet partitions. */
+    private static final long SINGLE_RUN_INTERVAL_MS = 2_000;
+
     private final BackupSource source;
     private final BackupOptions options;
     private final StopSignal stop;
@@ -85,7 +88,7 @@ final class BackupLoop implements AutoCloseable {
     }
 
     void runOnce() {
-        if (source.setReadAhead(true)) {
+        if (queue.readAhead(Math.min(options.intervalMs, SINGLE_RUN_INTERVAL_MS))) {
             readContinuously();
         }
         listAndCommit();
@@ -103,7 +106,7 @@ final class BackupLoop implements AutoCloseable {
     }
 
     void follow() {
-        source.setReadAhead(true);
+        queue.readAhead(options.intervalMs);
         readContinuously();
         listAndCommit();
         long checkedMs = source.nowMs();
@@ -157,7 +160,7 @@ final class BackupLoop implements AutoCloseable {
 
     @Override
     public void close() {
-        source.setReadAhead(false);
+        source.setReadAhead(0);
         recorder.close();
     }
 
