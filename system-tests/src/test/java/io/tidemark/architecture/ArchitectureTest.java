@@ -38,6 +38,7 @@ class ArchitectureTest {
     private static final DescribedPredicate<JavaClass> PURE = resideInAnyPackage(
             "io.tidemark.config..",
             "io.tidemark.rate..",
+            "io.tidemark.client.transfer.internal..",
             "io.tidemark.backup.capture..",
             "io.tidemark.backup.catalog..",
             "io.tidemark.backup.restore.plan..",
