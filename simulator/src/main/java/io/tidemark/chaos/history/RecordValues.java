@@ -8,7 +8,7 @@ import java.util.SplittableRandom;
 /** The bytes of a record: its number, and in a large record, padding that follows from the number. */
 public final class RecordValues {
     /** From this size, nodes receive a batch into pooled memory and send it from the log's mapping. */
-    static final int LARGE_MIN_BYTES = 64 << 10;
+    public static final int LARGE_MIN_BYTES = 64 << 10;
 
     private RecordValues() {}
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.chaos.history;
+package io.tidemark.chaos.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.chaos.workload.Generator;
+import io.tidemark.chaos.history.RecordValues;
 import io.tidemark.engine.log.PinnedBatches;
 import io.tidemark.engine.memory.BatchBuffers;
 import java.util.Arrays;
