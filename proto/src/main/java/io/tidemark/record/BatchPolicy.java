@@ -2,7 +2,6 @@
 package io.tidemark.record;
 
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -20,9 +19,7 @@ public record BatchPolicy(
         long afterMaxMs,
         int recordMaxBytes,
         @Nullable Compression codec) {
-    private static final int ATTRIBUTES_AT = 21;
-    private static final int CODEC_MASK = 0x07;
-    private static final int FIRST_CAPACITY_BYTES = 1024;
+
     private static final long NO_TIMESTAMP = -1;
 
     /**
@@ -35,49 +32,79 @@ public record BatchPolicy(
     public ByteBuffer apply(ByteBuffer batch, long nowMs, int maxBytes) {
         Compression sent = Compression.ofId(RecordBatch.codecId(batch));
         checkTimestamp(RecordBatch.maxTimestampMs(batch), nowMs);
-        if (sent == null || sent == Compression.NONE) {
-            if (beforeMaxMs < Long.MAX_VALUE) {
-                checkRecords(batch, RecordInput.of(BatchRecords.encodedRecords(batch)), nowMs, Integer.MAX_VALUE);
-            }
-        } else if (beforeMaxMs < Long.MAX_VALUE || recordMaxBytes < Integer.MAX_VALUE) {
-            // As a stream, so that this needs no more memory than the validation did.
-            ByteBuffer records = BatchRecords.encodedRecords(batch);
-            try (Decompressor plain = Decompressor.open(sent, records, BatchRecords.DECOMPRESSED_MAX_BYTES)) {
-                checkRecords(batch, RecordInput.of(plain), nowMs, recordMaxBytes);
-            }
+        if (beforeMaxMs < Long.MAX_VALUE || (sent != Compression.NONE && recordMaxBytes < Integer.MAX_VALUE)) {
+            RecordCursor.read(batch, BatchRecords.DECOMPRESSED_MAX_BYTES, cursor -> {
+                for (int index = 0; index < RecordBatch.count(batch); index++) {
+                    cursor.advance();
+                    checkTimestamp(RecordBatch.baseTimestampMs(batch) + cursor.timestampDelta, nowMs);
+                    checkSize(batch, cursor);
+                }
+            });
         }
-        return codec == null || sent == null || codec == sent ? batch : recompress(batch, sent, codec, maxBytes);
+        return codec == null || sent == null || codec == sent
+                ? batch
+                : Rewriting.recompress(batch, sent, codec, maxBytes);
     }
 
     /**
-     * The first records, by index, that lack a required key or have a timestamp outside the limits.
+     * Validates the batch of a Kafka client and applies this policy. As in Kafka, only the policy limits timestamps. A wrong
+     * largest timestamp, reserved attributes and wrong offset deltas are corrected.
      *
-     * @param batch one batch that {@link BatchValidator} has accepted without a need for keys
+     * @param batch writable, between position and limit
+     * @param needsKeys whether the topic is compacted
+     * @return the batch to store: the given bytes, or a copy
+     * @throws CorruptBatchException if the batch is refused
      */
-    public SortedMap<Integer, BatchFault> recordFaults(ByteBuffer batch, long nowMs, boolean needsKeys, int countMax) {
-        Compression sent = Compression.ofId(RecordBatch.codecId(batch));
-        ByteBuffer records = BatchRecords.encodedRecords(batch);
-        if (sent == null || sent == Compression.NONE) {
-            return recordFaults(batch, new RecordCursor(RecordInput.of(records)), nowMs, needsKeys, countMax);
-        }
-        try (Decompressor plain = Decompressor.open(sent, records, BatchRecords.DECOMPRESSED_MAX_BYTES)) {
-            return recordFaults(batch, new RecordCursor(RecordInput.of(plain)), nowMs, needsKeys, countMax);
-        }
+    public ByteBuffer admitFromKafka(
+            ByteBuffer batch, long nowMs, int maxBytes, int decompressedMaxBytes, boolean needsKeys) {
+        return new KafkaAdmission(this, batch.slice()).admit(nowMs, maxBytes, decompressedMaxBytes, needsKeys);
     }
 
-    private SortedMap<Integer, BatchFault> recordFaults(
-            ByteBuffer batch, RecordCursor cursor, long nowMs, boolean needsKeys, int countMax) {
+    /**
+     * The first records, by index, that lack a required key or have a timestamp outside the limits. There are none if
+     * the batch is refused as a whole.
+     *
+     * @param batch one batch, between position and limit
+     */
+    public SortedMap<Integer, BatchFault> recordFaults(ByteBuffer batch, long nowMs, boolean needsKeys, int countMax) {
         SortedMap<Integer, BatchFault> faults = new TreeMap<>();
-        for (int i = 0; i < RecordBatch.count(batch) && faults.size() < countMax; i++) {
-            cursor.advance();
-            BatchFault fault = needsKeys && cursor.keyLength < 0
-                    ? BatchValidator.missingKey(i)
-                    : timestampFault(RecordBatch.baseTimestampMs(batch) + cursor.timestampDelta, nowMs);
-            if (fault != null) {
-                faults.put(i, fault);
-            }
+        if (BatchValidator.kafkaHeaderFault(batch.slice(), Integer.MAX_VALUE, false) != null) {
+            return faults;
+        }
+        try {
+            RecordCursor.read(batch, BatchRecords.DECOMPRESSED_MAX_BYTES, cursor -> {
+                for (int index = 0; index < RecordBatch.count(batch); index++) {
+                    cursor.advance();
+                    checkSize(batch, cursor);
+                    BatchFault fault = faults.size() < countMax ? recordFault(batch, cursor, nowMs, needsKeys) : null;
+                    if (fault != null) {
+                        faults.put(index, fault);
+                    }
+                }
+            });
+        } catch (CorruptBatchException ofTheBatch) {
+            faults.clear();
         }
         return faults;
+    }
+
+    @Nullable
+    BatchFault recordFault(ByteBuffer batch, RecordCursor record, long nowMs, boolean needsKeys) {
+        if (needsKeys && record.keyLength < 0) {
+            return BatchValidator.missingKey(record.passed - 1);
+        }
+        return RecordBatch.isLogAppendTime(batch)
+                ? BatchValidator.appendTimeMark()
+                : timestampFault(RecordBatch.baseTimestampMs(batch) + record.timestampDelta, nowMs);
+    }
+
+    void checkSize(ByteBuffer batch, RecordCursor record) {
+        if (record.recordBytes > recordMaxBytes && RecordBatch.codecId(batch) != Compression.NONE.id()) {
+            throw new CorruptBatchException(new BatchFault(
+                    BatchFault.Kind.INVALID_RECORD,
+                    "record " + (record.passed - 1) + " has " + record.recordBytes
+                            + " bytes; the topic has max.decompressed.message.bytes=" + recordMaxBytes));
+        }
     }
 
     private void checkTimestamp(long timestampMs, long nowMs) {
@@ -98,47 +125,5 @@ public record BatchPolicy(
                                     : "message.timestamp.after.max.ms=" + afterMaxMs));
         }
         return null;
-    }
-
-    private void checkRecords(ByteBuffer batch, RecordInput records, long nowMs, int limitBytes) {
-        RecordCursor cursor = new RecordCursor(records);
-        for (int index = 0; index < RecordBatch.count(batch); index++) {
-            cursor.advance();
-            checkTimestamp(RecordBatch.baseTimestampMs(batch) + cursor.timestampDelta, nowMs);
-            if (cursor.recordBytes > limitBytes) {
-                throw new CorruptBatchException(new BatchFault(
-                        BatchFault.Kind.INVALID_RECORD,
-                        "record " + index + " has " + cursor.recordBytes
-                                + " bytes; the topic has max.decompressed.message.bytes=" + limitBytes));
-            }
-        }
-    }
-
-    private static ByteBuffer recompress(ByteBuffer batch, Compression from, Compression to, int maxBytes) {
-        ByteBuffer sent = BatchRecords.encodedRecords(batch);
-        GrowingBytes stored = new GrowingBytes(FIRST_CAPACITY_BYTES);
-        stored.write(batch.slice(batch.position(), RecordBatch.HEADER_BYTES));
-        if (from == Compression.NONE) {
-            ByteBuffer plain = sent.hasArray()
-                    ? sent
-                    : ByteBuffer.allocate(sent.remaining()).put(sent).flip();
-            Compressor.compress(to, plain.array(), plain.arrayOffset() + plain.position(), plain.remaining(), stored);
-        } else {
-            // No budget covers this memory, and a small batch can expand to many times the limit.
-            try (Decompressor plain = Decompressor.open(from, sent, BatchRecords.DECOMPRESSED_MAX_BYTES)) {
-                Compressor.compress(to, plain, stored, maxBytes);
-            }
-        }
-        if (stored.size() > maxBytes) {
-            throw new CorruptBatchException(new BatchFault(
-                    BatchFault.Kind.BATCH_TOO_LARGE,
-                    "with the topic's compression.type the batch exceeds the limit of " + maxBytes + " bytes"));
-        }
-
-        ByteBuffer made = ByteBuffer.wrap(Arrays.copyOf(stored.array(), stored.size()));
-        made.putInt(Long.BYTES, made.capacity() - RecordBatch.LENGTH_OVERHEAD_BYTES);
-        made.putShort(ATTRIBUTES_AT, (short) ((RecordBatch.attributes(batch) & ~CODEC_MASK) | to.id()));
-        RecordBatch.setCrc(made, Crc.compute(made));
-        return made;
     }
 }

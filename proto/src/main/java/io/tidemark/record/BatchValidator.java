@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class BatchValidator {
     /** Smallest timestamp: none. */
     public static final long TIMESTAMP_MIN_MS = -1;
-    /** Largest timestamp: the end of the year 9999. Without an upper bound one bad clock would hold up retention. */
+    /** Largest timestamp of a native write: the end of the year 9999. Kafka clients and imports can store any. */
     public static final long TIMESTAMP_MAX_MS = 253_402_300_799_999L;
 
     /** Codec and timestamp type; everything above is either refused below or has no meaning yet. */
@@ -72,6 +72,24 @@ public final class BatchValidator {
             fault = compactedCountFault(view);
         }
         return fault == null && deep ? recordsFault(view, rules) : fault;
+    }
+
+    /** The faults of a header that {@link KafkaAdmission} neither corrects nor blames on the records. */
+    static @Nullable BatchFault kafkaHeaderFault(ByteBuffer view, int maxBytes, boolean needsKeys) {
+        BatchFault fault = frameFault(view);
+        if (fault == null) {
+            fault = wholeFault(view, maxBytes);
+        }
+        if (fault == null) {
+            fault = kindFault(view);
+        }
+        if (fault == null) {
+            fault = countFault(view);
+        }
+        if (fault == null && RecordBatch.producerId(view) >= 0) {
+            fault = producerFault(view);
+        }
+        return fault == null && needsKeys ? compactedCountFault(view) : fault;
     }
 
     /**
@@ -137,7 +155,7 @@ public final class BatchValidator {
         return null;
     }
 
-    private static @Nullable BatchFault attributesFault(ByteBuffer batch) {
+    private static @Nullable BatchFault kindFault(ByteBuffer batch) {
         if (Compression.ofId(RecordBatch.codecId(batch)) == null) {
             return unknownCodec(batch);
         }
@@ -147,9 +165,21 @@ public final class BatchValidator {
         if (RecordBatch.isTransactional(batch) && RecordBatch.producerId(batch) < 0) {
             return BatchFault.refused("a transactional batch needs a producer id");
         }
+        return null;
+    }
+
+    static BatchFault appendTimeMark() {
+        return new BatchFault(
+                BatchFault.Kind.INVALID_TIMESTAMP, "only a broker may mark timestamps as log append time");
+    }
+
+    private static @Nullable BatchFault attributesFault(ByteBuffer batch) {
+        BatchFault fault = kindFault(batch);
+        if (fault != null) {
+            return fault;
+        }
         if (RecordBatch.isLogAppendTime(batch)) {
-            return new BatchFault(
-                    BatchFault.Kind.INVALID_TIMESTAMP, "only a broker may mark timestamps as log append time");
+            return appendTimeMark();
         }
         if ((RecordBatch.attributes(batch) & RESERVED_ATTRIBUTES) != 0) {
             return BatchFault.refused("the batch sets reserved attribute bits: 0x"
@@ -164,7 +194,7 @@ public final class BatchValidator {
                 "codec id " + RecordBatch.codecId(batch) + " is not known; 0 to 4 are");
     }
 
-    private static @Nullable BatchFault headerFault(ByteBuffer batch) {
+    private static @Nullable BatchFault countFault(ByteBuffer batch) {
         int count = RecordBatch.count(batch);
         if (count <= 0) {
             return BatchFault.corrupt("the batch has " + count + " records, at least 1 is needed");
@@ -173,7 +203,14 @@ public final class BatchValidator {
             return BatchFault.corrupt(
                     "the batch has " + count + " records but last offset delta " + RecordBatch.lastOffsetDelta(batch));
         }
-        BatchFault fault = timestampFault("base", RecordBatch.baseTimestampMs(batch));
+        return null;
+    }
+
+    private static @Nullable BatchFault headerFault(ByteBuffer batch) {
+        BatchFault fault = countFault(batch);
+        if (fault == null) {
+            fault = timestampFault("base", RecordBatch.baseTimestampMs(batch));
+        }
         return fault == null ? timestampFault("largest", RecordBatch.maxTimestampMs(batch)) : fault;
     }
 

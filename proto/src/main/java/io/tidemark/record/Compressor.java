@@ -81,7 +81,7 @@ final class Compressor {
         return size;
     }
 
-    private static OutputStream stream(Compression codec, GrowingBytes target) throws IOException {
+    static OutputStream stream(Compression codec, GrowingBytes target) throws IOException {
         return switch (codec) {
             case NONE -> target;
             case GZIP -> new GZIPOutputStream(target, GZIP_BUFFER_BYTES);

@@ -207,6 +207,19 @@ public final class RecordBatch {
         setCrc(batch, Crc.compute(batch));
     }
 
+    /** Sets the largest timestamp, and clears what a client must not set: reserved attributes, and a producer id below -1. */
+    static void repairHeader(ByteBuffer batch, long maxTimestampMs) {
+        int attributes = attributes(batch) & (CODEC_MASK | TRANSACTIONAL_FLAG);
+        long producerId = Math.max(NO_PRODUCER_ID, producerId(batch));
+        if (attributes != attributes(batch)
+                || producerId != producerId(batch)
+                || maxTimestampMs != maxTimestampMs(batch)) {
+            batch.putShort(batch.position() + ATTRIBUTES_AT, (short) attributes);
+            batch.putLong(batch.position() + PRODUCER_ID_AT, producerId);
+            setMaxTimestampMs(batch, maxTimestampMs);
+        }
+    }
+
     /** Number of records. */
     public static int count(ByteBuffer batch) {
         return batch.getInt(batch.position() + COUNT_AT);

@@ -2,6 +2,7 @@
 package io.tidemark.record;
 
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 
 /**
  * Steps through encoded records and checks that each is whole: every length stays inside the record and the record
@@ -35,6 +36,19 @@ final class RecordCursor {
     RecordCursor(RecordInput input) {
         this.input = input;
         this.bytes = input.window();
+    }
+
+    /** Streams the records of a batch whose codec is known. The cursor is valid only during the call. */
+    static void read(ByteBuffer batch, int decompressedMaxBytes, Consumer<RecordCursor> reader) {
+        ByteBuffer records = BatchRecords.encodedRecords(batch);
+        Compression codec = Compression.ofId(RecordBatch.codecId(batch));
+        if (codec == null || codec == Compression.NONE) {
+            reader.accept(new RecordCursor(RecordInput.of(records)));
+            return;
+        }
+        try (Decompressor source = Decompressor.open(codec, records, decompressedMaxBytes)) {
+            reader.accept(new RecordCursor(RecordInput.of(source)));
+        }
     }
 
     /** Whether no byte is left. */

@@ -49,6 +49,18 @@ final class BatchDecoder {
         }
     }
 
+    /** By Kafka's rules, which accept and correct more. */
+    Decoded decodeFromKafka(ByteBuffer sent, int maxBytes, boolean needsKeys, BatchPolicy policy) {
+        try {
+            return outcome(
+                    policy.admitFromKafka(sent, wallMs.getAsLong(), maxBytes, decompressedMaxBytes, needsKeys), null);
+        } catch (CorruptBatchException violation) {
+            return refused(violation.fault());
+        } catch (LinkageError unloadable) {
+            return refused(unloadable);
+        }
+    }
+
     /**
      * @param sent the request's batch; empty if it has none
      * @param needsKeys whether the topic is compacted, so that a record without a key has no place in it

@@ -13,7 +13,7 @@ import io.tidemark.metadata.image.BrokerListeners;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.record.BatchFault;
-import io.tidemark.record.BatchValidator;
+import io.tidemark.record.BatchPolicy;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.security.FairShare;
 import io.tidemark.v1.Acks;
@@ -225,12 +225,7 @@ public final class ProduceRequests {
                     ErrorCode.ERROR_CODE_INVALID_REQUEST, "timeout_ms must be 0 to " + TIMEOUT_LIMIT_MS));
             return;
         }
-        BatchDecoder.Decoded decoded = decoder.decode(
-                request,
-                write.batch == null ? FieldBytes.inPlace(request.getBatch()) : write.batch.bytes(),
-                settings.maxMessageBytes(topic),
-                settings.compaction(topic) != null,
-                settings.batchPolicy(topic, context.listener().equals(BrokerListeners.KAFKA)));
+        BatchDecoder.Decoded decoded = decode(context, topic, write);
         ByteBuffer batch = decoded.batch();
         if (batch == null) {
             answer.accept(ProduceCall.refused(decoded.error(), decoded.message()));
@@ -264,6 +259,17 @@ public final class ProduceRequests {
         }
     }
 
+    private BatchDecoder.Decoded decode(RequestContext context, TopicImage topic, Write write) {
+        ByteBuffer sent = write.batch == null ? FieldBytes.inPlace(write.request.getBatch()) : write.batch.bytes();
+        boolean isKafka = context.listener().equals(BrokerListeners.KAFKA);
+        int maxBytes = settings.maxMessageBytes(topic);
+        boolean needsKeys = settings.compaction(topic) != null;
+        BatchPolicy policy = settings.batchPolicy(topic, isKafka);
+        return isKafka && sent.hasRemaining()
+                ? decoder.decodeFromKafka(sent, maxBytes, needsKeys, policy)
+                : decoder.decode(write.request, sent, maxBytes, needsKeys, policy);
+    }
+
     private @Nullable Refusal transactionFault(ProduceRequest request, ByteBuffer batch) {
         boolean hasId = !request.getTransactionalId().isEmpty();
         if (hasId != RecordBatch.isTransactional(batch)) {
@@ -290,10 +296,7 @@ public final class ProduceRequests {
     public SortedMap<Integer, BatchFault> recordFaults(
             RequestContext context, String topicName, ByteBuffer batch, int countMax) {
         TopicImage topic = path.image().get().topic(topicName);
-        if (topic == null
-                || BatchValidator.admit(
-                                batch, Integer.MAX_VALUE, path.memory().limits().decompressedBytes(), false)
-                        != null) {
+        if (topic == null) {
             return Collections.emptySortedMap();
         }
         return settings.batchPolicy(topic, context.listener().equals(BrokerListeners.KAFKA))

@@ -53,7 +53,9 @@ record TimeLookup(PartitionLog log, MirrorCuts.Visibility visibility, long upper
                     .min()
                     .orElseThrow();
             TimestampedOffset before = LargestTimestamp.of(log, voidOffset);
-            TimestampedOffset after = walk(voidOffset, before == null ? 0 : before.timestampMs() + 1, true);
+            TimestampedOffset after = before != null && before.timestampMs() == Long.MAX_VALUE
+                    ? null
+                    : walk(voidOffset, before == null ? 0 : before.timestampMs() + 1, true);
             largest = after == null ? before : after;
         }
         return largest == null ? firstAtOrAfter(-1) : largest;
@@ -74,7 +76,7 @@ record TimeLookup(PartitionLog log, MirrorCuts.Visibility visibility, long upper
                         if (record.timestampMs() >= wantedMs && record.offset() >= startOffset) {
                             best = new TimestampedOffset(record.timestampMs(), record.offset());
                             wantedMs = record.timestampMs() + 1;
-                            if (!wantsLargest) {
+                            if (!wantsLargest || record.timestampMs() == Long.MAX_VALUE) {
                                 return best;
                             }
                         }

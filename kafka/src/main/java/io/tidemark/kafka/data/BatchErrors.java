@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 final class BatchErrors {
     private static final int ZSTD_VERSION = 7;
 
+    /** Of any message format. */
+    private static final int SMALLEST_LENGTH = 14;
+
     private BatchErrors() {}
 
     /** Why Kafka refuses a batch that the engine might accept; null if it does not. */
@@ -39,11 +42,19 @@ final class BatchErrors {
             return refusal;
         }
         // Clients retry this error, since the batch may have been corrupted in transit.
-        return isCorrupt(batch) ? new ApiError(Errors.CORRUPT_MESSAGE, "the batch has a wrong checksum") : null;
+        return isCorrupt(batch)
+                ? new ApiError(Errors.CORRUPT_MESSAGE, "the batch has a wrong checksum, length or magic")
+                : null;
     }
 
     private static boolean isCorrupt(ByteBuffer batch) {
         ByteBuffer view = batch.slice();
+        if (view.remaining() >= RecordBatch.LENGTH_OVERHEAD_BYTES && RecordBatch.lengthField(view) < SMALLEST_LENGTH) {
+            return true;
+        } else if (view.remaining() >= RecordBatch.CRC_COVERAGE_START
+                && (RecordBatch.magic(view) < 0 || RecordBatch.magic(view) > RecordBatch.MAGIC)) {
+            return true;
+        }
         return isOneBatch(view) && Crc.compute(view) != RecordBatch.crc(view);
     }
 
