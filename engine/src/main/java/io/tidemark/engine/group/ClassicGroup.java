@@ -73,7 +73,7 @@ public record ClassicGroup(
     /** Whether a joining member shares the protocol type and at least one protocol with all members. */
     boolean supports(String type, ClassicMember joining) {
         return !type.isEmpty()
-                && (members.isEmpty() || type.equals(protocolType()))
+                && (phase() == ClassicState.Phase.EMPTY || type.equals(protocolType()))
                 && !sharedProtocols(joining).isEmpty();
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.group;
 
-import io.tidemark.engine.group.Sessions.MemberKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -15,19 +14,18 @@ final class ClassicGroups {
     private final GroupSettings settings;
     private final GroupWrites writes;
     private final SortedMap<String, ClassicRound> rounds = new TreeMap<>();
-    /** Member ids that were handed out but not used yet, with their expiry. A client whose id is gone requests another. */
-    private final RecentKeys offered;
+    private final PendingMembers pending;
 
     ClassicGroups(GroupSettings settings, GroupWrites writes, GroupBudget budget) {
         this.settings = settings;
         this.writes = writes;
-        this.offered = new RecentKeys(budget.recentKeyBytes());
+        this.pending = new PendingMembers(budget.recentKeyBytes());
     }
 
     void restart(Groups groups, long nowMs) {
         rounds.clear();
         groups.byId().forEach((groupId, group) -> {
-            if (!group.classic().members().isEmpty()) {
+            if (isActive(group)) {
                 rounds.put(groupId, new ClassicRound(group.classic(), nowMs));
             }
         });
@@ -46,6 +44,7 @@ final class ClassicGroups {
 
     /** Starts the timers of a group that has returned to this protocol. */
     void adopt(Group group, long nowMs) {
+        pending.removeAll(group.groupId());
         rounds.put(group.groupId(), new ClassicRound(group.classic(), nowMs));
     }
 
@@ -61,8 +60,11 @@ final class ClassicGroups {
 
     /** Both of Kafka's protocols commit offsets and remove members with the same requests. */
     boolean handles(GroupRequest request) {
-        if (request instanceof KafkaGroupRequest.CommitOffsets || request instanceof KafkaGroupRequest.RemoveMembers) {
-            return rounds.containsKey(request.groupId());
+        Group group = writes.decided().group(request.groupId());
+        if (request instanceof KafkaGroupRequest.CommitOffsets) {
+            return isActive(group);
+        } else if (request instanceof KafkaGroupRequest.RemoveMembers) {
+            return group.usesClassicProtocol();
         }
         return request instanceof KafkaGroupRequest.Join
                 || request instanceof KafkaGroupRequest.Sync
@@ -88,8 +90,8 @@ final class ClassicGroups {
         } else if (request instanceof KafkaGroupRequest.RemoveMembers remove) {
             List<GroupError> errors = new ArrayList<>();
             remove.members().forEach(member -> errors.add(rebalance.leave(member)));
-            rebalance.answer(token, new GroupReply.PerMember(errors));
             rebalance.advance();
+            rebalance.answer(token, new GroupReply.PerMember(errors));
         }
         closeIfEmpty(request.groupId());
     }
@@ -116,16 +118,15 @@ final class ClassicGroups {
             rebalance.takeOver(token, holder, request);
             return null;
         }
-        MemberKey key = new MemberKey(request.groupId(), isFirstAttempt ? request.newMemberId() : request.memberId());
-        if (!group.classic().members().containsKey(key.memberId()) && group.memberCount() >= settings.maxMembers()) {
+        String memberId = isFirstAttempt ? request.newMemberId() : request.memberId();
+        if (!group.classic().members().containsKey(memberId) && group.memberCount() >= settings.maxMembers()) {
             return Membership.failed(GroupError.GROUP_MAX_SIZE_REACHED);
         }
         if (isFirstAttempt && request.confirmsMemberId() && !member.isStatic()) {
-            offered.put(key, nowMs + member.sessionTimeoutMs());
-            return new GroupReply.MemberIdRequired(key.memberId());
+            rebalance.offerId(token, memberId, member.sessionTimeoutMs());
+        } else {
+            rebalance.join(token, memberId, request, settings.classic().initialRebalanceDelayMs());
         }
-        offered.remove(key);
-        rebalance.join(token, key.memberId(), request, settings.classic().initialRebalanceDelayMs());
         return null;
     }
 
@@ -135,8 +136,7 @@ final class ClassicGroups {
                 || member.sessionTimeoutMs() > settings.classic().maxSessionTimeoutMs()) {
             return GroupError.INVALID_SESSION_TIMEOUT;
         }
-        boolean isOffered = !member.isStatic()
-                && nowMs < offered.get(new MemberKey(request.groupId(), request.memberId()), Long.MIN_VALUE);
+        boolean isOffered = !member.isStatic() && pending.contains(group, request.memberId(), nowMs);
         boolean isNew = request.memberId().isEmpty() || isOffered;
         // Kafka creates a classic group only for a new member, and compares protocols only in one that exists.
         if (!isNew && group.memberCount() == 0 && (group.isNothing() || group.usesConsumerProtocol())) {
@@ -165,11 +165,16 @@ final class ClassicGroups {
     private ClassicRebalance open(String groupId, GroupTime time, Consumer<GroupEffect> out) {
         ClassicRound round =
                 rounds.computeIfAbsent(groupId, absent -> new ClassicRound(ClassicGroup.NONE, time.nowMs()));
-        return new ClassicRebalance(groupId, round, writes, time, out);
+        return new ClassicRebalance(groupId, round, pending, writes, time, out);
+    }
+
+    /** A rebalance can outlast its members. */
+    private static boolean isActive(Group group) {
+        return group.classic().phase() != ClassicState.Phase.EMPTY;
     }
 
     private void closeIfEmpty(String groupId) {
-        if (writes.decided().group(groupId).classic().members().isEmpty()) {
+        if (!isActive(writes.decided().group(groupId))) {
             rounds.remove(groupId);
         }
     }

@@ -18,17 +18,39 @@ import org.jspecify.annotations.Nullable;
 final class ClassicRebalance {
     private final String groupId;
     private final ClassicRound round;
+    private final PendingMembers pending;
     private final GroupWrites writes;
     private final GroupTime time;
     private final Consumer<GroupEffect> out;
 
     ClassicRebalance(
-            String groupId, ClassicRound round, GroupWrites writes, GroupTime time, Consumer<GroupEffect> out) {
+            String groupId,
+            ClassicRound round,
+            PendingMembers pending,
+            GroupWrites writes,
+            GroupTime time,
+            Consumer<GroupEffect> out) {
         this.groupId = groupId;
         this.round = round;
+        this.pending = pending;
         this.writes = writes;
         this.time = time;
         this.out = out;
+    }
+
+    /** Gives a new member its id (KIP-394). From then on the group exists, and a rebalance waits for the member. */
+    void offerId(long token, String memberId, int sessionTimeoutMs) {
+        if (!group().usesClassicProtocol()) {
+            GroupDraft draft = writes.draft(groupId);
+            draft.emit(new GroupRecord.Epoch(groupId, new GroupEpoch(group().groupEpoch(), time.wallMs(), "")));
+            setState(draft, new ClassicState(Phase.EMPTY, "", ""));
+            if (!tryWrite(token, draft)) {
+                return;
+            }
+            pending.removeAll(groupId);
+        }
+        pending.add(groupId, memberId, time.nowMs() + sessionTimeoutMs);
+        answer(token, new GroupReply.MemberIdRequired(memberId));
     }
 
     /** Adds or updates a member, and holds its request until the next generation starts. */
@@ -41,7 +63,6 @@ final class ClassicRebalance {
         if (isUnchanged
                 && (before.phase() == Phase.COMPLETING
                         || (before.phase() == Phase.STABLE && !memberId.equals(before.leaderId())))) {
-            renew(memberId);
             answer(token, joined(memberId, before.leaderId(), false));
             return;
         }
@@ -49,13 +70,22 @@ final class ClassicRebalance {
         if (before.members().isEmpty()) {
             draft.emit(new GroupRecord.Epoch(groupId, new GroupEpoch(group().groupEpoch(), GroupEpoch.NOT_EMPTY, "")));
         }
-        setState(draft, new ClassicState(Phase.PREPARING, request.protocolType(), before.leaderId()));
+        setState(
+                draft,
+                new ClassicState(
+                        Phase.PREPARING,
+                        request.protocolType(),
+                        before.members().isEmpty() ? memberId : before.leaderId()));
         if (!request.member().equals(known)) {
             draft.emit(new ClassicRecord.Joined(groupId, memberId, request.member()));
         }
         if (tryWrite(token, draft)) {
-            if (before.members().isEmpty() || (known == null && time.nowMs() < round.delayedUntilMs)) {
-                round.delayedUntilMs = time.nowMs() + initialDelayMs;
+            if (known == null) {
+                pending.remove(groupId, memberId);
+                round.onArrival(memberId, time.nowMs());
+            }
+            if (before.phase() == Phase.EMPTY) {
+                round.startDelay(initialDelayMs, request.member().rebalanceTimeoutMs(), time.nowMs());
             }
             hold(round.joins, memberId, token);
         }
@@ -111,24 +141,27 @@ final class ClassicRebalance {
             return;
         }
         round.unsynced.remove(memberId);
+        if (classic.phase() == Phase.STABLE) {
+            answer(token, synced(memberId));
+            return;
+        }
         hold(round.syncs, memberId, token);
         if (group().classic().phase() == Phase.STABLE) {
-            release(
-                    round.syncs,
-                    id -> new GroupReply.Synced(
-                            classic.protocolType(),
-                            group().assignor(),
-                            group().classic().assignment(id)));
+            release(round.syncs, this::synced);
         }
     }
 
+    private GroupReply synced(String memberId) {
+        ClassicGroup classic = group().classic();
+        return new GroupReply.Synced(classic.protocolType(), group().assignor(), classic.assignment(memberId));
+    }
+
     private GroupError check(KafkaGroupRequest.Sync request) {
-        GroupError error = heartbeat(request.caller());
+        GroupError error = identify(request.caller());
         boolean isConsistent = (request.protocolType() == null
                         || request.protocolType().equals(group().classic().protocolType()))
                 && (request.protocolName() == null || request.protocolName().equals(group().assignor()));
-        boolean isMember = error == GroupError.NONE || error == GroupError.REBALANCE_IN_PROGRESS;
-        return !isMember || isConsistent ? error : GroupError.INCONSISTENT_PROTOCOL;
+        return !isMember(error) || isConsistent ? error : GroupError.INCONSISTENT_PROTOCOL;
     }
 
     /** The assignments count only once the final record makes the group stable, so they may span batches. */
@@ -148,6 +181,18 @@ final class ClassicRebalance {
 
     /** Renews the session of a member of the current generation. */
     GroupError heartbeat(Identity caller) {
+        GroupError error = identify(caller);
+        if (isMember(error)) {
+            renew(caller.memberId());
+        }
+        return error;
+    }
+
+    private static boolean isMember(GroupError identified) {
+        return identified == GroupError.NONE || identified == GroupError.REBALANCE_IN_PROGRESS;
+    }
+
+    private GroupError identify(Identity caller) {
         Group group = group();
         GroupError error = group.classic().identify(caller.memberId(), caller.instanceId());
         if (error != GroupError.NONE) {
@@ -156,22 +201,31 @@ final class ClassicRebalance {
         if (caller.epoch() != group.groupEpoch()) {
             return GroupError.ILLEGAL_GENERATION;
         }
-        renew(caller.memberId());
         return group.classic().phase() == Phase.PREPARING ? GroupError.REBALANCE_IN_PROGRESS : GroupError.NONE;
     }
 
     /** Members commit before they rejoin, but not between the start of a generation and its assignment. */
     GroupError checkCommit(Identity caller) {
-        GroupError error = heartbeat(caller);
-        if (error != GroupError.NONE && error != GroupError.REBALANCE_IN_PROGRESS) {
+        GroupError error = identify(caller);
+        if (!isMember(error)) {
             return error;
+        } else if (group().classic().phase() == Phase.COMPLETING) {
+            return GroupError.REBALANCE_IN_PROGRESS;
         }
-        return group().classic().phase() == Phase.COMPLETING ? GroupError.REBALANCE_IN_PROGRESS : GroupError.NONE;
+        renew(caller.memberId());
+        return GroupError.NONE;
     }
 
     /** An administrator names a static member by its instance id alone. */
     GroupError leave(Identity member) {
         ClassicGroup classic = group().classic();
+        if (pending.contains(group(), member.memberId(), time.nowMs())) {
+            pending.remove(groupId, member.memberId());
+            if (classic.phase() != Phase.EMPTY) {
+                write(preparing());
+            }
+            return GroupError.NONE;
+        }
         String memberId = member.memberId().isEmpty()
                 ? Objects.requireNonNullElse(classic.memberOf(member.instanceId()), "")
                 : member.memberId();
@@ -189,9 +243,28 @@ final class ClassicRebalance {
                     + " was removed: its session expired or it did not complete a rebalance in time"));
             remove(memberId);
         }
-        if (round.isJoined(group().classic(), time.nowMs())) {
+        ClassicGroup classic = group().classic();
+        round.updateDeadline(classic, time.nowMs());
+        if (classic.phase() != Phase.PREPARING
+                || !round.isJoined(classic, () -> pending.hasAny(groupId, time.nowMs()), time.nowMs())) {
+            return;
+        }
+        if (classic.members().isEmpty()) {
+            GroupDraft draft = writes.draft(groupId);
+            draft.emit(new GroupRecord.Epoch(groupId, new GroupEpoch(group().groupEpoch() + 1, time.wallMs(), "")));
+            setState(draft, new ClassicState(Phase.EMPTY, classic.protocolType(), ""));
+            write(draft);
+        } else if (round.joins.isEmpty()) {
+            // Only absent static members remain. The first to return must not start a generation without the others.
+            startDeadline();
+        } else {
             startGeneration();
         }
+    }
+
+    private void startDeadline() {
+        round.restartDeadline();
+        round.updateDeadline(group().classic(), time.nowMs());
     }
 
     private void startGeneration() {
@@ -205,8 +278,9 @@ final class ClassicRebalance {
         setState(draft, new ClassicState(Phase.COMPLETING, classic.protocolType(), leaderId));
         write(draft);
         round.unsynced.addAll(classic.members().keySet());
-        round.deadlineMs = time.nowMs() + classic.rebalanceTimeoutMs();
-        round.delayedUntilMs = Long.MIN_VALUE;
+        round.arrivedMs.clear();
+        startDeadline();
+        classic.members().keySet().forEach(this::renew);
         release(round.joins, memberId -> joined(memberId, leaderId, false));
     }
 
@@ -226,9 +300,16 @@ final class ClassicRebalance {
     private void remove(String memberId) {
         GroupDraft draft = preparing();
         erase(draft, memberId);
-        if (!draft.group().hasMembers()) {
-            draft.emit(new GroupRecord.Epoch(groupId, new GroupEpoch(group().groupEpoch() + 1, time.wallMs(), "")));
-            setState(draft, new ClassicState(Phase.EMPTY, group().classic().protocolType(), ""));
+        ClassicGroup rest = draft.group().classic();
+        if (memberId.equals(rest.leaderId()) && !rest.members().isEmpty()) {
+            setState(
+                    draft,
+                    new ClassicState(
+                            Phase.PREPARING, rest.protocolType(), rest.members().firstKey()));
+        } else if (rest.members().isEmpty()) {
+            // The rebalance may still wait for others. An older coordinator takes such a group for empty, and lets it
+            // expire.
+            draft.emit(new GroupRecord.Epoch(groupId, new GroupEpoch(group().groupEpoch(), time.wallMs(), "")));
         }
         write(draft);
         forget(memberId, GroupError.UNKNOWN_MEMBER);
@@ -264,13 +345,19 @@ final class ClassicRebalance {
     }
 
     private void write(GroupDraft draft) {
-        Phase before = group().classic().phase();
+        ClassicGroup before = group().classic();
         writes.decide(draft);
         ClassicGroup after = draft.group().classic();
-        if (before != Phase.PREPARING && after.phase() == Phase.PREPARING) {
-            round.deadlineMs = time.nowMs() + after.rebalanceTimeoutMs();
+        if (before.phase() != Phase.PREPARING && after.phase() == Phase.PREPARING) {
+            round.restartDeadline();
             round.unsynced.clear();
-            release(round.syncs, memberId -> Membership.failed(GroupError.REBALANCE_IN_PROGRESS));
+            release(round.syncs, memberId -> {
+                // The change may have removed or replaced the member.
+                GroupError gone = after.identify(
+                        memberId,
+                        Objects.requireNonNull(before.members().get(memberId)).instanceId());
+                return Membership.failed(gone == GroupError.NONE ? GroupError.REBALANCE_IN_PROGRESS : gone);
+            });
         }
     }
 
@@ -292,6 +379,7 @@ final class ClassicRebalance {
         fail(round.syncs.remove(memberId), error);
         round.unsynced.remove(memberId);
         round.renewedMs.remove(memberId);
+        round.arrivedMs.remove(memberId);
     }
 
     private void renew(String memberId) {

@@ -8,9 +8,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 
 /** The waiting requests and timers of one classic group. Not stored: a new coordinator restarts every timer. */
 final class ClassicRound {
+    /** How long a member may wait for its first generation. A client that gave up has left a member that nobody else removes. */
+    static final long NEW_MEMBER_WAIT_MS = 300_000;
+
+    private static final long NOT_STARTED = Long.MAX_VALUE;
+    private static final long NO_DELAY = Long.MIN_VALUE;
+
     /** Tokens of waiting JoinGroup requests by member id, in order of arrival. */
     final Map<String, Long> joins = new LinkedHashMap<>();
     /** Tokens of waiting SyncGroup requests by member id. */
@@ -19,10 +26,17 @@ final class ClassicRound {
     final Set<String> unsynced = new TreeSet<>();
     /** When each member's session was last renewed. */
     final Map<String, Long> renewedMs = new TreeMap<>();
-    /** When members that have not joined, or not synced, are removed. */
-    long deadlineMs;
-    /** Until when the first rebalance waits for more members. */
-    long delayedUntilMs = Long.MIN_VALUE;
+    /** When each member arrived that has not been in a generation yet. */
+    final Map<String, Long> arrivedMs = new TreeMap<>();
+
+    /** When members that have not joined, or not synced, are removed; in the initial delay, when its current period ends. */
+    private long deadlineMs;
+
+    /** The latest end of the initial delay. */
+    private long delayLimitMs = NO_DELAY;
+
+    private int delayMs;
+    private boolean hasArrivalInPeriod;
 
     ClassicRound(ClassicGroup group, long nowMs) {
         group.members().keySet().forEach(memberId -> renewedMs.put(memberId, nowMs));
@@ -30,6 +44,34 @@ final class ClassicRound {
             unsynced.addAll(group.members().keySet());
         }
         deadlineMs = nowMs + group.rebalanceTimeoutMs();
+    }
+
+    /** Starts a phase. Its timeout is taken from the members that remain at the next {@link #updateDeadline}. */
+    void restartDeadline() {
+        deadlineMs = NOT_STARTED;
+        delayLimitMs = NO_DELAY;
+    }
+
+    /** The first rebalance of an empty group waits in periods, until one passes without an arrival or the timeout is reached. */
+    void startDelay(int periodMs, int rebalanceTimeoutMs, long nowMs) {
+        delayMs = periodMs;
+        deadlineMs = nowMs + periodMs;
+        delayLimitMs = nowMs + rebalanceTimeoutMs;
+        hasArrivalInPeriod = false;
+    }
+
+    void onArrival(String memberId, long nowMs) {
+        arrivedMs.put(memberId, nowMs);
+        hasArrivalInPeriod = true;
+    }
+
+    void updateDeadline(ClassicGroup group, long nowMs) {
+        if (deadlineMs == NOT_STARTED) {
+            deadlineMs = nowMs + group.rebalanceTimeoutMs();
+        } else if (nowMs >= deadlineMs && deadlineMs < delayLimitMs && hasArrivalInPeriod) {
+            deadlineMs = Math.min(deadlineMs + delayMs, delayLimitMs);
+            hasArrivalInPeriod = false;
+        }
     }
 
     /** The members that missed a deadline. A member cannot send heartbeats while its request waits, so its session pauses. */
@@ -40,16 +82,19 @@ final class ClassicRound {
             boolean isSilent = nowMs - renewedMs.getOrDefault(memberId, nowMs) >= member.sessionTimeoutMs();
             boolean isAwaited =
                     group.phase() == ClassicState.Phase.PREPARING ? !member.isStatic() : unsynced.contains(memberId);
-            if (!isWaiting && (isSilent || (isAwaited && nowMs >= deadlineMs))) {
+            boolean isAbandoned = nowMs - arrivedMs.getOrDefault(memberId, nowMs) >= NEW_MEMBER_WAIT_MS;
+            if (isAbandoned || (!isWaiting && (isSilent || (isAwaited && nowMs >= deadlineMs)))) {
                 expired.add(memberId);
             }
         });
         return expired;
     }
 
-    /** Whether the next generation can start. After the deadline it starts without the static members that are absent. */
-    boolean isJoined(ClassicGroup group, long nowMs) {
-        return !joins.isEmpty()
-                && (nowMs >= deadlineMs || (joins.size() == group.members().size() && nowMs >= delayedUntilMs));
+    /** Whether the wait for JoinGroup requests is over. Until the deadline it includes those who were only given an id. */
+    boolean isJoined(ClassicGroup group, BooleanSupplier hasPendingMembers, long nowMs) {
+        return nowMs >= deadlineMs
+                || (delayLimitMs == NO_DELAY
+                        && joins.size() == group.members().size()
+                        && !hasPendingMembers.getAsBoolean());
     }
 }

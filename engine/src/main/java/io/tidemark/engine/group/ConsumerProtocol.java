@@ -9,6 +9,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -35,6 +36,15 @@ public final class ConsumerProtocol {
 
     /** The topics that a member subscribes to; none if its metadata is malformed. */
     public static SortedSet<String> topics(ClassicMember member, Predicate<String> filter) {
+        return Objects.requireNonNullElseGet(readTopics(member, filter), TreeSet::new);
+    }
+
+    /** Whether the member's metadata is a subscription. If not, it may read any topic. */
+    static boolean namesTopics(ClassicMember member) {
+        return readTopics(member, any -> false) != null;
+    }
+
+    private static @Nullable SortedSet<String> readTopics(ClassicMember member, Predicate<String> filter) {
         SortedSet<String> topics = new TreeSet<>();
         try {
             ByteBuffer bytes = afterVersion(member.protocols().get(0).metadata());
@@ -45,7 +55,7 @@ public final class ConsumerProtocol {
                 }
             }
         } catch (BufferUnderflowException malformed) {
-            topics.clear();
+            return null;
         }
         return topics;
     }

@@ -105,6 +105,11 @@ public record Group(
         return epoch != null && classic.state() == null;
     }
 
+    /** As in Kafka, that includes a group that has only offsets. */
+    boolean usesClassicProtocol() {
+        return !isNothing() && !usesConsumerProtocol();
+    }
+
     /** The assignor, or classic protocol, of the newest assignment; empty for none. */
     public String assignor() {
         return epoch == null ? "" : epoch.assignor();
@@ -117,7 +122,7 @@ public record Group(
 
     /** What the group does. */
     public Phase phase() {
-        if (!classic.members().isEmpty()) {
+        if (classic.phase() != ClassicState.Phase.EMPTY) {
             return classic.phase() == ClassicState.Phase.STABLE ? Phase.STABLE : Phase.RECONCILING;
         }
         if (members.isEmpty()) {

@@ -256,7 +256,7 @@ public final class GroupCoordinator {
         } else if (request instanceof GroupRequest.Commit commit) {
             return commits.commit(draft, commit, firstLeaderEpoch, leaderEpoch);
         } else if (request instanceof GroupRequest.CommitInTransaction commit) {
-            return TransactionalOffsets.add(draft, commit, writes.decided(), wallMs);
+            return TransactionalOffsets.add(draft, commit, writes.decided(), sessions, wallMs);
         } else if (request instanceof GroupRequest.EndTransaction marker) {
             return TransactionalOffsets.end(draft, marker, writes.decided(), budget);
         } else if (request instanceof GroupRequest.DeleteOffsets delete) {
@@ -264,7 +264,7 @@ public final class GroupCoordinator {
         } else if (request instanceof GroupRequest.Delete) {
             return OffsetChanges.deleteGroup(draft);
         } else if (request instanceof KafkaGroupRequest.CommitOffsets commit) {
-            return KafkaConsumers.commit(draft, commit);
+            return KafkaConsumers.commit(draft, commit, sessions);
         } else if (request instanceof KafkaGroupRequest.RemoveMembers remove) {
             return KafkaConsumers.remove(draft, remove, topics, wallMs);
         }

@@ -157,26 +157,22 @@ final class KafkaConsumers {
         return names;
     }
 
-    /** In its current epoch a member may commit any partition; in the previous one, only those that it still owns. */
-    static GroupReply commit(GroupDraft draft, KafkaGroupRequest.CommitOffsets request) {
+    static GroupReply commit(GroupDraft draft, KafkaGroupRequest.CommitOffsets request, Sessions sessions) {
         Group group = draft.group();
         Identity caller = request.caller();
         if (caller.epoch() >= 0 && group.isNothing()) {
             return Membership.failed(GroupError.GROUP_NOT_FOUND);
         } else if (caller.epoch() >= 0 || group.hasMembers()) {
             Member member = group.members().get(caller.memberId());
-            CurrentAssignment current = group.current(caller.memberId());
             if (member == null) {
                 return Membership.failed(GroupError.UNKNOWN_MEMBER);
-            } else if (member.isClassic() && caller.epoch() != current.memberEpoch()) {
-                return Membership.failed(GroupError.ILLEGAL_GENERATION);
+
             } else if (!member.isClassic() && !request.knowsMemberEpochs()) {
                 return Membership.failed(GroupError.INCONSISTENT_PROTOCOL);
             }
-            boolean isCurrent = caller.epoch() == current.memberEpoch()
-                    || request.offsets().keySet().stream().allMatch(current::owns);
-            if (!current.accepts(caller.epoch()) || !isCurrent) {
-                return Membership.failed(GroupError.STALE_MEMBER_EPOCH);
+            if (!sessions.mayCommit(group, caller, request.offsets().keySet())) {
+                return Membership.failed(
+                        member.isClassic() ? GroupError.ILLEGAL_GENERATION : GroupError.STALE_MEMBER_EPOCH);
             }
         }
         OffsetChanges.store(draft, request);

@@ -62,8 +62,8 @@ public record Member(
         return !instanceId.isEmpty();
     }
 
-    /** Whether the change from the other to this calls for a new assignment. */
+    /** Whether the change from the other to this calls for a new assignment, whichever assignor the group uses. */
     boolean changesAssignment(Member before) {
-        return !topics.equals(before.topics) || !rack.equals(before.rack) || !assignor.equals(before.assignor);
+        return !topics.equals(before.topics) || !rack.equals(before.rack);
     }
 }

@@ -28,7 +28,12 @@ final class Membership {
         if (!request.member().equals(before)) {
             draft.subscribe(request.memberId(), request.member());
         }
-        if (before == null || request.member().changesAssignment(before)) {
+        if (before == null
+                || request.member().changesAssignment(before)
+                || (!request.member().assignor().equals(before.assignor())
+                        && !Assignors.chosenBy(draft.group())
+                                .name()
+                                .equals(draft.group().assignor()))) {
             draft.assign(topics, wallMs);
         }
         // More than one step may be free: what is given up is confirmed and something else is there to be had.

@@ -51,6 +51,8 @@ final class MixedGroups {
             Identity caller = request instanceof Sync sync ? sync.caller() : ((ClassicHeartbeat) request).caller();
             if (reply.equals(Membership.failed(GroupError.REBALANCE_IN_PROGRESS))) {
                 sessions.awaitRejoin(group, caller.memberId(), nowMs);
+            } else if (reply instanceof GroupReply.Synced) {
+                sessions.synced(group, caller.memberId(), nowMs);
             } else if (!(reply instanceof GroupReply.Failed)) {
                 sessions.heard(group, caller.memberId(), nowMs);
             }
@@ -143,8 +145,13 @@ final class MixedGroups {
             return Membership.failed(error);
         }
         CurrentAssignment current = group.current(caller.memberId());
-        return current.revoking().isEmpty()
-                        && Reconciliation.next(group, caller.memberId(), -1).equals(current)
+        boolean hasNews = !Reconciliation.next(group, caller.memberId(), -1).equals(current);
+        // A rejoin interrupts the member, so within an epoch it waits until all of its new partitions are free.
+        boolean mustRejoin = hasNews
+                && (current.memberEpoch() != group.groupEpoch()
+                        || Collections.disjoint(
+                                group.target(caller.memberId()), group.ownedByOthers(caller.memberId())));
+        return current.revoking().isEmpty() && !mustRejoin
                 ? new GroupReply.Done()
                 : Membership.failed(GroupError.REBALANCE_IN_PROGRESS);
     }

@@ -101,6 +101,9 @@ final class OffsetChanges {
         draft.allowSplit();
         SortedSet<PartitionKey> read = new TreeSet<>();
         for (ClassicMember member : classic.members().values()) {
+            if (!ConsumerProtocol.namesTopics(member)) {
+                read.addAll(request.keys());
+            }
             ConsumerProtocol.topics(member, name -> topics.byName().containsKey(name))
                     .forEach(topic -> read.addAll(topics.partitionsOf(topic)));
         }
@@ -124,7 +127,7 @@ final class OffsetChanges {
         if (group.isNothing()) {
             return Membership.failed(GroupError.GROUP_NOT_FOUND);
         }
-        if (group.hasMembers()) {
+        if (group.hasMembers() || group.phase() != Group.Phase.EMPTY) {
             return Membership.failed(GroupError.GROUP_NOT_EMPTY);
         }
         draft.allowSplit();

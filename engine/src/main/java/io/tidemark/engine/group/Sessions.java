@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.group;
 
+import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Members' session deadlines and partition revocation deadlines. They are not logged: a new coordinator restarts all
@@ -29,9 +32,15 @@ final class Sessions {
     /** The timers of a member. */
     private static final class Session {
         long endMs;
+
+        /** Null for a native member. */
+        @Nullable
+        Ownership ownership;
+
         long revokingVersion = -1;
         long revokeByMs = Long.MAX_VALUE;
         long rejoinByMs = Long.MAX_VALUE;
+        long syncByMs = Long.MAX_VALUE;
     }
 
     Sessions(int timeoutMs) {
@@ -68,11 +77,22 @@ final class Sessions {
         }
     }
 
+    /** A classic member has its rebalance timeout to fetch its assignment. */
     void rejoined(Group group, String memberId, long nowMs) {
         heard(group, memberId, nowMs);
         Session session = sessions.get(new MemberKey(group.groupId(), memberId));
-        if (session != null) {
+        Member member = group.members().get(memberId);
+        if (session != null && member != null) {
             session.rejoinByMs = Long.MAX_VALUE;
+            session.syncByMs = nowMs + member.rebalanceTimeoutMs();
+        }
+    }
+
+    void synced(Group group, String memberId, long nowMs) {
+        heard(group, memberId, nowMs);
+        Session session = sessions.get(new MemberKey(group.groupId(), memberId));
+        if (session != null) {
+            session.syncByMs = Long.MAX_VALUE;
         }
     }
 
@@ -86,6 +106,15 @@ final class Sessions {
             return;
         }
         CurrentAssignment current = group.current(memberId);
+        if (member.kafka() != null) {
+            session.ownership =
+                    session.ownership == null ? Ownership.assumed(current) : session.ownership.then(current);
+        }
+        if (!member.isClassic()) {
+            // It may have kept its id while it changed the protocol.
+            session.rejoinByMs = Long.MAX_VALUE;
+            session.syncByMs = Long.MAX_VALUE;
+        }
         if (current.revoking().isEmpty()) {
             session.revokingVersion = -1;
             session.revokeByMs = Long.MAX_VALUE;
@@ -95,11 +124,26 @@ final class Sessions {
         }
     }
 
+    /** A Kafka member may commit any partition in its epoch, and in an earlier one those that it has owned ever since. */
+    boolean mayCommit(Group group, KafkaGroupRequest.Identity caller, Collection<PartitionKey> keys) {
+        CurrentAssignment current = group.current(caller.memberId());
+        if (caller.epoch() <= 0 || caller.epoch() >= current.memberEpoch()) {
+            return current.accepts(caller.epoch());
+        }
+        Session session = sessions.get(new MemberKey(group.groupId(), caller.memberId()));
+        Ownership ownership =
+                session == null || session.ownership == null ? Ownership.assumed(current) : session.ownership;
+        return ownership.coversSince(caller.epoch(), keys);
+    }
+
     /** Members that are out. */
     List<MemberKey> expired(long nowMs) {
         List<MemberKey> expired = new ArrayList<>();
         sessions.forEach((key, session) -> {
-            if (nowMs >= session.endMs || nowMs >= session.revokeByMs || nowMs >= session.rejoinByMs) {
+            if (nowMs
+                    >= Math.min(
+                            Math.min(session.endMs, session.revokeByMs),
+                            Math.min(session.rejoinByMs, session.syncByMs))) {
                 expired.add(key);
             }
         });

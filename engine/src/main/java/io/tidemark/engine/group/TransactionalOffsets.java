@@ -28,14 +28,15 @@ final class TransactionalOffsets {
 
     private TransactionalOffsets() {}
 
-    static GroupReply add(GroupDraft draft, GroupRequest.CommitInTransaction request, Groups groups, long wallMs) {
+    static GroupReply add(
+            GroupDraft draft, GroupRequest.CommitInTransaction request, Groups groups, Sessions sessions, long wallMs) {
         Group group = draft.group();
         Transaction transaction = request.transaction();
         PendingOffsets open = group.pending().get(transaction.producerId());
         GroupError error = transaction.number() <= groups.lastMarkerNumber(transaction.producerId())
                         || (open != null && open.transaction().number() > transaction.number())
                 ? GroupError.TRANSACTION_ENDED
-                : checkMember(group, request);
+                : checkMember(group, request, sessions);
         if (error != GroupError.NONE) {
             return Membership.failed(error);
         }
@@ -73,7 +74,7 @@ final class TransactionalOffsets {
     }
 
     /** Membership is checked only if the caller names it (KIP-447). A rebalance in progress is no obstacle. */
-    private static GroupError checkMember(Group group, GroupRequest.CommitInTransaction request) {
+    private static GroupError checkMember(Group group, GroupRequest.CommitInTransaction request, Sessions sessions) {
         Identity caller = request.caller();
         boolean isNamed = !caller.memberId().isEmpty() || !caller.instanceId().isEmpty();
         if (caller.epoch() < 0 && !(isNamed && group.hasMembers())) {
@@ -91,12 +92,14 @@ final class TransactionalOffsets {
             return GroupError.UNKNOWN_MEMBER;
         }
         CurrentAssignment current = group.current(caller.memberId());
-        boolean isCurrent = caller.epoch() == current.memberEpoch();
-        if (!current.accepts(caller.epoch()) || (member.isClassic() && !isCurrent)) {
+        if (member.kafka() != null) {
+            return sessions.mayCommit(group, caller, request.offsets().keySet())
+                    ? GroupError.NONE
+                    : GroupError.ILLEGAL_GENERATION;
+        } else if (!current.accepts(caller.epoch())) {
             return GroupError.ILLEGAL_GENERATION;
         }
-        boolean mayCommitAny = isCurrent && member.kafka() != null;
-        return mayCommitAny || request.offsets().keySet().stream().allMatch(current::owns)
+        return request.offsets().keySet().stream().allMatch(current::owns)
                 ? GroupError.NONE
                 : GroupError.PARTITION_NOT_OWNED;
     }

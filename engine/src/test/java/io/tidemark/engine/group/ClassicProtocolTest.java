@@ -25,7 +25,7 @@ class ClassicProtocolTest {
     @Test
     void aMemberCountsOnlyAfterItConfirmsItsId() {
         var offer = (GroupReply.MemberIdRequired) rig.call(rig.join("", "", true, "range"));
-        assertThat(rig.group().isNothing()).isTrue();
+        assertThat(rig.group().memberCount()).isZero();
         assertThat(rig.error(rig.join("invented", "", true, "range"))).isEqualTo(GroupError.UNKNOWN_MEMBER);
         assertThat(((Joined) rig.call(rig.join(offer.memberId(), "", true, "range"))).leaderId())
                 .isEqualTo(offer.memberId());
@@ -40,6 +40,7 @@ class ClassicProtocolTest {
         rig.pass(900);
         var third = rig.submit(rig.join("", "", false, "sticky", "range"));
         assertThat(rig.error(rig.join("", "", false, "own"))).isEqualTo(GroupError.INCONSISTENT_PROTOCOL);
+        rig.pass(200);
         rig.pass(1_000);
         assertThat(((Joined) rig.await(first)).members()).hasSize(3);
         assertThat(((Joined) rig.await(second)).members()).isEmpty();

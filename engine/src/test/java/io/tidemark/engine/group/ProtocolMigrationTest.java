@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -52,7 +53,11 @@ class ProtocolMigrationTest {
         Joined rejoined = (Joined) rig.call(join("old", kept));
         assertThat(consumer(added.memberEpoch()).assignment()).hasSize(3).doesNotContainAnyElementsOf(kept);
         assertThat(rig.error(new ClassicHeartbeat("g", identity(rejoined)))).isEqualTo(GroupError.NONE);
-        assertThat(rig.error(commit(identity(old), 6))).isEqualTo(GroupError.ILLEGAL_GENERATION);
+        for (PartitionKey key : ALL) {
+            var late = new KafkaGroupRequest.CommitOffsets(
+                    "g", identity(old), new TreeMap<>(Map.of(key, new CommittedOffset(6, -1, "", 1_000))));
+            assertThat(rig.error(late)).isEqualTo(kept.contains(key) ? GroupError.NONE : GroupError.ILLEGAL_GENERATION);
+        }
     }
 
     @Test

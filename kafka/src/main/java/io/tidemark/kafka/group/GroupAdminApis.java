@@ -198,7 +198,7 @@ final class GroupAdminApis {
 
     private boolean hasHiddenAssignment(KafkaCall call, Group group) {
         return group.members().keySet().stream()
-                .flatMap(id -> Stream.concat(group.current(id).assigned().stream(), group.target(id).stream()))
+                .flatMap(id -> Stream.concat(owned(group, id), group.target(id).stream()))
                 .map(PartitionKey::topicId)
                 .distinct()
                 .map(path.image().get().topics()::get)
@@ -222,8 +222,14 @@ final class GroupAdminApis {
                         .filter(topic -> isVisible(call, topic))
                         .toList())
                 .setSubscribedTopicRegex(kafka.topicRegex())
-                .setAssignment(assignment(call, group.current(memberId).assigned()))
+                .setAssignment(assignment(call, owned(group, memberId).toList()))
                 .setTargetAssignment(assignment(call, group.target(memberId)));
+    }
+
+    /** A member still reads the partitions that it is revoking. */
+    private static Stream<PartitionKey> owned(Group group, String memberId) {
+        return Stream.concat(group.current(memberId).assigned().stream(), group.current(memberId).revoking().stream())
+                .sorted();
     }
 
     private Assignment assignment(KafkaCall call, Collection<PartitionKey> keys) {
