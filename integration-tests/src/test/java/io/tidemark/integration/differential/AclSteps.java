@@ -3,9 +3,9 @@ package io.tidemark.integration.differential;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.message.CreateAclsRequestData;
@@ -15,7 +15,10 @@ import org.apache.kafka.common.message.DeleteAclsRequestData.DeleteAclsFilter;
 import org.apache.kafka.common.message.DeleteAclsResponseData;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 
 /** The ACLs of two users. {@link UserSteps} sends requests as the first. */
 final class AclSteps {
@@ -36,39 +39,34 @@ final class AclSteps {
     }
 
     private AclCreation acl(Dice dice) {
-        int type = dice.mostly(dice.any(TOPIC, TOPIC, TOPIC, GROUP, GROUP, CLUSTER), 0, 1, 5, 6, 7);
+        int type = dice.mostly(dice.any(TOPIC, TOPIC, TOPIC, GROUP, GROUP, CLUSTER), 5, 6, 7);
         boolean isPrefix = type != CLUSTER && dice.oneIn(3);
         String name = type == CLUSTER
                 ? "kafka-cluster"
                 : client.names.of(isPrefix ? "" : type == GROUP ? dice.any("plain", "classic") : dice.any("a", "b"));
-        AclCreation acl = new AclCreation()
+        return new AclCreation()
                 .setResourceType((byte) type)
                 .setResourceName(dice.mostly(name, "", "*", "*"))
                 .setResourcePatternType(
-                        dice.mostly(isPrefix ? PREFIXED : LITERAL, 0, 1, 2).byteValue())
+                        dice.mostly(isPrefix ? PREFIXED : LITERAL, PREFIXED).byteValue())
                 .setPrincipal(dice.mostly("User:", "Group:", "") + client.names.of(dice.any("u1", "u1", "u1", "u2")))
                 .setHost(dice.mostly(dice.any("*", "*", "127.0.0.1", "192.0.2.1"), "name.invalid", "192.0.2.0/24"))
-                .setOperation(dice.mostly(dice.oneIn(2) ? 2 + dice.below(3) : 2 + dice.below(11), 0, 1, 13)
+                .setOperation(dice.mostly(dice.oneIn(2) ? 2 + dice.below(3) : 2 + dice.below(11), 13)
                         .byteValue())
-                .setPermissionType(dice.mostly(dice.any(3, 3, 3, 3, 2), 0, 1).byteValue());
-        if (acl.resourceType() > 5 || acl.operation() == 13) {
-            tag("token-acl");
-        }
-        if (acl.principal().startsWith("Group:") || acl.host().equals("name.invalid")) {
-            tag("idle-acl");
-        }
-        if (acl.host().contains("/")) {
-            tag("range-acl");
-        }
-        if (Stream.of(acl.resourceType(), acl.operation(), acl.permissionType()).anyMatch(code -> code <= ANY)
-                || acl.resourcePatternType() < LITERAL) {
-            tag("malformed-acl");
-        }
-        return acl;
+                .setPermissionType(dice.any(3, 3, 3, 3, 2).byteValue());
     }
 
-    private void tag(String tag) {
-        client.tag(tag, client.tag(Client.UNDONE, tag));
+    /** Declares the ACLs that only Kafka stores. Results have no key, so their place follows from their position. */
+    private void expectRefusals(List<AclCreation> acls) {
+        for (int i = 0; i < acls.size(); i++) {
+            AclCreation acl = acls.get(i);
+            Map<String, String> place = Map.of("acl", "results" + "'".repeat(i));
+            if (acl.resourceType() > 5 || acl.operation() == 13 || acl.host().contains("/")) {
+                client.expect(client.tag(Client.UNDONE, "token-or-range"), place);
+            } else if (acl.principal().startsWith("Group:") || acl.host().equals("name.invalid")) {
+                client.expect(client.tag(Client.UNDONE, "never-matches"), place);
+            }
+        }
     }
 
     /** Every filter names a user of this sequence. */
@@ -85,10 +83,19 @@ final class AclSteps {
     }
 
     void create(Dice dice) {
-        List<AclCreation> acls = dice.few(() -> acl(dice));
-        acls.forEach(acl -> principals.add(acl.principal()));
-        client.call(new CreateAclsRequestData().setCreations(acls));
+        create(dice.few(() -> acl(dice)));
         settle();
+    }
+
+    void create(List<AclCreation> acls) {
+        remember(acls);
+        expectRefusals(acls);
+        client.call(new CreateAclsRequestData().setCreations(acls));
+    }
+
+    /** So that {@link #tearDown} removes them. */
+    void remember(List<AclCreation> acls) {
+        acls.forEach(acl -> principals.add(acl.principal()));
     }
 
     void delete(Dice dice) {
@@ -125,10 +132,22 @@ final class AclSteps {
                 });
     }
 
-    /** Tags a user's step if an ACL of this sequence allows the operation on the cluster. */
-    static void tagClusterGrant(Client client, AclOperation operation, String tag) {
+    /** Whether the caller is a user who may not describe the topic. */
+    static boolean isHidden(Client client, String topic) {
         if (!client.hasTag(Client.AS_USER)) {
-            return;
+            return false;
+        }
+        var request = new MetadataRequestData()
+                .setAllowAutoTopicCreation(false)
+                .setTopics(List.of(new MetadataRequestData.MetadataRequestTopic().setName(topic)));
+        return client.<MetadataResponseData>ask(client.caller(), request).topics().stream()
+                .anyMatch(found -> found.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code());
+    }
+
+    /** Whether the caller is a user, and an ACL of this sequence allows the operation on the cluster. */
+    static boolean hasClusterGrant(Client client, AclOperation operation) {
+        if (!client.hasTag(Client.AS_USER)) {
+            return false;
         }
         DescribeAclsResponseData allowed = client.ask(new DescribeAclsRequestData()
                 .setResourceTypeFilter((byte) CLUSTER)
@@ -138,12 +157,10 @@ final class AclSteps {
                 .setHostFilter(null)
                 .setOperation(ANY)
                 .setPermissionType(AclPermissionType.ALLOW.code()));
-        if (allowed.resources().stream()
+        return allowed.resources().stream()
                 .flatMap(resource -> resource.acls().stream())
                 .filter(acl -> client.names.isOwn(acl.principal().replaceFirst("^User:", "")))
-                .anyMatch(acl -> acl.operation() == operation.code() || acl.operation() == AclOperation.ALL.code())) {
-            client.tag(tag, operation);
-        }
+                .anyMatch(acl -> acl.operation() == operation.code() || acl.operation() == AclOperation.ALL.code());
     }
 
     private void sort(List<?> elements) {

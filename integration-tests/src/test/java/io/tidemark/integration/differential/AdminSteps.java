@@ -205,10 +205,12 @@ final class AdminSteps {
 
     void cluster(Dice dice) {
         switch (dice.below(4)) {
-            case 0 ->
+            case 0 -> {
+                client.expect("cluster-operations");
                 client.call(new DescribeClusterRequestData()
                         .setIncludeClusterAuthorizedOperations(dice.oneIn(2))
                         .setEndpointType(dice.any(1, 1, 1, 2, 9).byteValue()));
+            }
             case 1 -> logDirs(dice);
             case 2 -> quorum(dice);
             // The advertised APIs and features differ by design.

@@ -45,7 +45,7 @@ final class AgingSteps {
 
     /** All records expire, and the producer continues at the old log end. */
     void retention(Dice dice) {
-        String topic = create("expiring", Map.of("segment.ms", "1000"));
+        String topic = topics.addAndAwait("expiring", 1, Map.of("segment.ms", "1000"));
         int count = 1 + dice.below(5);
         for (int sequence = 0; sequence < count; sequence++) {
             client.call(write(topic, sequence, "k", "v"));
@@ -63,8 +63,9 @@ final class AgingSteps {
 
     /** Only the last record of each key remains, at its offset. Further writes roll the segment. */
     void compaction(Dice dice) {
-        String topic = create(
+        String topic = topics.addAndAwait(
                 "compacted",
+                1,
                 Map.of("cleanup.policy", "compact", "segment.ms", "100", "min.cleanable.dirty.ratio", "0"));
         int count = 5 + dice.below(20);
         for (int sequence = 0; sequence < count; sequence++) {
@@ -193,12 +194,6 @@ final class AgingSteps {
                 .setGroups(List.of(new OffsetFetchRequestData.OffsetFetchRequestGroup()
                         .setGroupId(client.names.of(group))
                         .setTopics(null)));
-    }
-
-    private String create(String name, Map<String, String> configs) {
-        topics.add(client.names.of(name), 1, configs);
-        topics.awaitChanges();
-        return client.names.of(name);
     }
 
     /** Kafka rolls segments by the records' timestamps, so each is a second later than the one before. */

@@ -6,32 +6,18 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An entry of {@code allowed-differences.txt}.
  *
- * @param pattern matches the lines of {@link Difference} that the entry allows; null if no sequence provokes it
+ * @param rules the lines that it allows; none if no step provokes it
  */
-record Allowed(
-        String subject,
-        String area,
-        String reason,
-        String kafka,
-        String tidemark,
-        @Nullable Pattern pattern) {
+record Allowed(String subject, String area, String reason, String kafka, String tidemark, List<Rule> rules) {
     static final Path DIRECTORY = Path.of("src/test/resources/differential");
     static final List<Allowed> ALL = read();
-
-    static boolean covers(String line) {
-        return ALL.stream()
-                .anyMatch(entry ->
-                        entry.pattern != null && entry.pattern.matcher(line).find());
-    }
+    static final List<Rule> RULES =
+            ALL.stream().flatMap(entry -> entry.rules.stream()).toList();
 
     private static List<Allowed> read() {
         try {
@@ -46,17 +32,25 @@ record Allowed(
     }
 
     private static Allowed parse(String paragraph) {
-        Map<String, String> values = paragraph
-                .lines()
-                .map(line -> line.split(": ", 2))
-                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1], (first, second) -> first + "|" + second));
-        String match = values.get("match");
         return new Allowed(
-                values.get("subject"),
-                values.get("area"),
-                values.get("reason"),
-                values.get("kafka"),
-                values.get("tidemark"),
-                match == null ? null : Pattern.compile(match));
+                value(paragraph, "subject"),
+                value(paragraph, "area"),
+                value(paragraph, "reason"),
+                value(paragraph, "kafka"),
+                value(paragraph, "tidemark"),
+                values(paragraph, "allow").map(Rule::parse).toList());
+    }
+
+    private static String value(String paragraph, String key) {
+        return values(paragraph, key)
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("no " + key + " in: " + paragraph));
+    }
+
+    private static Stream<String> values(String paragraph, String key) {
+        return paragraph
+                .lines()
+                .filter(line -> line.startsWith(key + ": "))
+                .map(line -> line.substring(key.length() + 2));
     }
 }

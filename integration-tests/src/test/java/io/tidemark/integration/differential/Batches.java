@@ -17,7 +17,6 @@ import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.utils.internals.Crc32C;
 import org.jspecify.annotations.Nullable;
 
 /** Builds valid and invalid record batches, and describes fetched ones. */
@@ -27,7 +26,6 @@ final class Batches {
     private static final int LAST_DELTA_AT = 23;
     private static final int MAX_TIMESTAMP_AT = 35;
     private static final int COUNT_AT = 57;
-    private static final int APPEND_TIME_FLAG = 0x08;
 
     private Batches() {}
 
@@ -74,8 +72,7 @@ final class Batches {
                 "count",
                 "last-delta",
                 "max-timestamp",
-                "control",
-                dice.oneIn(4) ? "append-time" : "checksum");
+                "control");
         switch (client.tag(kind, kind)) {
             case "truncated" -> batch.limit(dice.any(5, 30, size - 1));
             case "empty" -> batch.limit(0);
@@ -90,22 +87,13 @@ final class Batches {
             case "last-delta" -> batch.putInt(LAST_DELTA_AT, dice.any(-1, 1_000));
             case "max-timestamp" -> batch.putLong(MAX_TIMESTAMP_AT, dice.any(-1L, client.names.time(500)));
             case "control" -> batch.putShort(ATTRIBUTES_AT, (short) (batch.getShort(ATTRIBUTES_AT) | 0x20));
-            case "append-time" ->
-                batch.putShort(ATTRIBUTES_AT, (short) (batch.getShort(ATTRIBUTES_AT) | APPEND_TIME_FLAG));
+
             default -> {}
         }
         if (batch.limit() == size) {
-            batch.putInt(
-                    CRC_AT,
-                    (int) Crc32C.compute(batch, ATTRIBUTES_AT, size - ATTRIBUTES_AT)
-                            + (kind.equals("checksum") ? 1 : 0));
+            batch.putInt(CRC_AT, RawBatch.checksum(batch) + (kind.equals("checksum") ? 1 : 0));
         }
         return MemoryRecords.readableRecords(batch);
-    }
-
-    /** Whether a batch, which may be truncated, claims to carry a log append time. */
-    static boolean hasAppendTime(MemoryRecords batch) {
-        return batch.sizeInBytes() >= LAST_DELTA_AT && (batch.buffer().getShort(ATTRIBUTES_AT) & APPEND_TIME_FLAG) != 0;
     }
 
     /** The offsets of the complete batches, and digests of their headers and records. */

@@ -71,16 +71,14 @@ final class ClassicSteps {
         Member member = all.get(dice.below(all.size()));
         JoinGroupRequestData before = member.join;
         boolean restarts = member.instanceId != null && !member.id.isEmpty() && dice.oneIn(2);
-        boolean isUnchanged = !member.id.isEmpty() && !dice.oneIn(restarts ? 6 : 2);
+        boolean isUnchanged = restarts || (!member.id.isEmpty() && dice.oneIn(2));
         JoinGroupRequestData request = isUnchanged ? before.duplicate() : joinRequest(dice, member);
         request.setMemberId(restarts ? "" : dice.mostly(member.id, "stranger"));
-        if (restarts && !isUnchanged) {
-            client.tag("static-resubscribes", request);
-        }
+
         if (joined().stream()
                 .anyMatch(each -> each.hasForgottenProtocols
                         && (each.equals(member) || request.protocols().find("range") == null))) {
-            client.tag("forgotten-protocols", request);
+            return;
         }
         send(member, request);
         if (request.memberId().isEmpty() && member.instanceId == null && member.version >= 4) {

@@ -6,11 +6,13 @@ import static java.util.Objects.requireNonNullElse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
@@ -25,12 +27,15 @@ import org.jspecify.annotations.Nullable;
 final class Client implements AutoCloseable {
     private static final long AWAIT_NS = TimeUnit.SECONDS.toNanos(60);
     private static final String MISSING_GROUP = "missing";
-    private static final String LONG_GROUP = "g".repeat(300);
+    private static final long SETTLE_NS = TimeUnit.SECONDS.toNanos(4);
 
     static final String AS_USER = "as-user";
 
     /** The step restores a common state afterwards, so a difference need not end the sequence. */
     static final String UNDONE = "undone";
+
+    /** The subject of an observation that ends the comparison of a step, because it has missed its schedule. */
+    static final String LATE = "late";
 
     final Names names = new Names();
     final Broker broker;
@@ -39,6 +44,9 @@ final class Client implements AutoCloseable {
 
     private final Versions versions;
     private final List<String> tags = new ArrayList<>();
+    private final List<Exchange.Case> cases = new ArrayList<>();
+    private List<Exchange> reference = List.of();
+    private @Nullable String description;
     private Step step = new Step(Step.Kind.CREATE_TOPICS, 0);
     private Dice dice = new Dice(0);
     private Connection caller;
@@ -80,8 +88,11 @@ final class Client implements AutoCloseable {
         }
     }
 
-    Dice begin(Step next) {
+    /** {@code expected} is Kafka's transcript of the step; empty when this is Kafka. */
+    Dice begin(Step next, List<Exchange> expected) {
         step = next;
+        reference = expected;
+        cases.clear();
         tags.clear();
         transcript.clear();
         dice = new Dice(next.seed());
@@ -92,6 +103,31 @@ final class Client implements AutoCloseable {
     <T> T tag(String tag, T input) {
         tags.add(tag);
         return input;
+    }
+
+    /** States that the next recorded exchange meets the condition of an allowed difference. The values fill its rules. */
+    void expect(String name, Map<String, String> values) {
+        cases.add(new Exchange.Case(name, values));
+    }
+
+    /** For rules that name their places and values themselves. */
+    void expect(String name) {
+        expect(name, Map.of());
+    }
+
+    /** Stands for the request of the next recorded exchange in reports. */
+    void describeNext(String text) {
+        description = text;
+    }
+
+    /** A partition as it appears in paths. */
+    String place(String topic, int partition) {
+        return names.withoutPrefix(topic) + "/" + partition;
+    }
+
+    /** The fields of the last recorded exchange. */
+    Map<String, String> last() {
+        return transcript.get(transcript.size() - 1).fields();
     }
 
     boolean hasTag(String tag) {
@@ -165,23 +201,42 @@ final class Client implements AutoCloseable {
     }
 
     void record(ApiMessage request, short version, @Nullable ApiMessage response) {
+        add(ApiKeys.forId(request.apiKey()).name + " v" + version, request, Fields.of(response, names));
+    }
+
+    private void add(String label, Object request, SortedMap<String, String> fields) {
         transcript.add(new Exchange(
-                step,
-                ApiKeys.forId(request.apiKey()).name + " v" + version,
-                List.copyOf(tags),
-                request,
-                Fields.of(response, names)));
+                step, label, List.copyOf(tags), List.copyOf(cases), requireNonNullElse(description, request), fields));
+        description = null;
+        cases.clear();
     }
 
     /** Records a conclusion from requests whose number or responses depend on timing. */
     void observe(String subject, Object value) {
-        transcript.add(new Exchange(
-                step,
-                "Observed",
-                List.copyOf(tags),
-                "",
-                new TreeMap<>(
-                        Map.of(subject, names.withoutPrefix(value.toString()).replace(" ", "")))));
+        add(Exchange.OBSERVED, "", new TreeMap<>(Map.of(subject, text(value))));
+    }
+
+    /** A value as it appears in an observation. */
+    String text(Object value) {
+        return names.withoutPrefix(value.toString()).replace(" ", "");
+    }
+
+    /** Observes a value that may still be on its way: it gets some time to become what Kafka showed here. */
+    <T> T observeSettled(String subject, Supplier<T> source) {
+        String expected = transcript.size() < reference.size()
+                ? reference.get(transcript.size()).fields().get(subject)
+                : null;
+        long startNs = System.nanoTime();
+        T value = source.get();
+        while (expected != null && !expected.equals(text(value)) && System.nanoTime() - startNs < SETTLE_NS) {
+            LockSupport.parkNanos(20_000_000);
+            value = source.get();
+        }
+        if (expected != null && !expected.equals(text(value))) {
+            reference = List.of(); // The rest of the step differs too.
+        }
+        observe(subject, value);
+        return value;
     }
 
     /** Sends a request in the newest version without recording it. */
@@ -222,15 +277,13 @@ final class Client implements AutoCloseable {
     String group(String usual) {
         if (ownsSharedNames && dice.isOdd()) {
             return tag("empty-group-id", "");
-        } else if (!dice.isOdd()) {
-            return names.of(usual);
         }
-        return dice.oneIn(10) ? tag("long-id", names.of(LONG_GROUP)) : names.of(MISSING_GROUP);
+        return names.of(dice.mostly(usual, MISSING_GROUP));
     }
 
     /** Every id that {@link #group} may return instead of the usual one. */
     Stream<String> oddGroups() {
-        return Stream.of("", names.of(MISSING_GROUP), names.of(LONG_GROUP)).filter(this::ownsGroup);
+        return Stream.of("", names.of(MISSING_GROUP)).filter(this::ownsGroup);
     }
 
     @Override

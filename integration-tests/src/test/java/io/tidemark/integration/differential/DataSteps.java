@@ -3,21 +3,15 @@ package io.tidemark.integration.differential;
 
 import io.tidemark.integration.differential.Batches.Writer;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
-import org.apache.kafka.common.message.DescribeProducersResponseData;
-import org.apache.kafka.common.message.DescribeProducersResponseData.ProducerState;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
@@ -29,159 +23,25 @@ import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
-import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
-import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
 import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
-/** Writes and reads records. Three idempotent producers and a plain one share the partitions. */
+/** Reads and deletes records. */
 final class DataSteps {
     private static final int MIB = 1 << 20;
+    private static final int TOPIC_ID_VERSION = 13;
 
     private final Client client;
-    /** The stored batches of each producer and partition. */
-    private final Map<String, List<MemoryRecords>> written = new HashMap<>();
-
-    /** The batches that were sent under each range of sequences, acknowledged or not. */
-    private final Map<String, Set<MemoryRecords>> sent = new HashMap<>();
-
-    /** The lowest sequence that each producer has sent to a partition since its last acknowledgement. */
-    private final Map<String, Integer> refused = new HashMap<>();
-
-    /** The offset at which each topic partition acknowledged a batch. */
-    private final Map<List<Object>, Long> baseOffsets = new HashMap<>();
-
-    private boolean hasRestarted;
 
     DataSteps(Client client) {
         this.client = client;
-    }
-
-    void onRestart() {
-        hasRestarted = true;
-    }
-
-    void produce(Dice dice) {
-        String topic = client.topic();
-        int producer = dice.below(4);
-        short acks = dice.mostly(dice.any(-1, -1, 1), 0, 0, 2).shortValue();
-        Map<Integer, MemoryRecords> batches = new TreeMap<>();
-        for (int partition : dice.few(client::partition)) {
-            MemoryRecords batch = next(dice, producer, history(topic, partition, producer));
-            if (producer != 0) {
-                tagReusedSequences(topic, partition, batch, history(topic, partition, producer));
-            }
-            if (producer != 0
-                    && batch.firstBatch().baseSequence()
-                            > refused.getOrDefault(topic + "/" + partition + "/" + producer, Integer.MAX_VALUE)) {
-                client.tag("after-refusal", batch);
-            }
-            if (producer != 0) {
-                refused.merge(
-                        topic + "/" + partition + "/" + producer,
-                        batch.firstBatch().baseSequence(),
-                        Math::min);
-            }
-            batches.put(partition, dice.isOdd() ? Batches.distort(client, dice, batch) : batch);
-        }
-        tagRepeatAfterDeletion(topic, batches.keySet());
-        if (hasRestarted && client.hasTag("retry")) {
-            client.tag("retry-after-restart", batches);
-        }
-        if ((client.hasTag("reused-sequences") || client.hasTag("retry-after-restart"))
-                && !client.hasTag("append-time")
-                && !client.hasTag("after-refusal")) {
-            client.tag(Client.UNDONE, batches); // Neither broker stores a batch that it takes for a retry.
-        }
-        ProduceRequestData request = produceRequest(client, topic, batches).setAcks(acks);
-        if (acks == 0) {
-            // The only sign of an error is that the connection closes, and the refusal is forgotten with it.
-            batches.keySet().forEach(partition -> refused.remove(topic + "/" + partition + "/" + producer));
-            sendWithoutResponse(request, topic, batches);
-            return;
-        }
-
-        Map<Integer, Long> ends = new HashMap<>();
-        if (client.hasTag("reused-sequences")) {
-            batches.keySet()
-                    .forEach(partition ->
-                            ends.put(partition, offset(client, topic, partition, ListOffsetsRequest.LATEST_TIMESTAMP)));
-        }
-        ProduceResponseData response = client.call(request);
-        response.responses().forEach(results -> results.partitionResponses().forEach(result -> {
-            List<MemoryRecords> history = history(topic, result.index(), producer);
-            MemoryRecords batch = batches.get(result.index());
-            if (result.errorCode() == 0) {
-                refused.remove(topic + "/" + result.index() + "/" + producer);
-                // Kafka acknowledges a batch that it takes for a retry. Both runs must continue from the stored ones.
-                if (!history.contains(batch) && result.baseOffset() >= ends.getOrDefault(result.index(), 0L)) {
-                    history.add(batch);
-                    baseOffsets.put(List.of(topic, result.index(), batch), result.baseOffset());
-                }
-            }
-        }));
-    }
-
-    /** Marks other records under earlier sequences and, after a restart, whether the whole original was deleted. */
-    private void tagReusedSequences(String topic, int partition, MemoryRecords batch, List<MemoryRecords> history) {
-        Set<MemoryRecords> alike = sentLike(topic, partition, batch);
-        alike.add(batch);
-        if (alike.size() == 1) {
-            return;
-        }
-        client.tag("reused-sequences", batch);
-        history.stream()
-                .filter(stored -> hasRestarted && sequences(stored).equals(sequences(batch)))
-                .reduce((earlier, later) -> later)
-                .map(original -> baseOffsets.get(List.of(topic, partition, original)))
-                .map(baseOffset -> baseOffset + batch.firstBatch().countOrNull())
-                .filter(end -> end <= offset(client, topic, partition, ListOffsetsRequest.EARLIEST_TIMESTAMP))
-                .ifPresent(end -> client.tag("original-deleted-in-" + partition, end));
-    }
-
-    /** One failed partition closes the connection and hides the outcome of the others, so their ends are compared too. */
-    private void sendWithoutResponse(ProduceRequestData request, String topic, Map<Integer, MemoryRecords> batches) {
-        Map<Integer, Long> markedEnds = new HashMap<>();
-        batches.forEach((partition, batch) -> {
-            if (Batches.hasAppendTime(batch)) {
-                markedEnds.put(partition, offset(client, topic, partition, ListOffsetsRequest.LATEST_TIMESTAMP));
-            }
-        });
-        client.send(client.caller(), request, client.version(ApiKeys.PRODUCE));
-        client.call(new ListPartitionReassignmentsRequestData().setTopics(List.of()));
-        for (int partition : batches.keySet()) {
-            Long end = offset(client, topic, partition, ListOffsetsRequest.LATEST_TIMESTAMP);
-            if (end.equals(markedEnds.get(partition))) {
-                client.tag("append-time-in-" + partition, end); // Only an unchanged end shows a refusal.
-            }
-            client.observe("end-of-" + partition, end);
-        }
-    }
-
-    /** Marks a request that repeats sequences where DeleteRecords may have removed the original. */
-    private void tagRepeatAfterDeletion(String topic, Set<Integer> partitions) {
-        if ((client.hasTag("retry") || client.hasTag("reused-sequences"))
-                && partitions.stream()
-                        .anyMatch(partition ->
-                                offset(client, topic, partition, ListOffsetsRequest.EARLIEST_TIMESTAMP) > 0)) {
-            client.tag("repeat-after-deletion", partitions);
-        }
-    }
-
-    /** Some libraries, such as KafkaJS, send an epoch and a sequence without a producer id. */
-    void produceWithoutId(Dice dice) {
-        Writer writer = new Writer(-1, dice.any(0, 0, -1, 7), dice.any(0, 0, -1, 5));
-        client.call(
-                produceRequest(client, client.topic(), Map.of(dice.below(2), Batches.generate(client, dice, writer))));
     }
 
     static ProduceRequestData produceRequest(Client client, String topic, Map<Integer, MemoryRecords> batches) {
@@ -192,38 +52,6 @@ final class DataSteps {
                 new ProduceRequestData().setAcks((short) -1).setTimeoutMs(30_000);
         request.topicData().add(data);
         return request;
-    }
-
-    private List<MemoryRecords> history(String topic, int partition, int producer) {
-        return written.computeIfAbsent(topic + "/" + partition + "/" + producer, absent -> new ArrayList<>());
-    }
-
-    /** Usually the next batch; otherwise a retry, a gap, a restarted sequence or another epoch. */
-    private MemoryRecords next(Dice dice, int producer, List<MemoryRecords> history) {
-        if (producer == 0) {
-            return Batches.generate(client, dice, Writer.NONE);
-        } else if (!history.isEmpty() && dice.oneIn(6)) {
-            return client.tag("retry", history.get(dice.below(history.size())));
-        }
-        RecordBatch last =
-                history.isEmpty() ? null : history.get(history.size() - 1).firstBatch();
-        int epoch = last == null ? 1 : last.producerEpoch();
-        int sequence = last == null ? 0 : (last.lastSequence() + 1) & Integer.MAX_VALUE;
-        if (dice.oneIn(10)) {
-            epoch = Math.max(0, epoch + dice.any(-1, 0, 1));
-            sequence = client.tag(
-                    "sequence", dice.any(0, 0, sequence, (sequence + 1) & Integer.MAX_VALUE, Integer.MAX_VALUE));
-        }
-        return Batches.generate(client, dice, new Writer(1_000_000 + producer, epoch, sequence));
-    }
-
-    private Set<MemoryRecords> sentLike(String topic, int partition, MemoryRecords batch) {
-        return sent.computeIfAbsent(topic + "/" + partition + "/" + sequences(batch), absent -> new LinkedHashSet<>());
-    }
-
-    private static List<Number> sequences(MemoryRecords records) {
-        RecordBatch batch = records.firstBatch();
-        return List.of(batch.producerId(), batch.producerEpoch(), batch.baseSequence(), batch.lastSequence());
     }
 
     void initProducer(Dice dice) {
@@ -258,25 +86,47 @@ final class DataSteps {
                                             .setFetchOffset(dice.mostly(
                                                     dice.oneIn(2) ? 0L : dice.below(8), -1L, Long.MAX_VALUE))
                                             .setCurrentLeaderEpoch(leaderEpoch(dice))
-                                            .setLastFetchedEpoch(dice.oneIn(60) ? dice.any(0, 100) : -1)
                                             .setPartitionMaxBytes(dice.mostly(MIB, 0, 1, 200)))
                                     .toList()));
         }
-        if (request.topics().stream()
-                .flatMap(topic -> topic.partitions().stream())
-                .anyMatch(partition -> partition.partitionMaxBytes() < MIB)) {
-            client.tag("partition-limit", request);
+        fetchWithLimits(request, client.version(ApiKeys.FETCH));
+    }
+
+    /** A partition with a small limit is first fetched alone. Both systems then return the batch that only Tidemark adds later. */
+    void fetchWithLimits(FetchRequestData request, short version) {
+        Map<String, String> firstBatches = new TreeMap<>();
+        for (FetchTopic topic : request.topics()) {
+            for (FetchPartition partition : topic.partitions()) {
+                if (partition.partitionMaxBytes() < MIB) {
+                    fetch(
+                            request.duplicate()
+                                    .setTopics(List.of(fetchTopic(client, topic.topic(), List.of(partition)))),
+                            version);
+                    String place = place(topic, partition, version);
+                    firstBatches.put(place, client.last().getOrDefault(place + "/records", "none"));
+                }
+            }
         }
-        if (request.topics().stream()
-                .flatMap(topic -> topic.partitions().stream())
-                .anyMatch(partition -> partition.lastFetchedEpoch() >= 0)) {
-            client.tag("replica-field", request);
-        }
-        fetch(request, client.version(ApiKeys.FETCH));
+        firstBatches.forEach(
+                (place, batch) -> client.expect("partition-limit", Map.of("partition", place, "first", batch)));
+        fetch(request, version);
+    }
+
+    private String place(FetchTopic topic, FetchPartition partition, short version) {
+        return client.place(
+                version < TOPIC_ID_VERSION ? topic.topic() : client.names.describe(topic.topicId()),
+                partition.partition());
     }
 
     /** Clients treat a null list of aborted transactions like an empty one. */
-    private FetchResponseData fetch(FetchRequestData request, short version) {
+    FetchResponseData fetch(FetchRequestData request, short version) {
+        for (FetchTopic topic : request.topics()) {
+            if (AclSteps.isHidden(client, topic.topic())) {
+                topic.partitions()
+                        .forEach(partition ->
+                                client.expect("hidden-topic", Map.of("partition", place(topic, partition, version))));
+            }
+        }
         return client.call(
                 request, version, response -> response.responses().forEach(topic -> topic.partitions().stream()
                         .filter(partition -> partition.abortedTransactions() == null)
@@ -314,6 +164,11 @@ final class DataSteps {
                     .setTopicId(client.names.id(topic))
                     .setPartitions(List.of(0))));
         }
+        if (AclSteps.isHidden(client, topic)) {
+            FetchTopic hidden = fetchTopic(client, topic, partitions);
+            partitions.forEach(
+                    partition -> client.expect("hidden-topic", Map.of("partition", place(hidden, partition, version))));
+        }
         fetch(next, version);
         fetch(new FetchRequestData().setSessionId(session).setSessionEpoch(-1), version);
         fetch(next, version);
@@ -341,7 +196,8 @@ final class DataSteps {
                         Long.MAX_VALUE);
                 if (time == ListOffsetsRequest.MAX_TIMESTAMP
                         && offset(client, topic, partition, ListOffsetsRequest.EARLIEST_TIMESTAMP) > 0) {
-                    client.tag("largest-after-deletion", time);
+                    observeLargest(topic, partition);
+                    time = ListOffsetsRequest.EARLIEST_TIMESTAMP;
                 }
                 partitions.add(new ListOffsetsPartition()
                         .setPartitionIndex(partition)
@@ -353,39 +209,78 @@ final class DataSteps {
             }
             request.topics().add(new ListOffsetsTopic().setName(topic).setPartitions(partitions));
         }
-        // Which of several batches has the largest append time depends on the broker's clock. Kafka merges repeated
-        // errors.
-        client.<ListOffsetsResponseData>call(
-                request, client.version(ApiKeys.LIST_OFFSETS), response -> response.topics()
-                        .forEach(topic ->
-                                topic
-                                        .setPartitions(topic.partitions().stream()
-                                                .distinct()
-                                                .toList())
-                                        .partitions()
-                                        .stream()
-                                        .filter(partition -> client.names
-                                                .describeTime(partition.timestamp())
-                                                .equals("now"))
-                                        .forEach(partition -> partition.setOffset(-1))));
+        listOffsets(client, request, client.version(ApiKeys.LIST_OFFSETS));
     }
 
-    /** An offset by time, or -1 after an error. It is not recorded. */
-    static long offset(Client client, String topic, int partition, long time) {
-        ListOffsetsResponseData response = client.ask(new ListOffsetsRequestData()
+    /** Which of several batches has the largest append time depends on the broker's clock. Kafka merges repeated errors. */
+    static void listOffsets(Client client, ListOffsetsRequestData request, short version) {
+        client.<ListOffsetsResponseData>call(request, version, response -> response.topics()
+                .forEach(topic ->
+                        topic
+                                .setPartitions(
+                                        topic.partitions().stream().distinct().toList())
+                                .partitions()
+                                .stream()
+                                .filter(partition -> client.names
+                                        .describeTime(partition.timestamp())
+                                        .equals("now"))
+                                .forEach(partition -> partition.setOffset(-1))));
+    }
+
+    /** After a deletion, compares the offset of the largest timestamp with the records that remain. */
+    void observeLargest(String topic, int partition) {
+        long start = offset(client, topic, partition, ListOffsetsRequest.EARLIEST_TIMESTAMP);
+        FetchResponseData fetched = client.ask(read(client, topic, partition, start));
+        long expected = -1;
+        long largestMs = Long.MIN_VALUE;
+        for (var record : records(fetched).records()) {
+            if (record.offset() >= start && record.timestamp() > largestMs) {
+                expected = record.offset();
+                largestMs = record.timestamp();
+            }
+        }
+        long found = offset(client, topic, partition, ListOffsetsRequest.MAX_TIMESTAMP);
+        client.expect("largest-after-deletion", Map.of("partition", client.place(topic, partition)));
+        client.observe(
+                client.place(topic, partition) + "/largest",
+                found == expected ? "remaining" : found >= 0 && found < start ? "deleted" : found);
+    }
+
+    static FetchRequestData read(Client client, String topic, int partition, long offset) {
+        FetchPartition wanted = new FetchPartition()
+                .setPartition(partition)
+                .setFetchOffset(offset)
+                .setPartitionMaxBytes(8 * MIB);
+        return new FetchRequestData().setTopics(List.of(fetchTopic(client, topic, List.of(wanted))));
+    }
+
+    static MemoryRecords records(FetchResponseData ofOnePartition) {
+        return (MemoryRecords)
+                ofOnePartition.responses().get(0).partitions().get(0).records();
+    }
+
+    static ListOffsetsRequestData offsetRequest(String topic, int partition, long time) {
+        return new ListOffsetsRequestData()
                 .setReplicaId(-1)
                 .setTopics(List.of(new ListOffsetsTopic()
                         .setName(topic)
                         .setPartitions(List.of(new ListOffsetsPartition()
                                 .setPartitionIndex(partition)
-                                .setTimestamp(time))))));
+                                .setTimestamp(time)))));
+    }
+
+    /** An offset by time, or -1 after an error. It is not recorded. */
+    static long offset(Client client, String topic, int partition, long time) {
+        ListOffsetsResponseData response = client.ask(offsetRequest(topic, partition, time));
         return response.topics().isEmpty()
                 ? -1
                 : response.topics().get(0).partitions().get(0).offset();
     }
 
     void epochEnd(Dice dice) {
-        AclSteps.tagClusterGrant(client, AclOperation.CLUSTER_ACTION, "cluster-action");
+        if (AclSteps.hasClusterGrant(client, AclOperation.CLUSTER_ACTION)) {
+            return;
+        }
         OffsetForLeaderEpochRequestData request = new OffsetForLeaderEpochRequestData().setReplicaId(-1);
         request.topics()
                 .add(new OffsetForLeaderTopic()
@@ -408,39 +303,6 @@ final class DataSteps {
                             .setPartitionIndexes(dice.few(client::partition)));
         }
         client.call(request);
-    }
-
-    /** Counts the producers whose last batch has no timestamp. Kafka takes them for expired when it restarts. */
-    long untimedProducers(List<MetadataResponseTopic> topics) {
-        return producers(topics, (topic, partition) -> true)
-                .filter(producer -> producer.lastTimestamp() == RecordBatch.NO_TIMESTAMP)
-                .count();
-    }
-
-    /**
-     * Counts the producers of partitions whose records have all been deleted. When Kafka restarts, it discards a snapshot of
-     * producers that is not beyond the log start, and has no batches to rebuild it from.
-     */
-    long producersOfEmptiedLogs(List<MetadataResponseTopic> topics) {
-        return producers(
-                        topics,
-                        (topic, partition) -> offset(client, topic, partition, ListOffsetsRequest.EARLIEST_TIMESTAMP)
-                                == offset(client, topic, partition, ListOffsetsRequest.LATEST_TIMESTAMP))
-                .count();
-    }
-
-    private Stream<ProducerState> producers(List<MetadataResponseTopic> topics, BiPredicate<String, Integer> isWanted) {
-        var request = new DescribeProducersRequestData();
-        topics.forEach(topic -> request.topics()
-                .add(new DescribeProducersRequestData.TopicRequest()
-                        .setName(topic.name())
-                        .setPartitionIndexes(topic.partitions().stream()
-                                .map(each -> each.partitionIndex())
-                                .filter(partition -> isWanted.test(topic.name(), partition))
-                                .toList())));
-        return client.<DescribeProducersResponseData>ask(request).topics().stream()
-                .flatMap(topic -> topic.partitions().stream())
-                .flatMap(partition -> partition.activeProducers().stream());
     }
 
     void deleteRecords(Dice dice) {

@@ -11,10 +11,16 @@ import org.jspecify.annotations.Nullable;
 final class Dice {
     private static final int ODD_ONE_IN = 30;
 
+    private final long seed;
     private final SplittableRandom random;
 
     Dice(long seed) {
+        this.seed = seed;
         random = new SplittableRandom(seed);
+    }
+
+    int seed() {
+        return (int) seed;
     }
 
     int below(int bound) {
@@ -32,6 +38,10 @@ final class Dice {
     @SafeVarargs
     final <T> T any(T... values) {
         return values[below(values.length)];
+    }
+
+    <T> T anyOf(List<T> values) {
+        return values.get(below(values.size()));
     }
 
     /** The usual value, or occasionally one of the odd ones. */

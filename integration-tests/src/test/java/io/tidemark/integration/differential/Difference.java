@@ -2,10 +2,13 @@
 package io.tidemark.integration.differential;
 
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -21,51 +24,87 @@ record Difference(Exchange kafka, Exchange tidemark) {
      * The outcome of a sequence.
      *
      * @param compared Kafka's side of the exchanges that were compared
-     * @param unlisted the differences that are not allowed
+     * @param differences the responses that differ, allowed or not
      * @param divergedAt the step after which the brokers may be in different states, which ends the sequence; null if none
+     * @param lateSteps the steps that were compared only in part, because the machine could not keep their schedule
      */
     record Result(
             List<Exchange> compared,
-            List<Difference> unlisted,
-            @Nullable Step divergedAt) {
+            List<Difference> differences,
+            @Nullable Step divergedAt,
+            int lateSteps) {
+        List<Difference> unlisted() {
+            return differences.stream()
+                    .filter(each -> !each.unlistedLines().isEmpty())
+                    .toList();
+        }
+
+        /** In a step with a state of its own, what led to the difference is all in that step. */
+        String report(Difference difference) {
+            if (!difference.kafka.step().kind().isIsolated()) {
+                return difference.toString();
+            }
+            return compared.stream()
+                    .filter(exchange -> exchange.step().equals(difference.kafka.step()))
+                    .map(exchange ->
+                            "\n    %s %.60s %.200s".formatted(exchange.label(), exchange.request(), exchange.fields()))
+                    .collect(Collectors.joining("", difference + "\n  in Kafka:", ""));
+        }
+
+        Set<Rule> usedRules() {
+            return differences.stream().flatMap(Difference::usedRules).collect(Collectors.toSet());
+        }
+
         Set<String> labels() {
             return compared.stream().map(Exchange::label).collect(Collectors.toSet());
         }
 
         long requests() {
             return compared.stream()
-                    .filter(exchange -> !exchange.api().equals("Observed"))
+                    .filter(exchange -> !exchange.api().equals(Exchange.OBSERVED))
                     .count();
         }
     }
 
+    /** Tidemark's run of a step is given Kafka's, so that it knows what to wait for. */
     static Result compare(
-            List<Step> steps, Function<Step, List<Exchange>> kafka, Function<Step, List<Exchange>> tidemark) {
+            Stream<Step> steps,
+            Function<Step, List<Exchange>> kafka,
+            BiFunction<Step, List<Exchange>, List<Exchange>> tidemark) {
         List<Exchange> compared = new ArrayList<>();
-        List<Difference> unlisted = new ArrayList<>();
-        for (Step step : steps) {
+        List<Difference> differences = new ArrayList<>();
+        int lateSteps = 0;
+        for (Iterator<Step> next = steps.iterator(); next.hasNext(); ) {
+            Step step = next.next();
             List<Exchange> expected = kafka.apply(step);
-            List<Exchange> actual = tidemark.apply(step);
-            Exchange none = new Exchange(step, "Nothing", List.of(), "", new TreeMap<>());
+            List<Exchange> actual = tidemark.apply(step, expected);
+            Exchange none = new Exchange(step, "Nothing", new TreeMap<>());
             for (int i = 0; i < Math.max(expected.size(), actual.size()); i++) {
                 Difference difference = new Difference(
                         i < expected.size() ? expected.get(i) : none, i < actual.size() ? actual.get(i) : none);
-                compared.add(difference.kafka);
-                if (!difference.unlistedLines().isEmpty()) {
-                    unlisted.add(difference);
+                if (difference.kafka.fields().containsKey(Client.LATE)
+                        || difference.tidemark.fields().containsKey(Client.LATE)) {
+                    lateSteps++;
+                    break;
                 }
-                if (difference.diverges()) {
-                    return new Result(compared, unlisted, step);
+                compared.add(difference.kafka);
+                if (!difference.lines().isEmpty()) {
+                    differences.add(difference);
+                    if (step.kind().isIsolated() && !difference.unlistedLines().isEmpty()) {
+                        break;
+                    } else if (difference.diverges()) {
+                        return new Result(compared, differences, step, lateSteps);
+                    }
                 }
             }
         }
-        return new Result(compared, unlisted, null);
+        return new Result(compared, differences, null, lateSteps);
     }
 
     private boolean diverges() {
         if (!kafka.label().equals(tidemark.label())) {
             return true;
-        } else if (kafka.fields().equals(tidemark.fields()) || tidemark.tags().contains(Client.UNDONE)) {
+        } else if (tidemark.tags().contains(Client.UNDONE)) {
             return false;
         }
         boolean bothFailed = paths().stream()
@@ -80,17 +119,20 @@ record Difference(Exchange kafka, Exchange tidemark) {
         return error != null && !error.equals("MEMBER_ID_REQUIRED");
     }
 
-    /** The paths whose values differ. A different error explains all other differences at and below its place. */
+    /** The paths whose values differ. Those at and below the place of a different error are part of that difference. */
     private List<String> paths() {
         List<String> paths = Stream.concat(kafka.fields().keySet().stream(), tidemark.fields().keySet().stream())
                 .distinct()
-                .filter(path -> !path.endsWith("/") || !(has(kafka, path) && has(tidemark, path)))
+                .filter(path -> !path.endsWith("/")
+                        || (kafka.fields().containsKey(path)
+                                && tidemark.fields().containsKey(path))
+                        || !(has(kafka, path) && has(tidemark, path)))
                 .filter(path -> !Objects.equals(
                         kafka.fields().get(path), tidemark.fields().get(path)))
                 .toList();
         List<String> failed = paths.stream()
                 .filter(path -> path.endsWith("errorCode"))
-                .map(path -> path.substring(0, path.lastIndexOf('/') + 1))
+                .map(Difference::place)
                 .toList();
         return paths.stream()
                 .filter(path ->
@@ -98,23 +140,53 @@ record Difference(Exchange kafka, Exchange tidemark) {
                 .toList();
     }
 
+    private static String place(String path) {
+        return path.substring(0, path.lastIndexOf('/') + 1);
+    }
+
     private static boolean has(Exchange exchange, String element) {
         return exchange.fields().keySet().stream().anyMatch(path -> path.startsWith(element));
     }
 
-    /** Lines such as {@code Produce v9 [checksum] a/0/errorCode: CORRUPT_MESSAGE -> INVALID_RECORD}, with Kafka's value first. */
-    List<String> unlistedLines() {
+    /** Lines such as {@code a/0/errorCode: CORRUPT_MESSAGE -> INVALID_RECORD}, with Kafka's value first. */
+    private List<String> lines() {
         if (!kafka.label().equals(tidemark.label())) {
-            return List.of(kafka.label() + " " + kafka.fields() + " -> " + tidemark.label() + " " + tidemark.fields());
-        }
-        if (kafka.fields().equals(tidemark.fields())) {
+            return List.of(kafka.fields() + " -> " + tidemark.label() + " " + tidemark.fields());
+        } else if (kafka.fields().equals(tidemark.fields())) {
             return List.of();
         }
         return paths().stream()
-                .map(path -> kafka.label() + " " + tidemark.tags() + " " + path + ": "
-                        + kafka.fields().getOrDefault(path, "none") + " -> "
-                        + tidemark.fields().getOrDefault(path, "none"))
-                .filter(line -> !Allowed.covers(line))
+                .map(path -> path + ": "
+                        + (path.endsWith("errorCode")
+                                ? kafka.fields().getOrDefault(path, "success") + " -> "
+                                        + outcome(tidemark.fields(), place(path))
+                                : kafka.fields().getOrDefault(path, "none") + " -> "
+                                        + tidemark.fields().getOrDefault(path, "none")))
+                .toList();
+    }
+
+    /** An error code with all values at and below its place, such as {@code success(baseOffset=3,logStartOffset=0)}. */
+    static String outcome(SortedMap<String, String> fields, String place) {
+        String values = fields.entrySet().stream()
+                .filter(field ->
+                        field.getKey().startsWith(place) && !field.getKey().equals(place + "errorCode"))
+                .map(field -> field.getKey().substring(place.length()) + "=" + field.getValue())
+                .collect(Collectors.joining(","));
+        return fields.getOrDefault(place + "errorCode", "success") + (values.isEmpty() ? "" : "(" + values + ")");
+    }
+
+    private Stream<Rule> usedRules() {
+        return lines().stream().flatMap(this::rulesFor);
+    }
+
+    private Stream<Rule> rulesFor(String line) {
+        return Allowed.RULES.stream().filter(rule -> rule.allows(tidemark, line));
+    }
+
+    List<String> unlistedLines() {
+        return lines().stream()
+                .filter(line -> rulesFor(line).findAny().isEmpty())
+                .map(line -> kafka.label() + " " + tidemark.tags() + " " + line)
                 .toList();
     }
 
@@ -122,7 +194,7 @@ record Difference(Exchange kafka, Exchange tidemark) {
     String signature() {
         return unlistedLines()
                         .get(0)
-                        .replaceFirst(" v\\d+ \\[.*?] (\\S*/)?", " ")
+                        .replaceFirst("( v\\d+)? \\[.*?] (\\S*/)?", " ")
                         .replaceAll("#\\p{XDigit}+|\\d+", "")
                 + (tidemark.tags().contains(Client.AS_USER) ? " as user" : "");
     }
@@ -130,6 +202,7 @@ record Difference(Exchange kafka, Exchange tidemark) {
     @Override
     public String toString() {
         return String.join("\n", unlistedLines()) + "\n  in " + tidemark.step() + ": "
-                + "%.1200s".formatted(tidemark.request());
+                + "%.1200s".formatted(tidemark.request())
+                + (tidemark.cases().isEmpty() ? "" : "\n  with " + tidemark.cases());
     }
 }

@@ -159,6 +159,10 @@ final class Fields {
         return keys.isEmpty() ? list : String.join(",", keys);
     }
 
+    static String text(Object value, Names names) {
+        return new Fields(names).text(value);
+    }
+
     private String text(@Nullable Object value) {
         if (value instanceof Uuid id) {
             return names.describe(id);

@@ -2,6 +2,7 @@
 package io.tidemark.integration.differential;
 
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
@@ -169,11 +170,14 @@ final class GroupSteps {
 
     void describe(Dice dice) {
         List<String> groups = dice.few(() -> anyGroup(dice));
+        groups.forEach(group ->
+                client.expect("group-operations", Map.of("group", group.isEmpty() ? "groups" : client.text(group))));
         if (dice.oneIn(2)) {
             client.call(
                     new DescribeGroupsRequestData().setGroups(groups).setIncludeAuthorizedOperations(dice.oneIn(4)));
             return;
         }
+        expectHiddenSubscriptions(client, groups);
         // Which member gets which partition is the assignor's choice, and when is the coordinator's. ConsumerSteps
         // checks both.
         client.<ConsumerGroupDescribeResponseData>call(
@@ -189,7 +193,26 @@ final class GroupSteps {
                         })));
     }
 
-    private static String consumerState(String state) {
+    /** Declares the members that subscribe to topics which the caller may not describe. */
+    static void expectHiddenSubscriptions(Client client, List<String> groups) {
+        if (!client.hasTag(Client.AS_USER)) {
+            return;
+        }
+        ConsumerGroupDescribeResponseData all = client.ask(new ConsumerGroupDescribeRequestData().setGroupIds(groups));
+        all.groups().forEach(group -> group.members().forEach(member -> {
+            List<String> visible = member.subscribedTopicNames().stream()
+                    .filter(topic -> !AclSteps.isHidden(client, topic))
+                    .toList();
+            client.expect(
+                    "hidden-subscription",
+                    Map.of(
+                            "member", client.text(group.groupId() + "/" + member.memberId()),
+                            "all", Fields.text(member.subscribedTopicNames(), client.names),
+                            "visible", visible.isEmpty() ? "none" : Fields.text(visible, client.names)));
+        }));
+    }
+
+    static String consumerState(String state) {
         return state.equals("Assigning") || state.equals("Reconciling") ? "Stable" : state;
     }
 
@@ -211,7 +234,7 @@ final class GroupSteps {
 
     void list(Dice dice) {
         if (client.hasTag(Client.AS_USER) && mayDescribeCluster()) {
-            client.tag("describes-cluster", dice);
+            return; // Only Kafka then lists all groups.
         }
         ListGroupsRequestData request = new ListGroupsRequestData();
         if (dice.oneIn(3)) {
@@ -221,7 +244,10 @@ final class GroupSteps {
             request.setTypesFilter(List.of(dice.any("classic", "Consumer", "share", "other")));
         }
         client.<ListGroupsResponseData>call(request, client.version(ApiKeys.LIST_GROUPS), response -> {
-            response.groups().removeIf(group -> !client.ownsGroup(group.groupId()));
+            // A story's group can outlast it by a rebalance.
+            response.groups()
+                    .removeIf(group -> !client.ownsGroup(group.groupId())
+                            || group.groupId().contains(Story.PREFIX));
             response.groups().forEach(group -> group.setGroupState(consumerState(group.groupState())));
         });
     }

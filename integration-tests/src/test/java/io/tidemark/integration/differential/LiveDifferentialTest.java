@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.integration.kafka.InvalidIdRequest;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +34,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class LiveDifferentialTest {
     private static final int STEPS = 600;
     private static final int CONCURRENT_SEQUENCES = Integer.getInteger("differential.sequences", 12);
-    private static final int SAMPLE_REQUESTS = 1_500;
+
     private static final String KINDS = System.getProperty("differential.kinds", ".*");
 
     private Pair pair;
@@ -58,25 +57,21 @@ class LiveDifferentialTest {
     @Test
     void generatedSequencesShowNoUnlistedDifference() {
         long firstSeed = Long.getLong("differential.seed", System.currentTimeMillis());
-        Instant end = Instant.now().plusSeconds(Integer.getInteger("differential.seconds", Integer.MAX_VALUE));
+
         Map<String, Finding> findings = new TreeMap<>();
-        Set<String> covered = new TreeSet<>();
         long compared = 0;
-        for (int round = 0;
-                compared < Long.getLong("differential.requests", 50_000)
-                        && Instant.now().isBefore(end);
-                round++) {
+        for (int round = 0; compared < Long.getLong("differential.requests", 50_000) && !pair.isOutOfTime(); round++) {
             long seed = firstSeed + (long) round * CONCURRENT_SEQUENCES;
             List<List<Step>> sequences = sequences(seed, round);
             List<Difference.Result> results = pair.compareAll(sequences);
             for (int i = 0; i < results.size(); i++) {
                 compared += results.get(i).requests();
-                covered.addAll(results.get(i).labels());
+
                 for (Difference difference : results.get(i).unlisted()) {
                     if (findings.putIfAbsent(
                                     difference.signature(), new Finding(difference, seed + i, sequences.get(i)))
                             == null) {
-                        System.out.println(difference + "\n  seed " + (seed + i));
+                        System.out.println(results.get(i).report(difference) + "\n  seed " + (seed + i));
                     }
                 }
             }
@@ -85,11 +80,20 @@ class LiveDifferentialTest {
                 + " kinds of unlisted differences");
         assertThat(findings.values().stream().map(this::report)).isEmpty();
         assertThat(pair.faults()).isEmpty();
-        if (KINDS.equals(".*")) {
-            assertThat(pair.versions.notAmong(covered))
-                    .as("advertised but not compared")
-                    .isEmpty();
-        }
+    }
+
+    /** The sample's steps are fixed, so what they cover does not depend on the seed or the length of a run. */
+    @Test
+    void theSampleComparesEveryVersionAndMeetsEveryAllowedDifference() throws IOException {
+        Recording.assertComplete(pair.compareAll(sample()), pair.versions);
+    }
+
+    @Test
+    void everyFlawIsTreatedAsListedWithEveryCodec() {
+        Difference.Result result = pair.compare(IntStream.range(0, 4)
+                .mapToObj(seed -> new Step(Step.Kind.FLAWED_BATCHES, seed))
+                .toList());
+        assertThat(result.unlisted()).isEmpty();
     }
 
     private static List<List<Step>> sequences(long seed, int round) {
@@ -105,6 +109,10 @@ class LiveDifferentialTest {
 
     private String report(Finding finding) {
         Difference difference = finding.difference();
+        if (difference.kafka().step().kind().isIsolated()) {
+            return difference + "\n  seed " + finding.seed() + ", steps "
+                    + List.of(difference.kafka().step());
+        }
         List<Step> shortest = Shrinker.shrink(
                 finding.steps()
                         .subList(
@@ -113,61 +121,6 @@ class LiveDifferentialTest {
                 fewer -> pair.compare(fewer).unlisted().stream()
                         .anyMatch(found -> found.signature().equals(difference.signature())));
         return difference + "\n  seed " + finding.seed() + ", steps " + shortest;
-    }
-
-    /** Kafka creates the group although it refuses the commit, and lists it after the second step writes to another group. */
-    @Test
-    void aRefusedCommitWithALongGroupIdLeavesNoGroupForLaterSteps() {
-        Difference.Result result = pair.compare(Stream.of("COMMIT:351622", "TXN_OFFSETS:516436", "LIST_GROUPS:593258")
-                .map(Step::parse)
-                .toList());
-
-        Exchange commit = result.compared().get(0);
-        assertThat(commit.tags()).contains("long-id");
-        assertThat(commit.fields().values()).containsExactly("OFFSET_METADATA_TOO_LARGE");
-        Exchange list = result.compared().get(result.compared().size() - 1);
-        assertThat(list.fields()).containsOnlyKeys("txn/groupState", "txn/groupType");
-        assertThat(result.unlisted()).isEmpty();
-    }
-
-    /** With acks=0, another partition's error closes both connections, so only the log end shows the listed refusal. */
-    @Test
-    void aRefusedAppendTimeIsRecognizedWithoutAResponse() {
-        List<Step> steps = Stream.of("PRODUCE:566596", "PRODUCE:707825", "PRODUCE:261850")
-                .map(Step::parse)
-                .toList();
-        Difference.Result result = pair.compare(steps);
-
-        Exchange last = result.compared().get(result.compared().size() - 1);
-        // This is the exchange with Kafka, which stores the batch. The listed difference needs the tag from Tidemark.
-        assertThat(last.tags()).contains("append-time").doesNotContain("append-time-in-0", "append-time-in-1");
-        assertThat(last.fields()).containsOnlyKeys("end-of-0");
-        assertThat(result.divergedAt()).isEqualTo(steps.get(2));
-        assertThat(result.unlisted()).isEmpty();
-    }
-
-    /** Tidemark cannot compare a batch with a deleted original. Kafka never compares, but forgets the batch in a restart. */
-    @Test
-    void reusedSequencesOfADeletedBatchDifferOnlyAfterARestart() {
-        String deleted = "PRODUCE:683052 PRODUCE:281878 DELETE_RECORDS:279167 PRODUCE:939779";
-        String kept = "PRODUCE:683052 PRODUCE:281878 PRODUCE:939779";
-
-        assertThat(lastOfKafka(deleted + " PRODUCE:969205").fields()).doesNotContainKey("a/1/errorCode");
-        Exchange forgotten = lastOfKafka(deleted + " RESTART:355567 PRODUCE:969205");
-        assertThat(forgotten.tags()).contains("original-deleted-in-1");
-        assertThat(forgotten.fields()).containsEntry("a/1/errorCode", "OUT_OF_ORDER_SEQUENCE_NUMBER");
-        Exchange refusedByBoth = lastOfKafka(kept + " RESTART:355567 PRODUCE:969205");
-        assertThat(refusedByBoth.tags()).contains("reused-sequences").doesNotContain("original-deleted-in-1");
-        assertThat(refusedByBoth.fields()).containsEntry("a/1/errorCode", "OUT_OF_ORDER_SEQUENCE_NUMBER");
-    }
-
-    /** Requires that all steps run without an unlisted difference. */
-    private Exchange lastOfKafka(String steps) {
-        Difference.Result result =
-                pair.compare(Stream.of(steps.split(" ", -1)).map(Step::parse).toList());
-        assertThat(result.unlisted()).isEmpty();
-        assertThat(result.divergedAt()).isNull();
-        return result.compared().get(result.compared().size() - 1);
     }
 
     @Test
@@ -183,42 +136,80 @@ class LiveDifferentialTest {
     @Test
     @EnabledIfSystemProperty(named = "differential.steps", matches = ".+")
     void theGivenStepsShowNoUnlistedDifference() {
-        List<Step> steps = Stream.of(System.getProperty("differential.steps").split(", ?", -1))
-                .map(Step::parse)
-                .toList();
-        Difference.Result result = pair.compare(steps);
-        result.compared()
-                .forEach(exchange ->
-                        System.out.println(exchange.label() + " " + exchange.request() + "\n  " + exchange.fields()));
-        assertThat(result.unlisted()).isEmpty();
+        List<Difference.Result> results = pair.compareAll(givenSequences());
+        for (Difference.Result result : results) {
+            if (results.size() == 1) {
+                result.compared()
+                        .forEach(exchange -> System.out.println(
+                                exchange.label() + " " + exchange.request() + "\n  " + exchange.fields()));
+            }
+            result.unlisted().forEach(difference -> System.out.println(result.report(difference)));
+            System.out.println("Compared " + result.requests() + " requests");
+        }
+        assertThat(results).flatExtracting(Difference.Result::unlisted).isEmpty();
     }
 
-    /** Whole sequences, and then only the steps that add an API version. */
+    /** Runs the sample's steps again with the given ones, and adds steps for the API versions that these do not reach. */
     @Test
     @EnabledIfSystemProperty(named = "golden.rewrite", matches = "true")
     void recordsTheSampleOfTheGate() throws IOException {
-        List<Recording.Sequence> sequences = new ArrayList<>();
+        List<Difference.Result> results = new ArrayList<>(pair.compareAll(
+                Stream.concat(sample().stream(), givenSequences().stream()).toList()));
+        results.forEach(
+                result -> result.unlisted().forEach(difference -> System.out.println(result.report(difference))));
         Set<String> covered = new TreeSet<>();
-        long requests = 0;
-        for (int seed = 0; !pair.versions.notAmong(covered).isEmpty(); seed++) {
-            assertThat(seed)
-                    .as("sequences without %s", pair.versions.notAmong(covered))
-                    .isLessThan(200);
-            Difference.Result result = pair.compare(Step.generate(seed, STEPS, false, seed == 0));
-            if (requests >= SAMPLE_REQUESTS) {
-                Set<String> seen = new TreeSet<>(covered);
-                result = pair.compare(result.compared().stream()
-                        .filter(exchange -> seen.add(exchange.label()))
-                        .map(Exchange::step)
-                        .distinct()
-                        .toList());
-            }
-            assertThat(result.unlisted()).isEmpty();
+        results.forEach(result -> covered.addAll(result.labels()));
+        Recording.of(pair.versions, results).write();
+        for (int seed = 0; seed < 50 && !pair.versions.notAmong(covered).isEmpty(); seed++) {
+            System.out.println("Looking for " + pair.versions.notAmong(covered));
+            Set<String> seen = new TreeSet<>(covered);
+            Difference.Result result = pair.compare(
+                    pair.compare(stepsFor(pair.versions.notAmong(covered).keySet(), results, seed)).compared().stream()
+                            .filter(exchange -> seen.add(exchange.label()))
+                            .map(Exchange::step)
+                            .distinct()
+                            .toList());
             if (covered.addAll(result.labels())) {
-                requests += result.requests();
-                sequences.add(new Recording.Sequence(result.compared()));
+                results.add(result);
+                Recording.of(pair.versions, results).write();
             }
         }
-        new Recording(pair.versions, sequences).write();
+        Recording.assertComplete(results, pair.versions);
+    }
+
+    /** Steps of the kinds that have sent these APIs, or of all kinds if there is none. */
+    private static List<Step> stepsFor(Set<String> apis, List<Difference.Result> results, int seed) {
+        List<Step.Kind> kinds = results.stream()
+                .flatMap(result -> result.compared().stream())
+                .filter(exchange -> apis.contains(exchange.api()))
+                .map(exchange -> exchange.step().kind())
+                .filter(kind -> kind.compareTo(Step.Kind.RECORDS) < 0)
+                .distinct()
+                .toList();
+        return kinds.isEmpty()
+                ? Step.generate(seed, STEPS, false, false)
+                : kinds.stream()
+                        .flatMap(kind -> IntStream.range(0, 12).mapToObj(i -> new Step(kind, 12 * seed + i)))
+                        .toList();
+    }
+
+    private static List<List<Step>> sample() throws IOException {
+        return Recording.read().sequences().stream()
+                .map(Recording.Sequence::steps)
+                .toList();
+    }
+
+    /** Slashes separate sequences, and a number stands for the sequence of that seed. */
+    private static List<List<Step>> givenSequences() {
+        return Stream.of(System.getProperty("differential.steps", "").split("/", -1))
+                .filter(steps -> !steps.isEmpty())
+                .map(steps -> steps.matches("\\d+")
+                        ? Step.generate(Long.parseLong(steps), STEPS, false, false)
+                        : parse(steps))
+                .toList();
+    }
+
+    private static List<Step> parse(String steps) {
+        return Stream.of(steps.strip().split(",?\\s+|,", -1)).map(Step::parse).toList();
     }
 }

@@ -44,6 +44,10 @@ final class Names {
         return ids.getOrDefault(topic, new Uuid(7, withoutPrefix(topic).hashCode()));
     }
 
+    String topicOf(Uuid id) {
+        return of(describe(id).substring(1));
+    }
+
     String describe(Uuid id) {
         return aliases.getOrDefault(id, "@unknown");
     }

@@ -8,6 +8,7 @@ import io.tidemark.metadata.ratis.FreePorts;
 import io.tidemark.testkit.EmbeddedCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,11 @@ final class Pair implements AutoCloseable {
             "log.segment.delete.delay.ms=1000",
             "log.index.size.max.bytes=65536",
             "group.consumer.assignment.interval.ms=0",
+            "group.consumer.assignor.offload.enable=false",
             "group.coordinator.append.linger.ms=0",
+            // So that a request is handled before a later one on another connection.
+            "num.network.threads=1",
+            "num.io.threads=1",
             "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
             "listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config=" + ScramLoginModule.class.getName()
                     + " required;",
@@ -40,6 +45,7 @@ final class Pair implements AutoCloseable {
     private final EmbeddedCluster cluster;
     private final Broker kafka;
     private final Broker tidemark;
+    private final Instant end;
 
     /** {@code settings} apply to both systems, and {@code kafkaOnly} has further lines for Kafka. */
     Pair(Path directory, Map<String, String> settings, List<String> kafkaOnly)
@@ -63,10 +69,16 @@ final class Pair implements AutoCloseable {
         }
         tidemark = Broker.of(cluster);
         versions = Versions.advertisedBy(tidemark.address());
+        end = Instant.now().plusSeconds(Integer.getInteger("differential.seconds", Integer.MAX_VALUE));
+    }
+
+    /** Whether {@code differential.seconds} have passed. Sequences that run together then start no further step. */
+    boolean isOutOfTime() {
+        return Instant.now().isAfter(end);
     }
 
     Difference.Result compare(List<Step> steps) {
-        return compare(steps, kafka, tidemark);
+        return compare(steps.stream(), kafka, tidemark);
     }
 
     /** Runs the sequences at the same time. Their restarts wait for each other, and become one restart of each broker. */
@@ -78,7 +90,7 @@ final class Pair implements AutoCloseable {
                         () -> {
                             try {
                                 return compare(
-                                        steps,
+                                        steps.stream().takeWhile(step -> !isOutOfTime()),
                                         kafka.restartedBy(kafkaRestart::arriveAndAwaitAdvance),
                                         tidemark.restartedBy(tidemarkRestart::arriveAndAwaitAdvance));
                             } finally {
@@ -103,10 +115,10 @@ final class Pair implements AutoCloseable {
         };
     }
 
-    private Difference.Result compare(List<Step> steps, Broker reference, Broker subject) {
+    private Difference.Result compare(Stream<Step> steps, Broker reference, Broker subject) {
         try (Run expected = new Run(reference, versions);
                 Run actual = new Run(subject, versions)) {
-            return Difference.compare(steps, expected::apply, actual::apply);
+            return Difference.compare(steps, step -> expected.apply(step, List.of()), actual::apply);
         }
     }
 
@@ -116,7 +128,13 @@ final class Pair implements AutoCloseable {
 
     @Override
     public void close() {
-        process.close();
-        cluster.close();
+        try (process;
+                cluster) {
+            if (Boolean.getBoolean("differential.coverage")) {
+                process.stop(); // A killed process writes no coverage data.
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

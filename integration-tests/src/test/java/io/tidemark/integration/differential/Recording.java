@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.integration.differential;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,11 +33,27 @@ record Recording(Versions versions, List<Sequence> sequences) {
         }
     }
 
-    Set<String> labels() {
-        return sequences.stream()
-                .flatMap(sequence -> sequence.responses.stream())
-                .map(Exchange::label)
-                .collect(Collectors.toSet());
+    /** Requires that the results of the sample have only allowed differences, all of those, and every advertised version. */
+    static void assertComplete(List<Difference.Result> results, Versions advertised) {
+        assertThat(results.stream().flatMap(result -> result.unlisted().stream()))
+                .as("if the generator has changed, record the sample again")
+                .isEmpty();
+        Set<Rule> used =
+                results.stream().flatMap(result -> result.usedRules().stream()).collect(Collectors.toSet());
+        assertThat(Allowed.RULES.stream().filter(rule -> !used.contains(rule)))
+                .as("allowed but never met; delete the line, or provoke it in a step of the sample")
+                .isEmpty();
+        assertThat(advertised.notAmong(results.stream()
+                        .flatMap(result -> result.labels().stream())
+                        .collect(Collectors.toSet())))
+                .as("advertised but not compared; extend the generator and record the sample again")
+                .isEmpty();
+    }
+
+    static Recording of(Versions versions, List<Difference.Result> results) {
+        return new Recording(
+                versions,
+                results.stream().map(result -> new Sequence(result.compared())).toList());
     }
 
     static Recording read() throws IOException {
@@ -60,7 +78,7 @@ record Recording(Versions versions, List<Sequence> sequences) {
             fields.put(path, field[1]);
             place = place(path);
         }
-        return new Exchange(Step.parse(columns[0]), columns[1], List.of(), "", fields);
+        return new Exchange(Step.parse(columns[0]), columns[1], fields);
     }
 
     private static String format(Exchange exchange) {

@@ -8,6 +8,12 @@ import java.util.stream.Stream;
 final class Run implements AutoCloseable {
     final TopicSteps topics;
     final DataSteps data;
+    final ProduceSteps producers;
+    final RecordSteps records;
+    final FlawedBatches flawed;
+    final StorySteps stories;
+    final KnownDifferences known;
+    final KnownAdminDifferences knownAdmin;
     final AdminSteps admin;
     final GroupSteps groups;
     final ClassicSteps classic;
@@ -26,6 +32,10 @@ final class Run implements AutoCloseable {
         client = new Client(broker, versions);
         topics = new TopicSteps(client);
         data = new DataSteps(client);
+        producers = new ProduceSteps(client);
+        records = new RecordSteps(client, topics);
+        flawed = new FlawedBatches(client, topics);
+        stories = new StorySteps(client, topics);
         admin = new AdminSteps(client, topics);
         groups = new GroupSteps(client);
         classic = new ClassicSteps(client, groups);
@@ -37,15 +47,17 @@ final class Run implements AutoCloseable {
         users = new UserSteps(client, topics);
         transactions = new TransactionSteps(client, topics);
         isolation = new IsolationSteps(client, transactions);
+        known = new KnownDifferences(client, topics, data, producers);
+        knownAdmin = new KnownAdminDifferences(client, topics, acls, users);
         groups.awaitCoordinator();
         users.addPermanentUser();
         topics.setUp();
     }
 
     /** Runs a step and returns its requests with their responses. */
-    List<Exchange> apply(Step step) {
+    List<Exchange> apply(Step step, List<Exchange> reference) {
         try {
-            step.kind().apply(this, client.begin(step));
+            step.kind().apply(this, client.begin(step, reference));
             if (step.kind().mayLeaveEmptyGroup()) {
                 groups.removeUnused();
             }
@@ -80,25 +92,16 @@ final class Run implements AutoCloseable {
     }
 
     void restart() {
-        long untimed = data.untimedProducers(topics.describeAll());
-        long emptied = data.producersOfEmptiedLogs(topics.describeAll());
+        Runnable compareProducers = producers.beforeRestart(topics.describeAll());
         client.broker.restart().run();
-        data.onRestart();
+
         users.onRestart();
         client.close();
         classic.onRestart();
         groups.awaitCoordinator();
         topics.awaitChanges();
         users.addPermanentUser();
-        if (untimed > 0) {
-            client.observe(
-                    "untimed-producers", data.untimedProducers(topics.describeAll()) == untimed ? "kept" : "forgotten");
-        }
-        if (emptied > 0) {
-            client.observe(
-                    "producers-of-emptied-logs",
-                    data.producersOfEmptiedLogs(topics.describeAll()) == emptied ? "kept" : "forgotten");
-        }
+        compareProducers.run();
         client.observe("restart", "done");
     }
 }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 record Step(Kind kind, int seed) {
     /** The actions, with their share of the generated steps. Those with -1 are added by name. */
     enum Kind {
-        PRODUCE(120, run -> run.data::produce),
+        PRODUCE(120, run -> run.producers::produce),
         FETCH(72, run -> run.data::fetch),
         FETCH_SESSION(6, run -> run.data::fetchInSession),
         LIST_OFFSETS(40, run -> run.data::listOffsets),
@@ -50,7 +50,7 @@ record Step(Kind kind, int seed) {
         CONSUMER_LEAVE(3, run -> run.consumers::leave),
         CONSUMER_REQUEST(12, run -> run.consumers::probe),
         MIGRATION(1, run -> run.migration::migrate),
-        PRODUCE_WITHOUT_ID(3, run -> run.data::produceWithoutId),
+        PRODUCE_WITHOUT_ID(3, run -> run.producers::produceWithoutId),
         TXN_INIT(5, run -> run.transactions::init),
         TXN_PRODUCE(30, run -> run.transactions::produce),
         TXN_PRODUCE_PLAIN(3, run -> run.transactions::producePlain),
@@ -60,6 +60,19 @@ record Step(Kind kind, int seed) {
         TXN_LIST_OFFSETS(6, run -> run.isolation::listOffsets),
         TXN_FETCH_OFFSETS(8, run -> run.isolation::fetchOffsets),
         TXN_ADMIN(12, run -> run.isolation::administer),
+        RECORDS(3, run -> run.records::write),
+        TOPIC_CONFIGS(4, run -> run.records::validateConfigs),
+        CLASSIC_STORY(2, run -> run.stories::classic),
+        CONSUMER_STORY(2, run -> run.stories::consumer),
+        MIXED_STORY(2, run -> run.stories::mixed),
+        TIMED_STORY(-1, run -> run.stories::timed),
+        FLAWED_BATCHES(-1, run -> dice -> run.flawed.writeAll(dice.seed())),
+        KNOWN_DATA(-1, run -> dice -> run.known.data()),
+        KNOWN_GROUPS(-1, run -> dice -> run.known.groups()),
+        KNOWN_TRANSACTIONS(-1, run -> dice -> run.transactions.provokeKnownDifferences()),
+        KNOWN_ADMIN(-1, run -> dice -> run.knownAdmin.admin()),
+        KNOWN_SECURITY(-1, run -> dice -> run.knownAdmin.security()),
+        KNOWN_RESTART(-1, run -> dice -> run.known.around(run::restart)),
         CLAIM_SHARED_NAMES(-1, run -> dice -> run.claimSharedNames()),
         INVALID_IDS(-1, run -> run.users::sendInvalidIds),
         BEFORE_EXPIRY(-1, run -> run.aging::beforeExpiry),
@@ -90,6 +103,11 @@ record Step(Kind kind, int seed) {
                             CONSUMER_REQUEST,
                             AS_USER)
                     .contains(this);
+        }
+
+        /** Whether it has topics and groups of its own, so that a difference ends only the step. */
+        boolean isIsolated() {
+            return EnumSet.range(RECORDS, TIMED_STORY).contains(this);
         }
 
         boolean suitsAnyUser() {

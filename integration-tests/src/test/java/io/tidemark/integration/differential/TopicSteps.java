@@ -53,7 +53,21 @@ final class TopicSteps {
         client.ask(request);
     }
 
-    private static CreatableTopic topic(String name, int partitions, Map<String, String> configs) {
+    /** Creates a topic of the sequence, and returns its name once it serves. */
+    String addAndAwait(String name, int partitions, Map<String, String> configs) {
+        add(names.of(name), partitions, configs);
+        awaitChanges();
+        return names.of(name);
+    }
+
+    void remove(String name) {
+        client.ask(new DeleteTopicsRequestData()
+                .setTimeoutMs(TIMEOUT_MS)
+                .setTopics(List.of(new DeleteTopicState().setName(name))));
+        awaitApplied();
+    }
+
+    static CreatableTopic topic(String name, int partitions, Map<String, String> configs) {
         CreatableTopic topic =
                 new CreatableTopic().setName(name).setNumPartitions(partitions).setReplicationFactor((short) 1);
         new TreeMap<>(configs).forEach((key, value) -> topic.configs()
@@ -143,7 +157,9 @@ final class TopicSteps {
 
     /** Usually creates the topic again, so that producers and groups meet its new incarnation. */
     void delete(Dice dice) {
-        AclSteps.tagClusterGrant(client, AclOperation.DELETE, "deletes-on-cluster");
+        if (AclSteps.hasClusterGrant(client, AclOperation.DELETE)) {
+            return;
+        }
         short version = client.version(ApiKeys.DELETE_TOPICS);
         String name = client.topic();
         int copies = dice.mostly(1, 0, 2);
@@ -156,11 +172,18 @@ final class TopicSteps {
                     : new DeleteTopicState().setTopicId(names.id(name));
             request.setTopics(Collections.nCopies(copies, topic));
         }
+        expectHidden(name);
         client.call(request, version);
         if (!dice.oneIn(4)) {
             add(name, 2, Map.of());
         }
         awaitChanges();
+    }
+
+    void expectHidden(String name) {
+        if (AclSteps.isHidden(client, name)) {
+            client.expect("hidden-topic", Map.of("topic", names.describe(names.id(name))));
+        }
     }
 
     void createPartitions(Dice dice) {
@@ -184,7 +207,9 @@ final class TopicSteps {
     void metadata(Dice dice) {
         short version = client.version(ApiKeys.METADATA);
         boolean byId = version >= 12 && dice.oneIn(3);
-        List<MetadataRequestTopic> topics = dice.few(client::topic).stream()
+        List<String> wanted = dice.few(client::topic);
+        wanted.forEach(this::expectHidden);
+        List<MetadataRequestTopic> topics = wanted.stream()
                 .map(name -> byId
                         ? new MetadataRequestTopic().setName(null).setTopicId(names.id(name))
                         : new MetadataRequestTopic().setName(name))
@@ -195,13 +220,16 @@ final class TopicSteps {
                 .setAllowAutoTopicCreation(version < 4 || dice.oneIn(2))
                 .setIncludeTopicAuthorizedOperations(version >= 8 && dice.oneIn(3))
                 .setIncludeClusterAuthorizedOperations(version >= 8 && version <= 10 && dice.oneIn(3));
+        if (request.includeClusterAuthorizedOperations()) {
+            client.expect("cluster-operations");
+        }
         client.<MetadataResponseData>call(
                 request, version, response -> response.topics().removeIf(topic -> isAll && !names.isOwn(topic.name())));
     }
 
     void describePartitions(Dice dice) {
         List<String> topics = Stream.of(client.topic(), client.topic())
-                .map(name -> name.isEmpty() ? client.tag("empty-name", name) : name)
+                .map(name -> name.isEmpty() ? names.of("missing") : name)
                 .distinct()
                 .toList();
         DescribeTopicPartitionsRequestData request = new DescribeTopicPartitionsRequestData()
@@ -210,14 +238,9 @@ final class TopicSteps {
                         .toList())
                 .setResponsePartitionLimit(dice.mostly(dice.any(1, 2, 3, 2_000), 0, -1));
         if (dice.oneIn(3)) {
-            request.setCursor(new Cursor().setTopicName(client.topic()).setPartitionIndex(client.partition()));
-            if (request.cursor().partitionIndex() == Integer.MAX_VALUE) {
-                client.tag("last-cursor", request);
-                if (topics.stream()
-                        .anyMatch(name -> name.compareTo(request.cursor().topicName()) > 0)) {
-                    client.tag("later-topic", request);
-                }
-            }
+            request.setCursor(new Cursor()
+                    .setTopicName(client.topic())
+                    .setPartitionIndex(Math.min(client.partition(), Integer.MAX_VALUE / 2)));
         }
         client.call(request);
     }

@@ -40,6 +40,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
  */
 final class TransactionSteps {
     private static final int TIMEOUT_MS = 600_000;
+    private static final Object VERIFICATION = new Object();
     private static final Set<String> TRANSIENT = Set.of(
             "CONCURRENT_TRANSACTIONS",
             "COORDINATOR_LOAD_IN_PROGRESS",
@@ -140,9 +141,11 @@ final class TransactionSteps {
         return dice.isOdd() ? client.tag("unknown-id", client.names.of("missing")) : producer.name;
     }
 
-    /** Another id is rare here, because Kafka may accept it, which ends the sequence. */
+    /** Only Kafka lets a request under another id join an open transaction. */
     private String writingId(Dice dice, Producer producer) {
-        return dice.oneIn(8) ? id(dice, producer) : producer.name;
+        return dice.isOdd() && !state(producer).equals("Ongoing")
+                ? client.tag("unknown-id", client.names.of("missing"))
+                : producer.name;
     }
 
     private int version(ApiKeys api, Dice dice, boolean isVersion2, int firstOfVersion2) {
@@ -159,9 +162,10 @@ final class TransactionSteps {
         if (version >= 3 && dice.oneIn(2)) {
             Epoch sent = client.tag("resumes", epoch(dice, producer));
             request.setProducerId(sent.id).setProducerEpoch((short) sent.epoch);
-            if (!producer.isVersion2) {
-                // Its transactions do not raise the epoch, so any of them has used the current one.
-                client.tag("version-1", sent);
+            if (!producer.isVersion2
+                    && client.hasTag("previous-epoch")
+                    && state(producer).startsWith("Complete")) {
+                expectUsedEpoch(version);
             }
         }
         boolean isVersion2 = dice.oneIn(2);
@@ -176,9 +180,113 @@ final class TransactionSteps {
         });
         awaitMarkers(producer);
         if (client.hasTag("Ongoing") && (client.hasTag("previous-epoch") || client.hasTag("future-epoch"))) {
-            client.observe("after-stale-init", client.tag(Client.UNDONE, state(producer)));
-            start(producer);
+            observeAfterStaleInit(producer);
         }
+    }
+
+    /** In version 1 a transaction does not raise the epoch, so any of them has used the current one. */
+    private void expectUsedEpoch(int version) {
+        client.expect("used-epoch", Map.of("fenced", version < 4 ? "INVALID_PRODUCER_EPOCH" : "PRODUCER_FENCED"));
+    }
+
+    private void observeAfterStaleInit(Producer producer) {
+        client.expect("stale-init", Map.of("id", client.text(producer.name)));
+        client.observe(client.text(producer.name) + "/state", client.tag(Client.UNDONE, state(producer)));
+        start(producer);
+    }
+
+    /** A write and a commit under another id, and the InitProducerId of a fenced producer during and after a transaction. */
+    void provokeKnownDifferences() {
+        setUp();
+        Producer producer = client.tag(Client.UNDONE, new Producer(client.names.of("x3")));
+        start(producer);
+        start(producer);
+        open(producer);
+        Epoch sent = producer.current;
+        String other = client.names.of("missing");
+        client.expect("other-id");
+        call(
+                DataSteps.produceRequest(client, topic, Map.of(0, batch(sent, 1, 0)))
+                        .setTransactionalId(other),
+                11,
+                any -> {});
+        client.expect("other-id");
+        call(commitOffset(other, sent), 4, any -> {});
+        call(resume(producer, new Epoch(sent.id, sent.epoch + 5)), 4, any -> {});
+        awaitMarkers(producer);
+        observeAfterStaleInit(producer);
+
+        InitProducerIdResponseData resumed = exchange(resume(producer, producer.current), 4);
+        producer.continueAs(resumed.producerId(), resumed.producerEpoch());
+        open(producer);
+        exchange(
+                new EndTxnRequestData()
+                        .setTransactionalId(producer.name)
+                        .setProducerId(producer.current.id)
+                        .setProducerEpoch((short) producer.current.epoch),
+                3);
+        awaitMarkers(producer);
+        expectUsedEpoch(4);
+        this.<InitProducerIdResponseData>call(
+                resume(producer, producer.previous), 4, response -> response.setProducerEpoch((short) 0));
+    }
+
+    private static InitProducerIdRequestData resume(Producer producer, Epoch sent) {
+        return new InitProducerIdRequestData()
+                .setTransactionalId(producer.name)
+                .setTransactionTimeoutMs(TIMEOUT_MS)
+                .setProducerId(sent.id)
+                .setProducerEpoch((short) sent.epoch);
+    }
+
+    /** Adds partition 0 and the group to a transaction, and uses both. */
+    private void open(Producer producer) {
+        Epoch sent = producer.current;
+        exchange(addPartitions(producer.name, sent, topic, List.of(0)), 3);
+        exchange(addOffsets(producer.name, sent), 3);
+        exchange(
+                DataSteps.produceRequest(client, topic, Map.of(0, batch(sent, 0, 0)))
+                        .setTransactionalId(producer.name),
+                11);
+        exchange(commitOffset(producer.name, sent), 4);
+    }
+
+    private TxnOffsetCommitRequestData commitOffset(String id, Epoch sent) {
+        return new TxnOffsetCommitRequestData()
+                .setTransactionalId(id)
+                .setProducerId(sent.id)
+                .setProducerEpoch((short) sent.epoch)
+                .setGroupId(group)
+                .setTopics(List.of(new TxnOffsetCommitRequestTopic()
+                        .setName(topic)
+                        .setPartitions(List.of(new TxnOffsetCommitRequestPartition()))));
+    }
+
+    private static AddPartitionsToTxnRequestData addPartitions(
+            String id, Epoch sent, String name, List<Integer> partitions) {
+        AddPartitionsToTxnRequestData add = new AddPartitionsToTxnRequestData()
+                .setV3AndBelowTransactionalId(id)
+                .setV3AndBelowProducerId(sent.id)
+                .setV3AndBelowProducerEpoch((short) sent.epoch);
+        add.v3AndBelowTopics().add(new AddPartitionsToTxnTopic().setName(name).setPartitions(partitions));
+        return add;
+    }
+
+    private AddOffsetsToTxnRequestData addOffsets(String id, Epoch sent) {
+        return new AddOffsetsToTxnRequestData()
+                .setTransactionalId(id)
+                .setProducerId(sent.id)
+                .setProducerEpoch((short) sent.epoch)
+                .setGroupId(group);
+    }
+
+    private MemoryRecords batch(Epoch sent, int sequence, int timeMs) {
+        return MemoryRecords.withTransactionalRecords(
+                Compression.NONE,
+                sent.id,
+                (short) sent.epoch,
+                sequence,
+                new SimpleRecord(client.names.time(timeMs), Batches.bytes("v")));
     }
 
     /** Writes to one or two partitions. In version 1 it usually adds them first. */
@@ -187,14 +295,11 @@ final class TransactionSteps {
         List<Integer> partitions = dice.few(() -> dice.mostly(dice.below(2), 2));
         if (!producer.isVersion2 && !dice.oneIn(8)) {
             Epoch sent = epoch(dice, producer);
-            AddPartitionsToTxnRequestData add = new AddPartitionsToTxnRequestData()
-                    .setV3AndBelowTransactionalId(id(dice, producer))
-                    .setV3AndBelowProducerId(sent.id)
-                    .setV3AndBelowProducerEpoch((short) sent.epoch);
-            add.v3AndBelowTopics()
-                    .add(new AddPartitionsToTxnTopic()
-                            .setName(dice.mostly(topic, client.names.of("missing"), "__consumer_offsets"))
-                            .setPartitions(partitions.isEmpty() ? List.of(0) : partitions));
+            var add = addPartitions(
+                    id(dice, producer),
+                    sent,
+                    dice.mostly(topic, client.names.of("missing"), "__consumer_offsets"),
+                    partitions.isEmpty() ? List.of(0) : partitions);
             call(add, client.version(ApiKeys.ADD_PARTITIONS_TO_TXN), response -> {});
         }
         Epoch sent = epoch(dice, producer);
@@ -209,13 +314,7 @@ final class TransactionSteps {
         Map<Integer, Integer> before = Map.copyOf(producer.sequences);
         Map<Integer, MemoryRecords> batches = new TreeMap<>();
         partitions.forEach(partition -> batches.put(
-                partition,
-                MemoryRecords.withTransactionalRecords(
-                        Compression.NONE,
-                        sent.id,
-                        (short) sent.epoch,
-                        producer.sequences.getOrDefault(partition, 0) + skipped,
-                        new SimpleRecord(client.names.time(dice.below(100)), Batches.bytes("v")))));
+                partition, batch(sent, producer.sequences.getOrDefault(partition, 0) + skipped, dice.below(100))));
         this.<ProduceResponseData>call(
                 DataSteps.produceRequest(client, topic, batches)
                         .setAcks(dice.mostly(-1, 1).shortValue())
@@ -242,14 +341,7 @@ final class TransactionSteps {
         }
         if (!producer.isVersion2 && !dice.oneIn(8)) {
             Epoch sent = epoch(dice, producer);
-            call(
-                    new AddOffsetsToTxnRequestData()
-                            .setTransactionalId(id(dice, producer))
-                            .setProducerId(sent.id)
-                            .setProducerEpoch((short) sent.epoch)
-                            .setGroupId(group),
-                    client.version(ApiKeys.ADD_OFFSETS_TO_TXN),
-                    response -> {});
+            call(addOffsets(id(dice, producer), sent), client.version(ApiKeys.ADD_OFFSETS_TO_TXN), response -> {});
         }
         int version = version(ApiKeys.TXN_OFFSET_COMMIT, dice, producer.isVersion2, 5);
         Epoch sent = epoch(dice, producer);
@@ -331,8 +423,12 @@ final class TransactionSteps {
     private <T extends ApiMessage> T exchange(ApiMessage request, int version) {
         AtomicReference<ApiMessage> last = new AtomicReference<>();
         client.await("the transaction coordinator responds", () -> {
-            client.connection.send(request, (short) version);
-            ApiMessage response = client.connection.receive(ApiKeys.forId(request.apiKey()), (short) version);
+            ApiMessage response;
+            // Kafka gives all requests that it verifies together the error code of the first one's version.
+            synchronized (client.broker.appliesLate() ? VERIFICATION : this) {
+                client.connection.send(request, (short) version);
+                response = client.connection.receive(ApiKeys.forId(request.apiKey()), (short) version);
+            }
             last.set(requireNonNull(response, "the connection closed"));
             return Fields.of(response, client.names).values().stream().noneMatch(TRANSIENT::contains);
         });

@@ -52,7 +52,7 @@ final class UserSteps {
         return letter.repeat(mechanism == 2 ? 64 : 32).getBytes(UTF_8);
     }
 
-    private static ScramCredentialUpsertion credential(String user, byte mechanism) {
+    static ScramCredentialUpsertion credential(String user, byte mechanism) {
         return new ScramCredentialUpsertion()
                 .setName(user)
                 .setMechanism(mechanism)
@@ -79,13 +79,12 @@ final class UserSteps {
                         request.upsertions().stream().map(each -> each.name()))
                 .toList();
         if (Set.copyOf(changed).size() < changed.size()) {
-            client.tag("two-changes", client.tag(Client.UNDONE, changed));
+            // Only Tidemark applies changes to both mechanisms of a user, so these are to the same one.
+            byte same = mechanism(dice);
+            request.deletions().forEach(each -> each.setMechanism(same));
+            request.upsertions().forEach(each -> each.setMechanism(same).setSaltedPassword(saltedPassword(same, "p")));
         }
         client.call(request);
-        if (client.hasTag(Client.UNDONE)) {
-            tearDown();
-            hasSetUp = false;
-        }
         topics.awaitApplied();
         List<UserName> users = Stream.generate(() -> new UserName().setName(user(dice)))
                 .limit(dice.below(3))
@@ -101,24 +100,17 @@ final class UserSteps {
         hasRestarted = true;
     }
 
-    /**
-     * Kafka's ScramDelta.apply drops a mechanism's map when a deletion leaves it empty, and with it the users that the same delta
-     * adds later. A broker that restarts without a snapshot replays its whole log as one delta, so it forgets users, which the
-     * controller still knows. This compares a login, and then removes the users from both systems.
-     */
     private void checkAfterRestart() {
-        if (hasRestarted) {
-            hasRestarted = false;
-            if (hasSetUp) {
-                client.tag("login-after-restart", client.tag(Client.UNDONE, this));
-                client.observe("login", acceptsPassword());
-            }
-            tearDown();
-            hasSetUp = false;
+        if (hasRestarted && hasSetUp) {
+            client.observe("login", acceptsPassword());
         }
+        hasRestarted = false;
     }
 
-    /** Gives Kafka a user that stays, so that the changes of concurrent sequences never meet that defect. */
+    /**
+     * Kafka's ScramDelta.apply drops a mechanism's map when a deletion leaves it empty, and with it the users that the same delta
+     * adds later. A restart replays the whole log as one delta. A user that stays keeps the sequences from meeting that defect.
+     */
     void addPermanentUser() {
         for (byte mechanism = 1; mechanism <= 2 && client.broker.appliesLate(); mechanism++) {
             client.ask(new AlterUserScramCredentialsRequestData()
@@ -129,6 +121,10 @@ final class UserSteps {
 
     /** Logs in, and runs the action as that user if the broker accepts the login. */
     void logIn(Dice dice, Runnable action) {
+        logIn(dice, client.version(ApiKeys.SASL_HANDSHAKE), action);
+    }
+
+    private void logIn(Dice dice, short version, Runnable action) {
         checkAfterRestart();
         if (!hasSetUp) {
             for (byte mechanism = 1; mechanism <= 2; mechanism++) {
@@ -141,7 +137,7 @@ final class UserSteps {
         try (Connection connection = new Connection(client.broker.loginAddress(), "test")) {
             client.asUser(connection, () -> {
                 ScramMechanism mechanism = dice.any(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512);
-                short version = client.version(ApiKeys.SASL_HANDSHAKE);
+
                 SaslHandshakeResponseData offer = client.call(
                         new SaslHandshakeRequestData()
                                 .setMechanism(dice.mostly(mechanism.mechanismName(), "GSSAPI", "")),
@@ -152,6 +148,11 @@ final class UserSteps {
                 }
             });
         }
+    }
+
+    /** The seed is one whose login succeeds. */
+    void asFirstUser(Runnable action) {
+        logIn(new Dice(1), (short) 1, action);
     }
 
     void sendInvalidIds(Dice dice) {

@@ -70,7 +70,7 @@ public final class KafkaBroker implements AutoCloseable {
     }
 
     /** Returns the data directory. */
-    Path stop() throws InterruptedException {
+    public Path stop() throws InterruptedException {
         process.destroy();
         process.waitFor();
         return config.resolveSibling("data");
