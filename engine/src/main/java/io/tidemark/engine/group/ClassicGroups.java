@@ -45,7 +45,15 @@ final class ClassicGroups {
     /** Starts the timers of a group that has returned to this protocol. */
     void adopt(Group group, long nowMs) {
         pending.removeAll(group.groupId());
+
         rounds.put(group.groupId(), new ClassicRound(group.classic(), nowMs));
+    }
+
+    /** An id must not outlive the deletion or conversion of its group. Call before a request can create the group again. */
+    void dropStaleIds(String groupId) {
+        if (!writes.decided().group(groupId).usesClassicProtocol()) {
+            pending.removeAll(groupId);
+        }
     }
 
     /** Makes the waiting members rejoin after their group has switched to KIP-848. */
@@ -136,7 +144,7 @@ final class ClassicGroups {
                 || member.sessionTimeoutMs() > settings.classic().maxSessionTimeoutMs()) {
             return GroupError.INVALID_SESSION_TIMEOUT;
         }
-        boolean isOffered = !member.isStatic() && pending.contains(group, request.memberId(), nowMs);
+        boolean isOffered = !member.isStatic() && pending.contains(request.groupId(), request.memberId(), nowMs);
         boolean isNew = request.memberId().isEmpty() || isOffered;
         // Kafka creates a classic group only for a new member, and compares protocols only in one that exists.
         if (!isNew && group.memberCount() == 0 && (group.isNothing() || group.usesConsumerProtocol())) {

@@ -47,7 +47,6 @@ final class ClassicRebalance {
             if (!tryWrite(token, draft)) {
                 return;
             }
-            pending.removeAll(groupId);
         }
         pending.add(groupId, memberId, time.nowMs() + sessionTimeoutMs);
         answer(token, new GroupReply.MemberIdRequired(memberId));
@@ -219,7 +218,7 @@ final class ClassicRebalance {
     /** An administrator names a static member by its instance id alone. */
     GroupError leave(Identity member) {
         ClassicGroup classic = group().classic();
-        if (pending.contains(group(), member.memberId(), time.nowMs())) {
+        if (pending.contains(groupId, member.memberId(), time.nowMs())) {
             pending.remove(groupId, member.memberId());
             if (classic.phase() != Phase.EMPTY) {
                 write(preparing());

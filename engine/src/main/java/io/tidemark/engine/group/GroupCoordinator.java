@@ -141,6 +141,7 @@ public final class GroupCoordinator {
 
     /** A client asks something; answered by {@link Answer} with the token, once. */
     public void onRequest(long token, GroupRequest request, GroupTime time, Consumer<GroupEffect> out) {
+        classic.dropStaleIds(request.groupId());
         if (!isLoaded) {
             fail(token, GroupError.COORDINATOR_LOADING, out);
         } else if (request instanceof GroupRequest.Describe || request instanceof GroupRequest.DescribeAll) {

@@ -15,10 +15,8 @@ final class PendingMembers {
         expiryMs.put(new MemberKey(groupId, memberId), untilMs);
     }
 
-    /** An id does not outlive the deletion or conversion of its group. */
-    boolean contains(Group group, String memberId, long nowMs) {
-        return group.usesClassicProtocol()
-                && nowMs < expiryMs.get(new MemberKey(group.groupId(), memberId), Long.MIN_VALUE);
+    boolean contains(String groupId, String memberId, long nowMs) {
+        return nowMs < expiryMs.get(new MemberKey(groupId, memberId), Long.MIN_VALUE);
     }
 
     /** Drops the expired ids that it meets, so that repeated calls stay cheap. */

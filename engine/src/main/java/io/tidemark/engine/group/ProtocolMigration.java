@@ -56,9 +56,7 @@ final class ProtocolMigration {
         }
         records.forEach(draft::emit);
         draft.emit(new ClassicRecord.State(group.groupId(), null));
-        if (classic.phase() != ClassicState.Phase.STABLE) {
-            draft.assign(topics, wallMs);
-        }
+        draft.assign(topics, wallMs);
     }
 
     /** Whether the last KIP-848 or native member has gone, and classic ones remain. */

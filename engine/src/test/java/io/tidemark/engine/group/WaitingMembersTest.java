@@ -62,7 +62,7 @@ class WaitingMembersTest {
     void aGroupExistsFromItsFirstIdAndTheIdEndsWithIt() {
         String pending = offer();
         assertThat(rig.error(new GroupRequest.Delete("g"))).isEqualTo(GroupError.NONE);
-        offer();
+        stable("pod");
         assertThat(rig.error(rig.join(pending, "", true, "range"))).isEqualTo(GroupError.UNKNOWN_MEMBER);
     }
 
