@@ -22,6 +22,7 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopi
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -133,14 +134,23 @@ final class ProduceSteps {
             sendWithoutResponse(request, topic, batches, ends);
             return;
         }
-        client.<ProduceResponseData>call(request).responses().forEach(results -> results.partitionResponses()
-                .forEach(result -> {
+        client.call(request, client.version(ApiKeys.PRODUCE), ProduceSteps::dropLeaderHint)
+                .responses()
+                .forEach(results -> results.partitionResponses().forEach(result -> {
                     MemoryRecords batch = batches.get(result.index());
                     Long end = ends.get(result.index());
                     if (batch != null && end != null) {
                         onResult(topic, batch, result, end);
                     }
                 }));
+    }
+
+    /** The address of the only broker is part of the error that names it as the leader. */
+    private static void dropLeaderHint(ProduceResponseData response) {
+        boolean isNamed = response.responses().stream()
+                .flatMap(topic -> topic.partitionResponses().stream())
+                .anyMatch(result -> result.errorCode() == Errors.NOT_LEADER_OR_FOLLOWER.code());
+        response.nodeEndpoints().removeIf(node -> isNamed && node.nodeId() == 1);
     }
 
     private void onResult(
