@@ -52,7 +52,9 @@ public record TimeLookup(PartitionLog log, MirrorCuts.Visibility visibility, lon
                     .min()
                     .orElseThrow();
             TimestampedOffset before = LargestTimestamp.of(log, voidOffset);
-            TimestampedOffset after = walk(voidOffset, before == null ? 0 : before.timestampMs() + 1, true);
+            TimestampedOffset after = before != null && before.timestampMs() == Long.MAX_VALUE
+                    ? null
+                    : walk(voidOffset, before == null ? 0 : before.timestampMs() + 1, true);
             largest = after == null ? before : after;
         }
         return largest == null ? firstAtOrAfter(-1) : largest;
@@ -73,7 +75,7 @@ public record TimeLookup(PartitionLog log, MirrorCuts.Visibility visibility, lon
                         if (record.timestampMs() >= wantedMs && record.offset() >= startOffset) {
                             best = new TimestampedOffset(record.timestampMs(), record.offset());
                             wantedMs = record.timestampMs() + 1;
-                            if (!wantsLargest) {
+                            if (!wantsLargest || record.timestampMs() == Long.MAX_VALUE) {
                                 return best;
                             }
                         }
