@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * add; one thread at a time takes.
  */
 public final class Mailbox {
+    /** An input, which runs on the shard with the current monotonic time. */
     @FunctionalInterface
     public interface Task {
         void run(long nowMs);
