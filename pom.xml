@@ -94,6 +94,8 @@
     <test.forks>2</test.forks>
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms768m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Dio.netty.leakDetection.targetRecords=0 -Dio.netty.leakDetection.trackClose=false</test.jvm>
     <maven.javadoc.skip>true</maven.javadoc.skip>
+    <!-- Left out of Javadoc. A wildcard after the first matches exactly one level. -->
+    <internal.packages>*.internal:*.internal.*:*.internal.*.*</internal.packages>
     <archive.skip>true</archive.skip>
 
     <!-- What Chronicle Queue and Netty need of the JVM; the launcher and the jar manifests say the same. -->
@@ -280,6 +282,7 @@
           <doclint>all,-missing</doclint>
           <failOnWarnings>true</failOnWarnings>
           <sourcepath>src/main/java</sourcepath>
+          <excludePackageNames>${internal.packages}</excludePackageNames>
           <quiet>true</quiet>
           <notimestamp>true</notimestamp>
         </configuration>

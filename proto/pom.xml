@@ -39,7 +39,7 @@
         <configuration>
           <!-- Generated messages are seen, but neither linted nor documented: the .proto files document them. -->
           <sourcepath>src/main/java;${project.build.directory}/generated-sources/protobuf</sourcepath>
-          <excludePackageNames>io.tidemark.v1</excludePackageNames>
+          <excludePackageNames>io.tidemark.v1:${internal.packages}</excludePackageNames>
         </configuration>
       </plugin>
     </plugins>
