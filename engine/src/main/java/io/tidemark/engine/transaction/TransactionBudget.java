@@ -71,7 +71,14 @@ public final class TransactionBudget {
         }
         // Participants have their own claim, so that new ids cannot take the room that running producers need.
         boolean joins = after.getParticipantsCount() > (before == null ? 0 : before.getParticipantsCount());
-        return all.admits(user, growth) && (!joins || participants.admits(user, growth));
+        return all.admits(user, growth) && (!joins || hasRoomForParticipants(user, growth));
+    }
+
+    /** Unless the common pool is short, participants may also use the room that ids leave. */
+    private boolean hasRoomForParticipants(String user, long growth) {
+        return participants.capacity() < participants.ceiling()
+                ? participants.admits(user, growth)
+                : all.admits(user, growth, ids.capacity() + participants.ceiling());
     }
 
     /** Counts a record, or with a sign of -1 releases it. */

@@ -24,6 +24,30 @@ class TransactionsInCommonPoolTest {
     }
 
     @Test
+    void participantsAlsoUseTheRoomThatIdsLeave() {
+        ProducerEpoch producer = driver.start();
+
+        assertThat(grantsUntilFull(producer)).isEqualTo(747);
+    }
+
+    @Test
+    void participantsBeyondTheirOwnBudgetStillNeedTheCommonPool() {
+        ProducerEpoch producer = driver.start();
+        assertThat(IntStream.range(0, 300)
+                        .mapToObj(each -> driver.call(grant(producer, CoordinatorDriver.partition(each)))))
+                .allMatch(Results::isOk);
+        common.fill();
+
+        assertThat(grantsUntilFull(producer)).isEqualTo(300);
+    }
+
+    private long grantsUntilFull(ProducerEpoch producer) {
+        return IntStream.range(0, 1_000)
+                .takeWhile(each -> Results.isOk(driver.call(grant(producer, CoordinatorDriver.partition(each)))))
+                .count();
+    }
+
+    @Test
     void withoutRoomNewIdsAreRefusedWhileKnownOnesLoadWriteAndEnd() {
         ProducerEpoch producer = driver.start();
         assertThat(IntStream.range(0, 100).mapToObj(this::start)).allMatch(Results::isOk);
