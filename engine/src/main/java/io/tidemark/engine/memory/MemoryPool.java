@@ -37,6 +37,8 @@ public final class MemoryPool {
 
     private boolean hasUsers;
     private volatile boolean exhausted;
+    /** The capacity at which the waiters were last refused, if the common pool had lowered it; otherwise 0. */
+    private volatile long shortCapacity;
 
     private record Wait(long bytes, Runnable granted) {}
 
@@ -71,9 +73,19 @@ public final class MemoryPool {
         return account.used();
     }
 
-    /** Whether an owner that is within its share waits for capacity. */
+    /**
+     * Whether an owner that is within its share waits for capacity. The common pool notifies nobody, so this first serves the
+     * waiters for which it has room again. Connections ask at each of their periodic checks.
+     */
     public boolean isExhausted() {
+        if (shortCapacity != 0) {
+            grantIfGrown().forEach(Runnable::run);
+        }
         return exhausted;
+    }
+
+    private synchronized List<Runnable> grantIfGrown() {
+        return account.capacity() > shortCapacity ? grant() : List.of();
     }
 
     /** An equal part of the capacity for every owner that holds or awaits memory, and for one more. */
@@ -112,9 +124,11 @@ public final class MemoryPool {
 
     /** Grants what fits, and returns the callbacks to run outside the lock. */
     private List<Runnable> grant() {
-        if (waiting.isEmpty() && !exhausted) {
+        if (waiting.isEmpty() && !exhausted && shortCapacity == 0) {
             return List.of();
         }
+        // Read first, so that growth during the decisions is noticed later.
+        long capacity = account.capacity();
         List<Runnable> granted = new ArrayList<>();
         Map.Entry<Lease, Wait> next = nextInTurn();
         while (next != null && next.getKey().mayBeGranted(next.getValue().bytes())) {
@@ -129,6 +143,7 @@ public final class MemoryPool {
             next = nextInTurn();
         }
         exhausted = next != null;
+        shortCapacity = !waiting.isEmpty() && capacity < account.ceiling() ? capacity : 0;
         return granted;
     }
 

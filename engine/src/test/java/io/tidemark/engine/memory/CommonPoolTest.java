@@ -41,6 +41,21 @@ class CommonPoolTest {
     }
 
     @Test
+    void aWaiterIsServedOnceTheCommonPoolHasRoomAgainAndTheHolderIsNotBlamed() {
+        MemoryPool pool = memory.fetch();
+        assertThat(pool.lease("slow").tryHold(3 << 20)).isTrue();
+        common.fill();
+        List<String> granted = new ArrayList<>();
+        pool.lease("waiting").await(1 << 20, () -> granted.add("waiting"));
+        assertThat(pool.isExhausted()).isTrue();
+
+        common.drain();
+
+        assertThat(pool.isExhausted()).isFalse();
+        assertThat(granted).containsExactly("waiting");
+    }
+
+    @Test
     void waitersOfAnySizeDependOnlyOnTheirOwnPool() {
         common.fill();
         for (MemoryPool pool : memory.pools()) {
