@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs {@code build/qualify} in a small repository, with scripts in place of Maven and the chaos runner. */
 @Timeout(120)
 class QualifyTest {
+    private static final String ONE_INVALID = "echo 2 runs: 1 good, 0 with anomalies, 1 invalid, 0 broken off";
     private static final String TWO_PARTS = "first - tests one/*\nrest - tests *\n";
 
     /** Reports one test for each selected class, with $RESULT inside, and then runs $AFTER. */
@@ -174,11 +175,20 @@ class QualifyTest {
     void anInvalidChaosRunMayBeRepeatedButAnAnomalyIsFinal() throws Exception {
         commit("all - tests *\nfaults - chaos campaign\n");
 
-        qualify("faults", "CHAOS=echo 2 runs: 1 good, 0 with anomalies, 1 invalid, 0 broken off; exit 1");
+        qualify("faults", "CHAOS=echo Commit 1; " + ONE_INVALID + "; exit 1");
         qualify("faults", "CHAOS=echo 2 runs: 0 good, 1 with anomalies, 1 invalid, 0 broken off; exit 1");
 
         assertThat(output)
                 .contains("faults 001 incomplete", "faults 002 failed", "Add a failing seed to ChaosSelectionTest");
+    }
+
+    @Test
+    void anInvalidChaosRunDoesNotExcuseARunnerThatCrashesLater() throws Exception {
+        commit("all - tests *\nfaults - chaos campaign\n");
+
+        qualify("faults", "CHAOS=" + ONE_INVALID + "; echo java.lang.OutOfMemoryError; exit 1");
+
+        assertThat(output).contains("faults 001 failed");
     }
 
     @Test
