@@ -201,6 +201,7 @@ public final class ProcessCluster implements AutoCloseable {
 
     private SortedMap<Integer, NodeProcess> toEnd(Collection<Integer> nodeIds) {
         SortedMap<Integer, NodeProcess> running = new TreeMap<>();
+        nodeIds.forEach(this::noteSelfExit);
         nodeIds.forEach(nodeId -> process(nodeId).toEnd().ifPresent(process -> running.put(nodeId, process)));
         return running;
     }
@@ -289,15 +290,19 @@ public final class ProcessCluster implements AutoCloseable {
             throw new IllegalStateException("the cluster has ended");
         }
         SupervisedNode process = process(nodeId);
-        if (process.hasEndedByItself()) {
-            selfExits.add("node " + nodeId + " ended by itself");
-        }
+        noteSelfExit(nodeId);
         try {
             process.start();
         } catch (IOException e) {
             throw new IllegalStateException(e);
         }
         network.placed(nodeId, process.pid());
+    }
+
+    private void noteSelfExit(int nodeId) {
+        if (process(nodeId).hasEndedByItself()) {
+            selfExits.add("node " + nodeId + " ended by itself");
+        }
     }
 
     /** Whether a node, in this incarnation, may end by itself and does right in it. */

@@ -117,7 +117,7 @@ public final class Run {
         gaps.add(reason);
     }
 
-    /** Reports the nodes that have exited by themselves. Stopping or killing such a node hides its exit, so call this first. */
+    /** Reports the nodes that have exited by themselves. */
     public void checkNodes() {
         for (ProcessCluster cluster : clusters) {
             String site = directory.relativize(cluster.setup().directory()) + " ";
