@@ -21,7 +21,7 @@ public record Demotion(State state, int count) {
                     "demotions", DemotionRecord.parser(), DemotionRecord::getBrokerId)
             .ownedByBroker(DemotionRecord::getBrokerId);
 
-    /** Why a broker is demoted, least severe first. */
+    /** Why a broker is demoted, least severe first, except that any failure outranks a full disk. */
     public enum State {
         PROBATION(DemotionState.DEMOTION_STATE_PROBATION, "it has recovered and is on probation"),
         UNREACHABLE(DemotionState.DEMOTION_STATE_UNREACHABLE, "other brokers cannot reach its advertised address"),

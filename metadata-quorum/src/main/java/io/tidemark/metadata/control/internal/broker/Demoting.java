@@ -21,6 +21,9 @@ import java.util.List;
  * working replica that holds every committed record, and the ISR never drops below its minimum.
  */
 public final class Demoting {
+    /** A full replica can still take over, so it leaves an ISR only if one more failure is survived without it. */
+    private static final int COPIES_WITHOUT_FULL = 2;
+
     private Demoting() {}
 
     public static Decision decide(ClusterDraft cluster, SetDemotion command) {
@@ -53,28 +56,32 @@ public final class Demoting {
         if (!demotion.isFailing()) {
             return;
         }
+        boolean isFull = demotion.state() == Demotion.State.DISK_FULL;
         cluster.forEachPartition((key, partition) -> {
             if (!partition.isr().contains(brokerId)
                     || !partition.hasLeader()
                     || partition.recovery() != RecoveryState.RECOVERED) {
                 return;
             }
-            PartitionDraft draft =
-                    partition.leader() == brokerId ? handOver(cluster, partition) : new PartitionDraft(partition);
-            if (!demotion.canReplicate() && draft.leader != brokerId && draft.isr.size() > draft.minIsr) {
+            PartitionDraft draft = partition.leader() == brokerId
+                    ? handOver(cluster, partition, isFull)
+                    : new PartitionDraft(partition);
+            int keptCopies = isFull ? Math.max(draft.minIsr, COPIES_WITHOUT_FULL) : draft.minIsr;
+            if (!demotion.canReplicate() && draft.leader != brokerId && draft.isr.size() > keptCopies) {
                 ElrRules.changeIsr(draft, BrokerIds.without(draft.isr, List.of(brokerId)), List.of());
             }
             cluster.put(key, draft);
         });
     }
 
-    private static PartitionDraft handOver(ClusterDraft cluster, PartitionImage partition) {
+    private static PartitionDraft handOver(ClusterDraft cluster, PartitionImage partition, boolean isFull) {
         PartitionDraft draft = new PartitionDraft(partition);
-        if (partition.isr().size() == 1) {
+        if (partition.isr().size() == 1 && !isFull) {
             // An unreachable leader may already have dropped its healthy followers, which are then in the ELR.
+            // A full leader still works, and its successor from the ELR would discard its acks=1 records.
             ElrRules.changeIsr(draft, List.of(), List.of());
         }
-        return LeaderElection.electSuccessor(cluster, draft) && !cluster.isFailing(draft.leader)
+        return LeaderElection.electSuccessor(cluster, draft) && cluster.isHealthier(draft.leader, partition.leader())
                 ? draft
                 : new PartitionDraft(partition);
     }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Demotion is relative: at least half of the live brokers must be working, so a cluster that is slow everywhere keeps
- * its leaders. All durations are multiples of the broker lease. A new controller restarts them.
+ * its leaders. A full broker counts as working, except in comparison with another full one. All durations are multiples of the broker lease. A new controller restarts them.
  */
 public final class DemotionPolicy {
     /** How long a broker must pass its checks before it counts as working again. */
@@ -53,6 +53,7 @@ public final class DemotionPolicy {
         long notFailedAtMs;
         long slowAtMs = LONG_AGO;
         long failedAtMs = LONG_AGO;
+        long fullAtMs = LONG_AGO;
         long demotedAtMs = LONG_AGO;
         long recoveredAtMs = LONG_AGO;
         int demotions;
@@ -62,7 +63,11 @@ public final class DemotionPolicy {
             notFailedAtMs = nowMs;
         }
 
-        void observe(@Nullable HealthGrade grade, @Nullable Demotion demotion, long nowMs) {
+        void observe(HealthEvidence.@Nullable Condition condition, @Nullable Demotion demotion, long nowMs) {
+            HealthGrade grade = condition == null ? null : condition.grade();
+            if (condition != null && condition.diskFull()) {
+                fullAtMs = nowMs;
+            }
             if (grade == null) {
                 unknownAtMs = nowMs;
             } else if (grade != HealthGrade.OK) {
@@ -97,9 +102,7 @@ public final class DemotionPolicy {
         SortedMap<Integer, HealthEvidence.Condition> conditions = evidence.conditions(image, nowMs);
         histories.keySet().retainAll(image.brokers().keySet());
         for (int brokerId : image.brokers().keySet()) {
-            HealthEvidence.Condition condition = conditions.get(brokerId);
-            history(brokerId, nowMs)
-                    .observe(condition == null ? null : condition.grade(), Demotion.of(image, brokerId), nowMs);
+            history(brokerId, nowMs).observe(conditions.get(brokerId), Demotion.of(image, brokerId), nowMs);
         }
         List<ClusterCommand> due = new ArrayList<>();
         for (BrokerImage broker : image.brokers().values()) {
@@ -131,42 +134,59 @@ public final class DemotionPolicy {
             HealthEvidence.Condition condition,
             @Nullable Demotion current,
             long nowMs) {
-        if (condition.grade() != HealthGrade.FAILED) {
+        if (condition.grade() != HealthGrade.FAILED && !condition.diskFull()) {
             return current == null ? null : recover(history, current, nowMs);
         }
         Demotion.State failure = condition.failure();
         if (current != null && current.isFailing()) {
-            // The diagnosis only ever gets more severe, so it cannot flap.
-            return failure.compareTo(current.state()) > 0 ? new Demotion(failure, current.count()) : current;
+            return replaces(failure, current.state(), history, nowMs)
+                    ? new Demotion(failure, current.count())
+                    : current;
         }
+        boolean needsSpace = failure == Demotion.State.DISK_FULL;
         boolean isPersistent = nowMs - history.notFailedAtMs >= PERSISTENT_LEASES * leaseMs;
-        if (!areOthersWorking(image, isPersistent, nowMs)) {
+        if (!areOthersWorking(image, isPersistent || needsSpace, needsSpace, nowMs)) {
             return current;
         }
         boolean isRelapse = nowMs - history.demotedAtMs < RELAPSE_LEASES * leaseMs;
         return new Demotion(failure, isRelapse ? Math.min(history.demotions, MAX_DOUBLINGS) + 1 : 1);
     }
 
+    /** A diagnosis gets more severe at once, but falls back to a full disk only after a recovery, so it cannot flap. */
+    private boolean replaces(Demotion.State failure, Demotion.State current, History history, long nowMs) {
+        if (failure == Demotion.State.DISK_FULL) {
+            return isSteady(Math.max(history.slowAtMs, history.unknownAtMs), nowMs);
+        }
+        return current == Demotion.State.DISK_FULL || failure.compareTo(current) > 0;
+    }
+
+    private boolean isSteady(long lastFaultMs, long nowMs) {
+        return nowMs - lastFaultMs >= STEADY_LEASES * leaseMs;
+    }
+
     private @Nullable Demotion recover(History history, Demotion current, long nowMs) {
         if (current.isFailing()) {
-            boolean isSteady = nowMs - Math.max(history.slowAtMs, history.unknownAtMs) >= STEADY_LEASES * leaseMs;
+            boolean isSteady =
+                    isSteady(Math.max(history.fullAtMs, Math.max(history.slowAtMs, history.unknownAtMs)), nowMs);
             if (isSteady) {
                 history.recoveredAtMs = nowMs;
             }
             return isSteady ? new Demotion(Demotion.State.PROBATION, current.count()) : current;
         }
         long probationMs = (PROBATION_LEASES * leaseMs) << Math.min(current.count() - 1, MAX_DOUBLINGS);
-        long sinceMs = Math.max(history.recoveredAtMs, Math.max(history.failedAtMs, history.unknownAtMs));
+        long failedAtMs = Math.max(history.failedAtMs, history.fullAtMs);
+        long sinceMs = Math.max(history.recoveredAtMs, Math.max(failedAtMs, history.unknownAtMs));
         return nowMs - sinceMs >= probationMs ? null : current;
     }
 
-    private boolean areOthersWorking(ClusterImage image, boolean acceptSlow, long nowMs) {
+    private boolean areOthersWorking(ClusterImage image, boolean acceptSlow, boolean needsSpace, long nowMs) {
         long live = image.brokers().values().stream()
                 .filter(BrokerImage::isEligible)
                 .count();
         long working = histories.values().stream()
                 .filter(other -> other.unknownAtMs != nowMs)
-                .filter(other -> nowMs - (acceptSlow ? other.failedAtMs : other.slowAtMs) >= STEADY_LEASES * leaseMs)
+                .filter(other -> isSteady(acceptSlow ? other.failedAtMs : other.slowAtMs, nowMs))
+                .filter(other -> !needsSpace || isSteady(other.fullAtMs, nowMs))
                 .count();
         return 2 * working >= live;
     }

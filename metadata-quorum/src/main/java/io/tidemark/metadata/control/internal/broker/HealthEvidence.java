@@ -35,13 +35,14 @@ final class HealthEvidence {
      * @param diskFull whether its coordinators lack disk space
      */
     record Condition(HealthGrade storage, HealthGrade inbound, HealthGrade outbound, boolean diskFull) {
+        /** The grade of everything but the disk's space. */
         HealthGrade grade() {
-            return diskFull ? HealthGrade.FAILED : storage.worse(inbound);
+            return storage.worse(inbound);
         }
 
-        /** The demotion that fits a broker whose grade is {@code FAILED}. */
+        /** The demotion that fits a broker whose grade is {@code FAILED}, or else whose disk is full. */
         Demotion.State failure() {
-            if (diskFull) {
+            if (grade() != HealthGrade.FAILED) {
                 return Demotion.State.DISK_FULL;
             }
             if (storage == HealthGrade.FAILED) {

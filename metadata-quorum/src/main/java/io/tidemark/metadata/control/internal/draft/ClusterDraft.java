@@ -97,10 +97,17 @@ public final class ClusterDraft {
         return broker != null && broker.takesLeaders() && !rows(Demotion.TABLE).containsKey(brokerId);
     }
 
-    /** Whether the broker is demoted and has not recovered. */
-    public boolean isFailing(int brokerId) {
+    /** Whether a broker makes a better leader than another: a working one is best, and a full one at least serves reads. */
+    public boolean isHealthier(int brokerId, int otherId) {
+        return impairment(brokerId) < impairment(otherId);
+    }
+
+    private int impairment(int brokerId) {
         Demotion demotion = Demotion.fromRow(rows(Demotion.TABLE).get(brokerId));
-        return demotion != null && demotion.isFailing();
+        if (demotion == null || !demotion.isFailing()) {
+            return 0;
+        }
+        return demotion.state() == Demotion.State.DISK_FULL ? 1 : 2;
     }
 
     public void put(BrokerImage broker) {

@@ -192,7 +192,7 @@ public final class LeaderElection {
                 if (cluster.takesLeaders(brokerId)) {
                     return brokerId;
                 }
-                if (fallback == null || (cluster.isFailing(fallback) && !cluster.isFailing(brokerId))) {
+                if (fallback == null || cluster.isHealthier(brokerId, fallback)) {
                     fallback = brokerId;
                 }
             }
