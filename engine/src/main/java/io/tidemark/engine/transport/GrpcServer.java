@@ -92,7 +92,12 @@ public final class GrpcServer implements AutoCloseable {
     /** A restore sends batches that compaction has grown. A message passes through direct memory. */
     private static int messageMaxBytes(MemoryLimits limits, int maxBatchBytes) {
         int storedBytes = (int) Math.min(BatchGrowth.limit(limits.decompressedBytes()), limits.directBytes() / 4);
-        return Math.max(Math.max(2 * maxBatchBytes, MESSAGE_MIN_BYTES), storedBytes) + SLACK_BYTES;
+        return Math.max(writeMaxBytes(maxBatchBytes), storedBytes + SLACK_BYTES);
+    }
+
+    /** The largest request that anything but a restore needs. */
+    private static int writeMaxBytes(int maxBatchBytes) {
+        return Math.max(2 * maxBatchBytes, MESSAGE_MIN_BYTES) + SLACK_BYTES;
     }
 
     /** Starts to listen without ACLs; throws when the address is taken. */
@@ -151,7 +156,7 @@ public final class GrpcServer implements AutoCloseable {
         all.addAll(List.of(health.getHealthService(), ProtoReflectionServiceV1.newInstance(), legacyReflection()));
         all.forEach(service -> builder.addService(PooledWrites.receiveInto(
                 loops.batchBuffers(),
-                bounded(service.bindService(), loops.memory().limits()))));
+                bounded(service.bindService(), loops.memory().limits(), maxBatchBytes))));
         Set<String> pooledNames = new HashSet<>();
         services.pooled()
                 .forEach(service -> pooledNames.add(
@@ -170,7 +175,8 @@ public final class GrpcServer implements AutoCloseable {
         }
     }
 
-    private static ServerServiceDefinition bounded(ServerServiceDefinition service, MemoryLimits limits) {
+    private static ServerServiceDefinition bounded(
+            ServerServiceDefinition service, MemoryLimits limits, int maxBatchBytes) {
         String name = service.getServiceDescriptor().getName();
         if (RpcPermissions.isHealth(name) || RpcPermissions.isReflection(name)) {
             return BoundedRequests.of(service, NAME_REQUEST_BYTES, NAME_REQUEST_BYTES);
@@ -179,7 +185,9 @@ public final class GrpcServer implements AutoCloseable {
         long objectBytes = name.equals(ControllerServiceGrpc.SERVICE_NAME)
                 ? Math.max(limits.messageObjectBytes(), COMMAND_OBJECT_BYTES)
                 : limits.messageObjectBytes();
-        return BoundedRequests.of(service, objectBytes, limits.decompressedBytes());
+        // Every network thread can inflate a request at the same time, outside any budget.
+        int inflatedBytes = Math.min(limits.decompressedBytes(), writeMaxBytes(maxBatchBytes));
+        return BoundedRequests.of(service, objectBytes, inflatedBytes);
     }
 
     /** Reflection v1alpha, the only version that some clients speak. */
