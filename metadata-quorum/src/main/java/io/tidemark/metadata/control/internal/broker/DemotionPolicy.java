@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Demotion is relative: at least half of the live brokers must be working, so a cluster that is slow everywhere keeps
- * its leaders. A full broker counts as working, except in comparison with another full one. All durations are multiples of the broker lease. A new controller restarts them.
+ * its leaders. A full broker counts as working, except in comparison with another full one.
+ * All durations are multiples of the broker lease. A new controller restarts them.
  */
 public final class DemotionPolicy {
     /** How long a broker must pass its checks before it counts as working again. */
