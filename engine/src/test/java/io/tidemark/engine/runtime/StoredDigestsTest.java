@@ -82,6 +82,26 @@ class StoredDigestsTest {
     }
 
     @Test
+    void theDigestsOfTruncatedBatchesGiveWayToThoseOfTheirSuccessors() throws IOException {
+        for (int offset = 0; offset < 3; offset++) {
+            BatchBuilder lost = new BatchBuilder(Compression.NONE);
+            lost.producer(7, (short) 0, offset);
+            lost.append(1_000, new byte[1], new byte[9], List.of());
+            log.append(lost.build(offset, 0), offset, ArrivalStamp.of(1_000, ArrivalStamp.EXACT));
+        }
+        roll();
+        CompactionPolicy policy = new CompactionPolicy(0, 0, 1 << 20, Long.MAX_VALUE);
+        log.compact(policy, 0, log.logEndOffset());
+        log.truncateTo(0, 0);
+        write(3, ArrivalStamp.EXACT);
+        roll();
+        log.compact(policy, 0, log.logEndOffset());
+        restart(true);
+
+        assertThat(digested()).containsExactly(0L, 1L, 2L);
+    }
+
+    @Test
     void anImportedBatchHasNoDigest() throws IOException {
         write(2, ArrivalStamp.EXACT | ArrivalStamp.IMPORTED);
         deleteAll();
