@@ -3,6 +3,7 @@ package io.tidemark.integration.mirror;
 
 import static io.tidemark.integration.mirror.LinkSite.eventually;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_TOPIC_NOT_WRITABLE;
+import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILOVER;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_RESYNC;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_SWITCHOVER;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
@@ -168,6 +169,25 @@ class OwnedNamesTest {
         }
         west.mirrors.resume("dr");
         west.awaitRecords("late", "e");
+    }
+
+    @Test
+    @Tag("full")
+    void aFailoverNamesATopicThatTheLostSourceCreatedDuringAPause() {
+        west.pause("dr");
+        east.create("late", "e");
+        SwitchMirrorRequest preview = SwitchMirrorRequest.newBuilder()
+                .setName("dr")
+                .setKind(MIRROR_SWITCH_FAILOVER)
+                .build();
+        eventually(() -> assertThat(west.mirrors.submit(preview).getWarningsList())
+                .contains("Selected topics have no copy here, or lack partitions: late."));
+        east.cluster.kill(1);
+
+        west.mirrors.failover("dr");
+
+        assertThat(west.mirrors.describe("dr").getLink().getUncopiedTopicsList())
+                .containsExactly("late");
     }
 
     @Test

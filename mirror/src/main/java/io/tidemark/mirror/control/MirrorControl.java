@@ -20,6 +20,7 @@ import io.tidemark.mirror.sync.LinkStep;
 import io.tidemark.v1.DescribeMirrorRequest;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.ReverseMirrorRequest;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -48,6 +49,7 @@ public final class MirrorControl implements AutoCloseable {
     private final Promoter promoter;
     private final SourceVeto veto;
     private final Map<String, LinkCoordinator> coordinators = new HashMap<>();
+    private final Map<MirrorLink, PausedLink> paused = new HashMap<>();
     private final ExecutorService linkThreads = Executors.newCachedThreadPool(new NamedThreads("mirror-link"));
     private final ExecutorService promotion = Tasks.pool("mirror-promote", 1, 1);
     private final AtomicBoolean promotionQueued = new AtomicBoolean();
@@ -80,12 +82,25 @@ public final class MirrorControl implements AutoCloseable {
         });
         obsolete.forEach(
                 name -> Objects.requireNonNull(coordinators.remove(name)).stop());
+        assignPaused(image);
         if (promoter.hasWork(image) && !promotionQueued.getAndSet(true)) {
             promotion.execute(() -> {
                 promotionQueued.set(false);
                 promoter.run();
             });
         }
+    }
+
+    private void assignPaused(ClusterImage image) {
+        Set<MirrorLink> obsolete = new HashSet<>(paused.keySet());
+        image.rows(MirrorLinks.TABLE).forEach((name, link) -> {
+            if (target.coordinates(image, name) && PausedLink.isNeeded(image, link) && !obsolete.remove(link)) {
+                PausedLink listing = new PausedLink(target, link);
+                paused.put(link, listing);
+                linkThreads.execute(listing);
+            }
+        });
+        obsolete.forEach(link -> Objects.requireNonNull(paused.remove(link)).stop());
     }
 
     private LinkCoordinator start(String name) {
@@ -144,6 +159,7 @@ public final class MirrorControl implements AutoCloseable {
     public void close() {
         synchronized (this) {
             coordinators.values().forEach(LinkCoordinator::stop);
+            paused.values().forEach(PausedLink::stop);
             linkThreads.shutdown();
         }
         List.of(linkThreads, promotion, localRequests, sourceRequests).forEach(Tasks::stop);

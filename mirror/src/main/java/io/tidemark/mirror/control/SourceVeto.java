@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Refuses a name that a link selects and its source has. The quorum knows only the names of the link's last synchronization,
- * which is long ago if the link is paused. A source that does not respond has no say. Thread-safe; nothing but
+ * and the source may have created more since. A source that does not respond has no say. Thread-safe; nothing but
  * {@link #close} blocks.
  */
 final class SourceVeto implements AutoCloseable {
