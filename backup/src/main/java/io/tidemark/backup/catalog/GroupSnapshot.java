@@ -4,6 +4,7 @@ package io.tidemark.backup.catalog;
 import io.tidemark.client.transfer.BatchMark;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of replaying the log of group offsets, so that a restore replays only what follows. It is derived data
@@ -17,9 +18,21 @@ public record GroupSnapshot(List<Part> parts) {
      *
      * @param lastArrivalMs the latest arrival time of those records
      * @param offsets the last record value for each key, both in Base64
+     * @param earlyCommitMs the latest commit time among those records, if it is further past their last arrival than clocks may
+     *     differ; otherwise null, as it is in the snapshots of older releases
      */
     public record Part(
-            int timelineId, long startOffset, long endOffset, long lastArrivalMs, Map<String, String> offsets) {
+            int timelineId,
+            long startOffset,
+            long endOffset,
+            long lastArrivalMs,
+            Map<String, String> offsets,
+            @Nullable Long earlyCommitMs) {
+        /** Without a commit time from a clock that was ahead. */
+        public Part(int timelineId, long startOffset, long endOffset, long lastArrivalMs, Map<String, String> offsets) {
+            this(timelineId, startOffset, endOffset, lastArrivalMs, offsets, null);
+        }
+
         /** Whether this is the last chunk that the part covers. */
         public boolean endsWith(Chunk chunk) {
             return chunk.endOffset() == endOffset && chunk.arrival().lastMs() == lastArrivalMs;

@@ -5,13 +5,16 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.GroupSnapshot;
 import io.tidemark.record.BatchRecords;
+import io.tidemark.record.CommitTimes;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordView;
+import io.tidemark.v1.GroupOffsetValue;
 import io.tidemark.v1.GroupRecordKey;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /** The effect of consecutive batches of one timeline of group offsets. Not thread-safe. */
@@ -28,6 +31,7 @@ final class GroupOffsets {
     private final boolean isWhole;
     private long endOffset;
     private long lastArrivalMs = -1;
+    private long lastCommitMs;
     private long heapBytes;
 
     /** {@code isWhole} if the timeline has no records below the start offset. */
@@ -42,6 +46,7 @@ final class GroupOffsets {
         part.offsets().forEach(offsets::put);
         offsets.endOffset = part.endOffset();
         offsets.lastArrivalMs = part.lastArrivalMs();
+        offsets.lastCommitMs = Objects.requireNonNullElse(part.earlyCommitMs(), 0L);
         return offsets;
     }
 
@@ -70,10 +75,12 @@ final class GroupOffsets {
         later.values.forEach(this::put);
         endOffset = later.endOffset;
         lastArrivalMs = Math.max(lastArrivalMs, later.lastArrivalMs);
+        lastCommitMs = Math.max(lastCommitMs, later.lastCommitMs);
     }
 
     GroupSnapshot.Part toPart(int timelineId) {
-        return new GroupSnapshot.Part(timelineId, startOffset, endOffset, lastArrivalMs, values);
+        Long earlyCommitMs = lastCommitMs > lastArrivalMs + CommitTimes.CLOCK_ERROR_MS ? lastCommitMs : null;
+        return new GroupSnapshot.Part(timelineId, startOffset, endOffset, lastArrivalMs, values, earlyCommitMs);
     }
 
     private void add(RecordView record) {
@@ -86,6 +93,16 @@ final class GroupOffsets {
             delete(Base64.getEncoder().encodeToString(key));
         } else {
             put(Base64.getEncoder().encodeToString(key), Base64.getEncoder().encodeToString(value));
+            lastCommitMs = Math.max(lastCommitMs, commitMs(value));
+        }
+    }
+
+    /** A malformed value has none, and a restore reports it. */
+    private static long commitMs(byte[] value) {
+        try {
+            return GroupOffsetValue.parseFrom(value).getTransactionCommitMs();
+        } catch (InvalidProtocolBufferException e) {
+            return 0;
         }
     }
 

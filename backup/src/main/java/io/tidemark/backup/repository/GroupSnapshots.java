@@ -3,6 +3,7 @@ package io.tidemark.backup.repository;
 
 import io.tidemark.backup.catalog.GroupSnapshot;
 import io.tidemark.backup.format.Layout;
+import io.tidemark.record.CommitTimes;
 import java.util.NavigableSet;
 
 /** The snapshots of group offsets in a store. Without an intact one, the log is replayed from further back. */
@@ -18,9 +19,15 @@ record GroupSnapshots(Storage storage) {
                 .filter(takenMs -> takenMs - COMMIT_LAG_MS <= timeMs)
                 .limit(READS_MAX)
                 .flatMap(takenMs -> storage.readIfIntact(Layout.groups(takenMs), GroupSnapshot.class).stream())
-                .filter(snapshot -> snapshot.parts().stream().allMatch(part -> part.lastArrivalMs() <= timeMs))
+                .filter(snapshot -> snapshot.parts().stream().allMatch(part -> lastMs(part) <= timeMs))
                 .findFirst()
                 .orElse(GroupSnapshot.EMPTY);
+    }
+
+    /** An offset from a clock that was ahead counts as if it had arrived at the earliest time that its commit time allows. */
+    private static long lastMs(GroupSnapshot.Part part) {
+        Long commitMs = part.earlyCommitMs();
+        return commitMs == null ? part.lastArrivalMs() : commitMs - CommitTimes.CLOCK_ERROR_MS;
     }
 
     /** Deletes the snapshots that were replaced at or before a time. Returns how many the store refused to delete. */

@@ -4,6 +4,7 @@ package io.tidemark.backup.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.backup.restore.plan.RestoreOptions;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -29,5 +30,28 @@ class PlainCommitAfterTransactionTest extends TransactionalSource {
         assertThat(offsets(before)).containsExactly(restoredOffset);
         assertThat(offsets(restore(RestoreOptions.defaults().withTime(commitMs))))
                 .containsExactly(plainOffset);
+    }
+
+    @Test
+    void aSnapshotThatHasItDoesNotSkipThatInputEither() {
+        for (int number = 0; number < 5; number++) {
+            writePlain(number);
+        }
+        commitOffset(2, 0);
+        source.backUp();
+        source.shiftClock(3_600_000);
+        long commitMs = source.nowMs() + 10_000;
+        commit(begin(1), commitMs);
+        commitOffset(3, commitMs);
+        commitOffset(4, 0);
+        source.backUp();
+        source.shiftClock(20_000);
+        source.backUp();
+
+        TargetModel before = restore(RestoreOptions.defaults().withTime(commitMs - 1));
+        assertThat(keys(before)).doesNotContain("credits1");
+        assertThat(offsets(before)).containsExactly(2L);
+        assertThat(offsets(restore(RestoreOptions.defaults().withTime(commitMs))))
+                .containsExactly(4L);
     }
 }

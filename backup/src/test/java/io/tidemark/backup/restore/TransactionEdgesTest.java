@@ -3,12 +3,18 @@ package io.tidemark.backup.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.backup.catalog.GroupSnapshot;
 import io.tidemark.backup.catalog.TopicSettings;
+import io.tidemark.backup.format.DocumentCodec;
+import io.tidemark.backup.format.Layout;
+import io.tidemark.backup.format.RepositoryConfig;
 import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.run.BackupOptions;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.v1.GroupOffsetValue;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -190,15 +196,19 @@ class TransactionEdgesTest extends TransactionalSource {
     }
 
     @Test
-    void aRestoreReportsASnapshotsOffsetThatCommittedAfterItsTime() {
-        source.backUp();
-        source.shiftClock(3_600_000);
-        long commitMs = source.nowMs() + 10_000;
-        commit(begin(1), commitMs);
-        commitOffset(1, commitMs);
-        source.backUp();
-        source.shiftClock(20_000);
-        source.backUp();
+    void aRestorePassesOverASnapshotWithAnOffsetThatCommittedAfterItsTime() {
+        long commitMs = snapshotAnOffsetFromAClockThatIsAhead();
+
+        RestoreOptions early = RestoreOptions.defaults().withTime(commitMs - 1);
+        assertThat(omissions(early)).isEmpty();
+        assertThat(offsets(restore(early))).isEmpty();
+        assertThat(omissions(RestoreOptions.defaults().withTime(commitMs))).isEmpty();
+    }
+
+    @Test
+    void aRestoreReportsSuchAnOffsetInASnapshotOfAnOlderRelease() throws IOException {
+        long commitMs = snapshotAnOffsetFromAClockThatIsAhead();
+        removeCommitTimesFromSnapshots();
 
         assertThat(omissions(RestoreOptions.defaults().withTime(commitMs - 1)))
                 .singleElement()
@@ -211,6 +221,39 @@ class TransactionEdgesTest extends TransactionalSource {
                 .as("when repeated")
                 .hasSize(1);
         assertThat(omissions(RestoreOptions.defaults().withTime(commitMs))).isEmpty();
+    }
+
+    /** Returns the offset's commit time. */
+    private long snapshotAnOffsetFromAClockThatIsAhead() {
+        source.backUp();
+        source.shiftClock(3_600_000);
+        long commitMs = source.nowMs() + 10_000;
+        commit(begin(1), commitMs);
+        commitOffset(1, commitMs);
+        source.backUp();
+        source.shiftClock(20_000);
+        source.backUp();
+        return commitMs;
+    }
+
+    private void removeCommitTimesFromSnapshots() throws IOException {
+        DocumentCodec codec = new DocumentCodec(RepositoryConfig.decode(source.store.get(Layout.CONFIG))
+                .orElseThrow()
+                .unlock(null, "memory"));
+        List<String> keys = new ArrayList<>();
+        source.store.forEach(Layout.GROUPS, entry -> keys.add(entry.key()));
+        for (String key : keys) {
+            List<GroupSnapshot.Part> parts =
+                    codec.decode(key, source.store.get(key), GroupSnapshot.class).parts().stream()
+                            .map(part -> new GroupSnapshot.Part(
+                                    part.timelineId(),
+                                    part.startOffset(),
+                                    part.endOffset(),
+                                    part.lastArrivalMs(),
+                                    part.offsets()))
+                            .toList();
+            source.store.replace(key, codec.encode(key, new GroupSnapshot(parts)));
+        }
     }
 
     @Test
