@@ -51,7 +51,7 @@ public final class MissedTopics {
             ByteBuffer bytes = topic.getTopicId().asReadOnlyByteBuffer();
             UUID id = new UUID(bytes.getLong(), bytes.getLong());
             long deletedMs = topic.getDeletedMs();
-            if (isKnown(catalog, id, deletedMs == 0 ? topic.getCreatedMs() : deletedMs)) {
+            if (isKnown(catalog, id, topic)) {
                 continue;
             }
             if (listed.contains(id)) {
@@ -68,7 +68,7 @@ public final class MissedTopics {
         return found;
     }
 
-    /** Appends entries. Beyond the limit, the oldest of a cause become one entry without a name. */
+    /** Appends entries. Beyond the limit, the oldest of a cause become a few entries without a name. */
     public static List<MissedTopic> plus(List<MissedTopic> earlier, List<MissedTopic> later) {
         List<MissedTopic> kept = new ArrayList<>();
         for (Cause cause : Cause.values()) {
@@ -79,29 +79,31 @@ public final class MissedTopics {
                     switch (cause) {
                         case NEW -> 0;
                         case UNRECORDED -> all.size();
-                        case DELETED, UNSELECTED -> all.size() > ENTRIES_MAX ? all.size() - ENTRIES_MAX + 1 : 0;
+                        case DELETED, UNSELECTED ->
+                            all.size() > ENTRIES_MAX ? all.size() - ENTRIES_MAX + DoubtfulTimes.WINDOWS_MAX : 0;
                     };
-            all.stream()
-                    .limit(excess)
-                    .map(MissedTopic::times)
-                    .reduce((one, other) -> new Window(
-                            Math.min(one.firstMs(), other.firstMs()), Math.max(one.lastMs(), other.lastMs())))
-                    .ifPresent(times -> kept.add(unknown(cause, times.firstMs(), times.lastMs())));
+            DoubtfulTimes nameless = new DoubtfulTimes(List.of());
+            all.subList(0, excess).forEach(missed -> nameless.add(missed.times()));
+            nameless.toList().forEach(times -> kept.add(unknown(cause, times.firstMs(), times.lastMs())));
             kept.addAll(all.subList(excess, all.size()));
         }
         return kept;
     }
 
-    /** Whether the catalog already accounts for the lifetime that began or ended at a time. */
-    private static boolean isKnown(Catalog catalog, UUID id, long timeMs) {
+    /**
+     * Whether the catalog already accounts for a lifetime. The controller's clock may date a deletion after the listing that showed
+     * it, so it is enough that the lifetime began well before that listing.
+     */
+    private static boolean isKnown(Catalog catalog, UUID id, TopicLifetime lifetime) {
+        long lastMs = lifetime.getDeletedMs() == 0 ? lifetime.getCreatedMs() : lifetime.getDeletedMs();
+        long coveredFromMs = Math.min(lastMs, lifetime.getCreatedMs() + OVERLAP_MS);
         return catalog.topic(id)
                         .filter(topic -> !topic.latest().deleted()
-                                || timeMs <= topic.latest().seenMs())
+                                || coveredFromMs <= topic.latest().seenMs())
                         .isPresent()
-                || (timeMs <= catalog.listedMs() + OVERLAP_MS
-                        && catalog.missed().stream()
-                                .anyMatch(missed ->
-                                        id.equals(missed.id()) && missed.times().lastMs() == timeMs));
+                || catalog.missed().stream()
+                        .anyMatch(missed ->
+                                id.equals(missed.id()) && missed.times().lastMs() == lastMs);
     }
 
     private static MissedTopic unknown(Cause cause, long firstMs, long lastMs) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.backup.capture;
+package io.tidemark.backup.catalog.internal;
 
 import io.tidemark.backup.catalog.Window;
 import java.util.ArrayList;
@@ -7,23 +7,23 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** The times to which one cause may make a timeline's restore inexact. Beyond 16 windows, the two nearest are joined. */
-final class DoubtfulTimes {
-    private static final int WINDOWS_MAX = 16;
+/** The times to which one cause may make a restore inexact. Beyond 16 windows, the two nearest are joined. */
+public final class DoubtfulTimes {
+    static final int WINDOWS_MAX = 16;
     private static final long OPEN = Long.MAX_VALUE;
 
     private List<Window> windows;
 
-    DoubtfulTimes(List<Window> windows) {
+    public DoubtfulTimes(List<Window> windows) {
         this.windows = windows;
     }
 
     /** Oldest first. */
-    List<Window> toList() {
+    public List<Window> toList() {
         return windows;
     }
 
-    void add(Window window) {
+    public void add(Window window) {
         List<Window> all = new ArrayList<>(windows);
         all.add(window);
         all.sort(Comparator.comparingLong(Window::firstMs));
@@ -43,11 +43,11 @@ final class DoubtfulTimes {
     }
 
     /** Adds all times from this one on, until {@link #close}. */
-    void open(long firstMs) {
+    public void open(long firstMs) {
         add(new Window(firstMs, OPEN));
     }
 
-    void close(long lastMs) {
+    public void close(long lastMs) {
         windows = windows.stream()
                 .map(window -> window.lastMs() == OPEN ? new Window(window.firstMs(), lastMs) : window)
                 .toList();
