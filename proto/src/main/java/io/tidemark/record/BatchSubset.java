@@ -101,7 +101,7 @@ public final class BatchSubset {
 
     static ByteBuffer rebuild(ByteBuffer batch, Iterable<RecordView> kept, long deleteHorizonMs, int plainCapacity) {
         int count = 0;
-        long baseTimestampMs = deleteHorizonMs >= 0 ? deleteHorizonMs : RecordBatch.baseTimestampMs(batch);
+        long baseTimestampMs = deleteHorizonMs >= 0 ? deleteHorizonMs : ownBaseMs(batch);
         boolean logAppendTime = RecordBatch.isLogAppendTime(batch);
         long maxTimestampMs = logAppendTime ? RecordBatch.maxTimestampMs(batch) : NO_TIME;
         GrowingBytes plain = new GrowingBytes(plainCapacity);
@@ -132,12 +132,20 @@ public final class BatchSubset {
     /** The capacity with which a rebuild of any of the batch's records, under its own base timestamp, never has to grow. */
     static int plainCapacity(ByteBuffer batch) {
         long bytes = RecordBatch.HEADER_BYTES + Varint.MAX_VARLONG_BYTES;
+        long baseTimestampMs = deleteHorizonMs(batch) >= 0 ? deleteHorizonMs(batch) : ownBaseMs(batch);
         for (RecordView record : BatchRecords.of(batch)) {
-            int bodyBytes = bodyBytes(record.fields(), record.timestampMs() - RecordBatch.baseTimestampMs(batch), (int)
+            int bodyBytes = bodyBytes(record.fields(), record.timestampMs() - baseTimestampMs, (int)
                     (record.offset() - RecordBatch.baseOffset(batch)));
             bytes += Varint.sizeOf(bodyBytes) + bodyBytes;
         }
         return Math.toIntExact(bytes);
+    }
+
+    /** Under a log append time the base is still the client's, and the distance from it would lengthen every record. */
+    private static long ownBaseMs(ByteBuffer batch) {
+        return RecordBatch.isLogAppendTime(batch)
+                ? RecordBatch.maxTimestampMs(batch)
+                : RecordBatch.baseTimestampMs(batch);
     }
 
     private static int bodyBytes(ByteBuffer fields, long timestampDelta, int offsetDelta) {

@@ -31,7 +31,7 @@ final class KafkaAdmission {
         RecordBatch.repairHeader(batch, largestMs);
         Compression stored = Objects.requireNonNullElse(policy.codec(), sent);
         if (!isNumbered) {
-            return Rewriting.renumber(batch, stored, maxBytes);
+            return Rewriting.renumber(batch, stored, maxBytes, decompressedMaxBytes);
         }
         return stored == sent ? batch : Rewriting.recompress(batch, sent, stored, maxBytes);
     }

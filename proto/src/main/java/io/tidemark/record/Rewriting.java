@@ -37,14 +37,15 @@ final class Rewriting {
         return finish(batch, stored, to, maxBytes);
     }
 
-    /** Gives the records the offset deltas 0, 1, 2 and so on. */
-    static ByteBuffer renumber(ByteBuffer batch, Compression to, int maxBytes) {
+    /** Gives the records the offset deltas 0, 1, 2 and so on. That can lengthen them, so both limits apply again. */
+    static ByteBuffer renumber(ByteBuffer batch, Compression to, int maxBytes, int decompressedMaxBytes) {
         GrowingBytes stored = begin(batch);
-        RecordCursor.read(batch, BatchRecords.DECOMPRESSED_MAX_BYTES, cursor -> {
+        RecordCursor.read(batch, decompressedMaxBytes, cursor -> {
             try (OutputStream out =
                             new BufferedOutputStream(Compressor.stream(to, stored), Compressor.LZ4_BLOCK_BYTES);
                     WritableByteChannel channel = Channels.newChannel(out)) {
                 GrowingBytes head = new GrowingBytes(0);
+                long plainBytes = 0;
                 for (int index = 0; index < RecordBatch.count(batch) && stored.size() <= maxBytes; index++) {
                     cursor.advance();
                     int fieldBytes = cursor.end - cursor.fieldsAt;
@@ -53,8 +54,15 @@ final class Rewriting {
                     head.write(0);
                     head.writeVarlong(cursor.timestampDelta);
                     head.writeVarint(index);
+                    plainBytes += head.size() + fieldBytes;
+                    if (to != Compression.NONE && plainBytes > decompressedMaxBytes) {
+                        throw Decompressor.tooLarge(decompressedMaxBytes);
+                    }
                     out.write(head.array(), 0, head.size());
-                    channel.write(cursor.bytes.slice(cursor.fieldsAt, fieldBytes));
+                    for (int at = cursor.fieldsAt; at < cursor.end && stored.size() <= maxBytes; ) {
+                        at += channel.write(
+                                cursor.bytes.slice(at, Math.min(Compressor.LZ4_BLOCK_BYTES, cursor.end - at)));
+                    }
                 }
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot happen: memory is the target", e);
