@@ -21,10 +21,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Rewrites the batches of a {@code read_committed} fetch in place for a log without transactions. Aborted batches and
  * markers become placeholders with the same offsets and leader epoch, and committed batches lose their transactional flag.
+ * Reserved attributes are cleared, because Kafka stores them as a producer set them and an import refuses them.
  */
 final class CommittedBatches {
     private static final int ATTRIBUTES_AT = 21;
-    private static final int TRANSACTIONAL_FLAG = 0x10;
+    /** The transactional flag and the reserved bits. */
+    private static final int CLEARED_ATTRIBUTES = 0xFF90;
+
     private static final int MAGIC_END = 17;
 
     private final PriorityQueue<AbortedTransaction> upcoming =
@@ -53,7 +56,7 @@ final class CommittedBatches {
                             RecordBatch.endOffset(batch),
                             RecordBatch.leaderEpoch(batch)));
                 } else {
-                    clearTransactional(batch);
+                    clearAttributes(batch);
                     append(out, batch, in.position());
                 }
             }
@@ -98,11 +101,13 @@ final class CommittedBatches {
     }
 
     private boolean isDropped(ByteBuffer batch) {
+        if (hasAttributesToClear(batch) || RecordBatch.isControl(batch)) {
+            // The batch is about to get a new checksum, which must not hide corruption.
+            Crc.requireMatch(batch);
+        }
         if (!RecordBatch.isTransactional(batch) && !RecordBatch.isControl(batch)) {
             return false;
         }
-        // The batch is about to get a new checksum, which must not hide corruption.
-        Crc.requireMatch(batch);
         while (!upcoming.isEmpty() && upcoming.element().firstOffset() < RecordBatch.endOffset(batch)) {
             abortingProducers.add(upcoming.remove().producerId());
         }
@@ -118,9 +123,13 @@ final class CommittedBatches {
         return true;
     }
 
-    private static void clearTransactional(ByteBuffer batch) {
-        if (RecordBatch.isTransactional(batch)) {
-            batch.putShort(ATTRIBUTES_AT, (short) (RecordBatch.attributes(batch) & ~TRANSACTIONAL_FLAG));
+    private static boolean hasAttributesToClear(ByteBuffer batch) {
+        return (RecordBatch.attributes(batch) & CLEARED_ATTRIBUTES) != 0;
+    }
+
+    private static void clearAttributes(ByteBuffer batch) {
+        if (hasAttributesToClear(batch)) {
+            batch.putShort(ATTRIBUTES_AT, (short) (RecordBatch.attributes(batch) & ~CLEARED_ATTRIBUTES));
             // Recomputes the checksum.
             RecordBatch.setProducer(
                     batch,

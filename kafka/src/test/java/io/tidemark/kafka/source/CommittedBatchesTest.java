@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.record.BatchRecords;
 import io.tidemark.record.Batches;
 import io.tidemark.record.Crc;
+import io.tidemark.record.ImportedBatches;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 class CommittedBatchesTest {
     private static final int EPOCH = 7;
+    private static final int ATTRIBUTES_AT = 21;
 
     @Test
     void abortedRecordsAndMarkersBecomePlaceholders() {
@@ -60,6 +62,19 @@ class CommittedBatchesTest {
     void otherBatchesKeepTheirBytes() {
         assertThat(CommittedBatches.rewrite(join(plain(0), plain(9)), List.of()))
                 .isEqualTo(join(plain(0), plain(9)));
+    }
+
+    @Test
+    void attributesThatKafkaIgnoresAreClearedUnlessTheBatchIsCorrupt() {
+        ByteBuffer fetched = join(plain(0)).putShort(ATTRIBUTES_AT, (short) 0xFF80);
+        assertThatThrownBy(() -> CommittedBatches.rewrite(fetched, List.of())).hasMessageContaining("checksum");
+
+        // Gives the batch a valid checksum.
+        RecordBatch.setProducer(fetched, RecordBatch.NO_PRODUCER_ID, (short) -1, -1);
+        ByteBuffer rewritten = CommittedBatches.rewrite(fetched, List.of());
+
+        assertThat(ImportedBatches.validate(rewritten, 1 << 20)).isNull();
+        assertThat(rewritten).isEqualTo(join(plain(0)));
     }
 
     @Test
