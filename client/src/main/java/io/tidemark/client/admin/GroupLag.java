@@ -9,7 +9,8 @@ import java.util.OptionalLong;
  * @param committedOffset offset of the next record to read
  * @param logStartOffset first offset of the log
  * @param endOffset the end of the partition at the client's isolation level; lower if no readable record is left before it
- * @param lagMs age of the oldest unread record by the local clock; 0 if there is none; empty if it cannot be fetched
+ * @param lagMs age of the oldest unread record by the local clock; 0 if there is none; empty if it cannot be fetched or has
+ *     no timestamp or a negative one
  */
 public record GroupLag(long committedOffset, long logStartOffset, long endOffset, OptionalLong lagMs) {
     /** The number of unread records, excluding deleted ones. */

@@ -174,7 +174,7 @@ final class GrpcGroupAdmin implements GroupAdmin {
                 Long timestampMs = oldest.get(partition);
                 OptionalLong lagMs = !unread.containsKey(partition)
                         ? OptionalLong.of(0)
-                        : timestampMs == null
+                        : timestampMs == null || timestampMs < 0
                                 ? OptionalLong.empty()
                                 : OptionalLong.of(Math.max(0, nowMs - timestampMs));
                 lags.put(
