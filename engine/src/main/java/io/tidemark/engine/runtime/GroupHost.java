@@ -96,7 +96,7 @@ public final class GroupHost implements ImageListener {
                 ledger.claims(Budget.GROUP_OFFSETS));
         this.metadata = metadata;
         this.topic = new CoordinatorTopic(OffsetsTopic.NAME, metadata, brokerId, settings.replicationFactor());
-        this.parts = new CoordinatorThread(brokerId, directory, thread, clock, directory::isFullForCoordinators);
+        this.parts = new CoordinatorThread(brokerId, directory, thread, clock, () -> directory.isFullForCoordinators());
     }
 
     /** The memory of all coordinators on this broker. */

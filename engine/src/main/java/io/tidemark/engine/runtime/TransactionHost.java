@@ -132,11 +132,8 @@ public final class TransactionHost implements ImageListener {
         this.settings = settings;
         this.parts = parts;
         thread = new CoordinatorThread(
-                parts.brokerId(),
-                parts.directory(),
-                parts.thread(),
-                parts.clock(),
-                parts.directory()::isFullForCoordinators);
+                parts.brokerId(), parts.directory(), parts.thread(), parts.clock(), () -> parts.directory()
+                        .isFullForCoordinators());
         topic = new CoordinatorTopic(
                 TransactionTopic.NAME, parts.metadata(), parts.brokerId(), settings.replicationFactor());
         budget = new TransactionBudget(settings.memoryBytes(), ledger.claims(Budget.TRANSACTION_IDS));

@@ -23,7 +23,11 @@ public final class RecordValues {
         return ByteBuffer.wrap(value).putLong(number).array();
     }
 
-    /** @throws IllegalStateException if no writer can have written these bytes */
+    /**
+     * The number that a value holds.
+     *
+     * @throws IllegalStateException if no writer can have written these bytes
+     */
     public static long numberOf(byte[] value) {
         long number = ByteBuffer.wrap(value).getLong();
         if (value.length != Long.BYTES && !Arrays.equals(value, large(number))) {

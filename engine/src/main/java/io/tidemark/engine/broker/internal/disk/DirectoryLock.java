@@ -22,7 +22,11 @@ public final class DirectoryLock implements AutoCloseable {
         return take(directory, " by another node; stop that one or give this one its own log.dirs");
     }
 
-    /** @param ifHeld the cause and remedy that follow "is in use" in the error if another process holds the lock */
+    /**
+     * Takes the lock.
+     *
+     * @param ifHeld the cause and remedy that follow "is in use" in the error if another process holds the lock
+     */
     public static DirectoryLock take(Path directory, String ifHeld) throws StartupException {
         Path file = directory.resolve(".lock");
         try {

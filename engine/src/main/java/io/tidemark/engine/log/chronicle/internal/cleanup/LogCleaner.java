@@ -66,7 +66,11 @@ public final class LogCleaner {
         this.envelope = new Envelope(place.identity());
     }
 
-    /** @param segmentBytes small segments are put together up to this size */
+    /**
+     * Runs one compaction pass.
+     *
+     * @param segmentBytes small segments are put together up to this size
+     */
     public synchronized CompactionReport run(CompactionPolicy policy, long segmentBytes, long nowMs, long upperOffset)
             throws IOException {
         state.requireUsable();

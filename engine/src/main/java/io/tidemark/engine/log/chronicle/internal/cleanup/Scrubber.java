@@ -35,7 +35,11 @@ public final class Scrubber implements AutoCloseable {
         this.listener = listener;
     }
 
-    /** @param restMs pause between two passes over everything, milliseconds */
+    /**
+     * Starts the thread.
+     *
+     * @param restMs pause between two passes over everything, milliseconds
+     */
     public void start(long restMs) {
         Future<?> endsWithTheThread =
                 thread.scheduleWithFixedDelay(this::guardedPass, restMs, restMs, TimeUnit.MILLISECONDS);

@@ -18,7 +18,11 @@ public final class LogDirectory {
 
     private LogDirectory() {}
 
-    /** @throws IllegalArgumentException if the topic name or partition number is invalid */
+    /**
+     * The name of a log's directory.
+     *
+     * @throws IllegalArgumentException if the topic name or partition number is invalid
+     */
     public static String name(String topic, LogIdentity identity) {
         if (!TOPIC.matcher(topic).matches() || topic.equals(".") || topic.equals("..") || identity.partition() < 0) {
             throw new IllegalArgumentException(

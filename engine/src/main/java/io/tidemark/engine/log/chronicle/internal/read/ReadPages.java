@@ -25,7 +25,11 @@ public final class ReadPages {
         this.requestedMs = place.clockMs().getAsLong();
     }
 
-    /** @param nowMs the wall clock, which may step back */
+    /**
+     * Releases the pages if that is due.
+     *
+     * @param nowMs the wall clock, which may step back
+     */
     public void onAppend(long nowMs) {
         if (Math.abs(nowMs - requestedMs) < INTERVAL_MS || pending) {
             return;

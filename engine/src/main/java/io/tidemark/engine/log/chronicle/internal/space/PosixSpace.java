@@ -52,7 +52,11 @@ public final class PosixSpace implements SpaceSource {
         }
     }
 
-    /** @throws UnsupportedException if blocks cannot be reserved in the directory */
+    /**
+     * Opens the source for a directory.
+     *
+     * @throws UnsupportedException if blocks cannot be reserved in the directory
+     */
     public static PosixSpace open(Path directory) throws IOException {
         if (!Platform.usesLinuxFacilities()) {
             throw new UnsupportedException("fallocate needs Linux, without -D" + Platform.PORTABLE_PROPERTY + "=true");
