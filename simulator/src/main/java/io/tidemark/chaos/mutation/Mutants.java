@@ -89,7 +89,10 @@ public final class Mutants {
                 core("LeaderTrims", "onDelete", new Change.Jump(3, true)));
         add("g46-latest-before-it-is-certain", "G46", core("Leadership", "isHighWatermarkCertain", yes()));
         add("lease-never-ends", "lease", core("Leadership", "isLeaseValid", yes()));
-        add("lease-not-needed-before-unclean-elections", "lease", engine("Assignments", "mayElectOutsideIsr", no()));
+        add(
+                "lease-not-needed-before-unclean-elections",
+                "lease",
+                engine("internal.replica.Assignments", "mayElectOutsideIsr", no()));
         add("lease-ends-with-a-message", "lease", engine("PartitionHost", "accept", calls("queueLeaseChange")));
         add("r60-end-told-beside-a-predecessor", "R60", core("Leadership", "isPredecessorSilent", yes()));
         add(
@@ -192,8 +195,8 @@ public final class Mutants {
         add(
                 "g45-deletes-what-is-assigned",
                 "G45",
-                engine("RemovedReplicas", "mayDelete", yes()),
-                engine("RemovedReplicas", "forget", nothing()),
+                engine("internal.replica.RemovedReplicas", "mayDelete", yes()),
+                engine("internal.replica.RemovedReplicas", "forget", nothing()),
                 engine("PartitionDirectory", "deleteRemoved", calls("containsKey", false)));
         add(
                 "g38-clean-whatever-was-closed",

@@ -10,6 +10,8 @@ public final class TransactionMutants {
     private static final Change YES = new Change.Returns(true);
     private static final Change NO = new Change.Returns(false);
 
+    private static final String COORDINATOR = "runtime.internal.coordinator.";
+
     private TransactionMutants() {}
 
     /** All of them. */
@@ -25,7 +27,7 @@ public final class TransactionMutants {
                 // With acks=1, the coordinator acts on a decision that a failover can take back.
                 mutant(
                         "markers-before-the-decision",
-                        "runtime.internal.coordinator.CoordinatorLog",
+                        COORDINATOR + "CoordinatorLog",
                         "append",
                         new Change.ReplacesInt(-1, 1)),
                 mutant("delayed-end-runs-at-once", "transaction.TransactionCoordinator", "mayBeDelayed", NO),
@@ -68,11 +70,7 @@ public final class TransactionMutants {
                         "onCut",
                         new Change.Returns(null)),
                 mutant("marker-expiry-unmarked", "log.Compactor", "expiredMarker", new Change.ReplacesInt(1, 0)),
-                mutant(
-                        "orphans-stay-open",
-                        "runtime.internal.coordinator.OrphanCheck",
-                        "tick",
-                        new Change.Returns(null)),
+                mutant("orphans-stay-open", COORDINATOR + "OrphanCheck", "tick", new Change.Returns(null)),
                 mutant("aborted-records-served", "runtime.Outcomes", "isAborted", NO),
                 mutant("pending-offsets-ignored", "group.Group", "isPending", NO));
     }
