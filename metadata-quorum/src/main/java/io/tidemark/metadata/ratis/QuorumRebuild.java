@@ -4,6 +4,7 @@ package io.tidemark.metadata.ratis;
 import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.internal.Lifetimes;
 import io.tidemark.metadata.recovery.RecoveredImage;
 import io.tidemark.metadata.remote.QuorumMember;
 import io.tidemark.metadata.remote.QuorumMembers;
@@ -68,7 +69,7 @@ public final class QuorumRebuild {
         // The time keeps two recoveries of one quorum from getting the same Raft group id.
         this.generation = Math.max(origin.generation() + 1, System.currentTimeMillis());
         this.term = log.last().getTerm() + 1;
-        this.image = recovered.image();
+        this.image = Lifetimes.afterRecovery(recovered.image(), System.currentTimeMillis());
         this.plan = new Plan(
                 nodeId,
                 log.last().getIndex(),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.internal.Lifetimes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,6 +55,10 @@ class QuorumRebuildTest {
             quorum.start(1);
             assertThat(quorum.awaitController()).isEqualTo(1);
             assertThat(quorum.node(1).image().nextProducerId()).isGreaterThan(before.nextProducerId());
+            assertThat(Lifetimes.limits(before).getForgottenUntilMs()).isZero();
+            assertThat(Lifetimes.limits(quorum.node(1).image()).getForgottenUntilMs())
+                    .as("the lost part of the log may have deleted topics")
+                    .isPositive();
         }
     }
 

@@ -52,7 +52,8 @@ final class UncopiedTopics {
                 && !mirror.getReport().getError().isEmpty()) {
             listed.add("possibly any topic (the mirror has never listed its source)");
         } else if (keptMs.getMin() < unseen.getForgottenUntilMs()) {
-            listed.add("possibly others (the source has since deleted too many topics to name)");
+            listed.add(
+                    "possibly others (the source has since deleted too many topics to name, or recovered its quorum)");
         }
         return listed;
     }

@@ -65,9 +65,9 @@ record UnlistedTopics(Catalog catalog, RestoreOptions options, long timeMs) {
         if (missed.cause() == MissedTopic.Cause.UNRECORDED) {
             findings.caveat(text + "at that time, the cluster was below feature level 11, and recorded no deletions.");
         } else if (missed.cause() == MissedTopic.Cause.DELETED) {
-            findings.omission(text + "too many were deleted until "
+            findings.omission(text + "too many were deleted, or the quorum lost their record, until "
                     + Times.format(missed.times().lastMs())
-                    + " to keep their names. Choose a later time, or name each topic with --topic.");
+                    + ". Choose a later time, or name each topic with --topic.");
         }
     }
 

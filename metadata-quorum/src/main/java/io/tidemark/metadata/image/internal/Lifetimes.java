@@ -4,6 +4,7 @@ package io.tidemark.metadata.image.internal;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.Table;
+import io.tidemark.metadata.image.TableChanges;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.TopicLifetime;
 import io.tidemark.v1.TopicLifetimes;
@@ -37,6 +38,27 @@ public final class Lifetimes {
                         .setUnrecordedUntilMs(Long.MAX_VALUE)
                         .build()
                 : image.rows(LIMITS).getOrDefault(0, TopicLifetimes.getDefaultInstance());
+    }
+
+    /** The image of a quorum that is recovered at this time. It may have lost the record of any deletion before that. */
+    public static ClusterImage afterRecovery(ClusterImage image, long timeMs) {
+        if (image.featureLevel() < FeatureLevel.TOPIC_LIFETIMES) {
+            return image;
+        }
+        TopicLifetimes known = limits(image);
+        TopicLifetimes unknown = known.toBuilder()
+                .setForgottenUntilMs(Math.max(known.getForgottenUntilMs(), timeMs))
+                .build();
+        return new ClusterImage(
+                image.index(),
+                image.clusterId(),
+                image.brokers(),
+                image.topics(),
+                image.topicIds(),
+                image.clusterConfigs(),
+                image.nextProducerId(),
+                image.featureLevel(),
+                image.tables().apply(TableChanges.NONE.put(LIMITS, unknown)));
     }
 
     /** The lifetimes that began or ended at or after a time, of the topics whose names are all visible. */
