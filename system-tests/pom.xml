@@ -6,6 +6,8 @@
   <name>Tidemark: system tests</name>
   <dependencies>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-chaos-tests</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-cli</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
     <!-- Only orders the build: a separate process uses the module, so that Chronicle does not find its JNA here. -->
