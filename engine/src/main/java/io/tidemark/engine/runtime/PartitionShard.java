@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Any thread may call {@link #submit} and {@link #deliver}; the other methods are for the owner.
  */
-public final class PartitionShard implements Rounds {
+public final class PartitionShard {
     /** Requested ticks are rounded up to a multiple of this, in milliseconds, so that many requests share one. */
     static final long TICK_MS = 50;
     /** Longest time between ticks, in milliseconds, for work that needs no exact timing. */
@@ -219,7 +219,6 @@ public final class PartitionShard implements Rounds {
     }
 
     /** Whether nothing waits: {@link #runOnce} would only tick. Any thread. */
-    @Override
     public boolean isIdle() {
         return mailbox.isEmpty();
     }
@@ -239,7 +238,6 @@ public final class PartitionShard implements Rounds {
      *
      * @return whether there was any work
      */
-    @Override
     public boolean runOnce() {
         progress.begin();
         boolean worked = drain();
@@ -277,7 +275,6 @@ public final class PartitionShard implements Rounds {
     }
 
     /** Without partitions there is nothing to tick. */
-    @Override
     public long nextTickMs() {
         return hosts.isEmpty() ? clock.monotonicMs() + NEVER_MS : tickDueMs();
     }
@@ -327,7 +324,7 @@ public final class PartitionShard implements Rounds {
 
     /** Starts the thread. */
     void start(Helpers helpers) {
-        CombiningThread started = new CombiningThread(name, this, helpers, clock, fatal);
+        CombiningThread started = new CombiningThread(name, new Loop(), helpers, clock, fatal);
         thread = started;
         started.start();
     }
@@ -344,6 +341,24 @@ public final class PartitionShard implements Rounds {
         CombiningThread running = thread;
         if (running != null) {
             running.wake();
+        }
+    }
+
+    /** A released type must not implement an internal one. */
+    private final class Loop implements Rounds {
+        @Override
+        public boolean runOnce() {
+            return PartitionShard.this.runOnce();
+        }
+
+        @Override
+        public boolean isIdle() {
+            return PartitionShard.this.isIdle();
+        }
+
+        @Override
+        public long nextTickMs() {
+            return PartitionShard.this.nextTickMs();
         }
     }
 }
