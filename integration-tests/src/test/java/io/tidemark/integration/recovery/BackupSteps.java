@@ -154,7 +154,7 @@ final class BackupSteps implements AutoCloseable {
         boolean mayStall = world.links.stream()
                 .anyMatch(link -> link.pending != null || (link.target == archive.side && link.isSteady()));
         long startMs = System.currentTimeMillis();
-        Duration timeout = Duration.ofMillis(!mayStall ? 60_000 : lacksSource(archive.side) ? 500 : 5_000);
+        Duration timeout = Duration.ofSeconds(mayStall ? 5 : 60);
         try (Backup backup = create(archive, fuse, options.withTimeout(timeout))) {
             if (!fuse.survives(backup::runOnce)) {
                 promise(archive, backup.status());
@@ -193,15 +193,6 @@ final class BackupSteps implements AutoCloseable {
                                 .named(name)
                                 .filter(topic -> topic.listing().isWritable())
                                 .isEmpty());
-    }
-
-    private boolean lacksSource(Side side) {
-        return world.model(side).topics.values().stream()
-                .anyMatch(topic -> topic.listing().isMirror()
-                        && !(world.bothUp()
-                                && world.model(side.other())
-                                        .topics
-                                        .containsKey(topic.listing().origin())));
     }
 
     private void promise(Archive archive, BackupProgress progress) {
