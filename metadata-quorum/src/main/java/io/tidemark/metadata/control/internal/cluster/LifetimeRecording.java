@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control.internal.cluster;
 
+import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.control.Decision;
 import io.tidemark.metadata.control.internal.draft.ClusterDraft;
-import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
