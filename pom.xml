@@ -85,6 +85,7 @@
     <palantir-java-format.version>2.80.0</palantir-java-format.version>
     <checkstyle.version>10.26.1</checkstyle.version>
     <lint>-Xlint:all,-processing</lint>
+    <error-prone>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated.* -XepDisableWarningsInGeneratedCode -Xep:DoNotCallSuggester:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup</error-prone>
 
     <!--
       The gate; the profile "full" overrides these. Short-lived test JVMs do not repay the optimizing compiler.
@@ -221,7 +222,7 @@
             <arg>-Werror</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated.* -XepDisableWarningsInGeneratedCode -Xep:DoNotCallSuggester:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup</arg>
+            <arg>${error-prone}</arg>
           </compilerArgs>
           <annotationProcessorPaths>
             <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
@@ -322,6 +323,8 @@
       <!-- For quick local runs: -Pquick leaves out format, size and javadoc checks, and the archive. -->
       <id>quick</id>
       <properties>
+        <!-- An argument cannot be empty, so this repeats a default of javac. -->
+        <error-prone>-implicit:class</error-prone>
         <spotless.check.skip>true</spotless.check.skip>
         <checkstyle.skip>true</checkstyle.skip>
         <archive.skip>true</archive.skip>
