@@ -320,7 +320,7 @@
       <properties><archive.skip>false</archive.skip></properties>
     </profile>
     <profile>
-      <!-- For quick local runs: -Pquick leaves out format, size and javadoc checks, and the archive. -->
+      <!-- For quick local runs: -Pquick leaves out Error Prone, the format, size and javadoc checks, and the archive. -->
       <id>quick</id>
       <properties>
         <!-- An argument cannot be empty, so this repeats a default of javac. -->
