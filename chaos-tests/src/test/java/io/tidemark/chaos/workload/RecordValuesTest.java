@@ -6,17 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.chaos.history.RecordValues;
 import io.tidemark.engine.log.PinnedBatches;
-import io.tidemark.engine.memory.BatchBuffers;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class RecordValuesTest {
     @Test
-    void aLargeValueIsPooledAndPinnedAndAChangedByteIsNoticed() {
+    void aLargeValueIsPinnedAndAChangedByteIsNoticed() {
         byte[] value = RecordValues.large(42);
 
-        assertThat(value.length).isGreaterThanOrEqualTo(Math.max(BatchBuffers.MIN_BYTES, PinnedBatches.MIN_BYTES));
+        assertThat(value.length).isGreaterThanOrEqualTo(PinnedBatches.MIN_BYTES);
         assertThat(RecordValues.numberOf(value)).isEqualTo(42);
         assertThat(RecordValues.numberOf(RecordValues.small(42))).isEqualTo(42);
         value[value.length - 1]++;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.memory;
 
-import io.tidemark.engine.memory.internal.Budget;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
@@ -9,12 +8,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Direct memory for large batches between the network and their append. The log writes them from there, whereas a heap array
- * is cleared first and copied once more. This is not a budget and nobody waits for it: a caller that gets nothing uses the heap.
- * It is one block that only the garbage collector frees, so no use of it can crash the JVM. Thread-safe.
+ * Reusable direct memory for large batches. A node receives its own on the heap, so this exists only for compatibility. This is
+ * not a budget and nobody waits for it: a caller that gets nothing uses the heap. It is one block that only the garbage collector
+ * frees, so no use of it can crash the JVM. Thread-safe.
  */
 public final class BatchBuffers {
-    /** Smaller messages and batches go to the heap, where the log end is cached for readers. */
+    /** The smallest size that {@link #take(int)} provides. */
     public static final int MIN_BYTES = 64 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(BatchBuffers.class);
@@ -26,7 +25,7 @@ public final class BatchBuffers {
 
     /** Allocates its memory on first use. */
     public BatchBuffers(MemoryLimits limits) {
-        pageCount = (int) (limits.of(Budget.POOLED_BATCHES) / PAGE_BYTES);
+        pageCount = (int) (Math.min(32L << 20, Math.min(limits.heapBytes(), limits.directBytes()) / 16) / PAGE_BYTES);
     }
 
     /** A buffer of this size with arbitrary content; null if the size is small, above half of the pool, or not free. */

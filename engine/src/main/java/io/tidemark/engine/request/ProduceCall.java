@@ -2,10 +2,8 @@
 package io.tidemark.engine.request;
 
 import io.tidemark.engine.memory.MemoryPool;
-import io.tidemark.engine.memory.PooledBytes;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.replication.Effect;
-import io.tidemark.engine.runtime.PartitionShard;
 import io.tidemark.engine.runtime.ProduceReply;
 import io.tidemark.engine.runtime.Rejection;
 import io.tidemark.engine.runtime.TransactionGrants;
@@ -15,7 +13,6 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ProduceResponse;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** Converts the outcome of one in-flight write into its response. */
 final class ProduceCall implements ProduceReply {
@@ -26,7 +23,6 @@ final class ProduceCall implements ProduceReply {
     private final MemoryPool.Lease lease;
     private final Consumer<ProduceResponse> answer;
     private final long startNs = System.nanoTime();
-    private @Nullable Runnable whenFinished;
     private long logAppendTimeMs = -1;
     private long originalAppendTimeMs = -1;
 
@@ -45,25 +41,9 @@ final class ProduceCall implements ProduceReply {
         this.answer = answer;
     }
 
-    /**
-     * Holds the batch's pooled memory until the write has its response. The release waits for the shard's next task, since
-     * a response can precede the append among the effects of one input.
-     */
-    void hold(PooledBytes pooled, PartitionShard shard) {
-        if (!pooled.retain()) {
-            throw new IllegalStateException("the caller does not hold its batch");
-        }
-        whenFinished = () -> shard.handBack(pooled::release);
-    }
-
     /** Returns the memory of a write that has ended, or that no shard has accepted. */
     void release() {
         lease.release();
-        Runnable held = whenFinished;
-        whenFinished = null;
-        if (held != null) {
-            held.run();
-        }
     }
 
     /** Runs on the shard, so that timestamps follow the log's order and a batch refused as OVERLOADED can be resubmitted. */

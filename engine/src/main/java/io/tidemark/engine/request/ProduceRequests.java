@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.memory.PooledBytes;
 import io.tidemark.engine.replication.ProduceInput;
@@ -89,7 +90,7 @@ public final class ProduceRequests {
     /**
      * A request whose batch may travel beside it.
      *
-     * @param batch replaces the request's, unless it is null. The caller holds it until its call returns.
+     * @param batch replaces the request's, unless it is null. It is copied, so the caller holds it only until its call returns.
      */
     public record Write(ProduceRequest request, @Nullable PooledBytes batch) {}
 
@@ -250,9 +251,6 @@ public final class ProduceRequests {
         path.metrics().produced(batch.remaining());
         Consumer<ProduceResponse> charged = charge(context, batch.remaining(), answer);
         ProduceCall call = new ProduceCall(key, batch, topics.seenBy(context), path.metrics(), lease, charged);
-        if (write.batch != null) {
-            call.hold(write.batch, path.directory().shardFor(key));
-        }
         if (!submit(context, topic, key, request, mayResume, call)) {
             call.release();
             overloaded(charged, DataPath.SHARD_FULL);
@@ -260,7 +258,8 @@ public final class ProduceRequests {
     }
 
     private BatchDecoder.Decoded decode(RequestContext context, TopicImage topic, Write write) {
-        ByteBuffer sent = write.batch == null ? FieldBytes.inPlace(write.request.getBatch()) : write.batch.bytes();
+        ByteBuffer sent = FieldBytes.inPlace(
+                write.batch == null ? write.request.getBatch() : ByteString.copyFrom(write.batch.bytes()));
         boolean isKafka = context.listener().equals(BrokerListeners.KAFKA);
         int maxBytes = settings.maxMessageBytes(topic);
         boolean needsKeys = settings.compaction(topic) != null;

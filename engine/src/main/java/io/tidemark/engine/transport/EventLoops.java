@@ -141,7 +141,7 @@ public final class EventLoops implements Helpers, AutoCloseable {
         return memory;
     }
 
-    /** The direct memory into which these threads receive large batches. */
+    /** Direct memory for an extension's large batches. The node itself takes none of it. */
     public BatchBuffers batchBuffers() {
         return batchBuffers;
     }

@@ -154,9 +154,8 @@ public final class GrpcServer implements AutoCloseable {
         List<BindableService> all = new ArrayList<>(services.direct());
         all.addAll(services.pooled());
         all.addAll(List.of(health.getHealthService(), ProtoReflectionServiceV1.newInstance(), legacyReflection()));
-        all.forEach(service -> builder.addService(PooledWrites.receiveInto(
-                loops.batchBuffers(),
-                bounded(service.bindService(), loops.memory().limits(), maxBatchBytes))));
+        all.forEach(service ->
+                builder.addService(bounded(service.bindService(), loops.memory().limits(), maxBatchBytes)));
         Set<String> pooledNames = new HashSet<>();
         services.pooled()
                 .forEach(service -> pooledNames.add(
@@ -165,7 +164,6 @@ public final class GrpcServer implements AutoCloseable {
         if (lends) {
             builder.intercept(new LendingCalls());
         }
-        builder.intercept(new PooledWrites());
         builder.callExecutor(new ExecutorChoice(pooledNames, pool));
         try {
             return new GrpcServer(builder.build().start(), health, pool);

@@ -5,8 +5,6 @@ import com.google.protobuf.ByteString;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.netty.util.internal.ThreadExecutorMap;
-import io.tidemark.engine.memory.BatchBuffers;
-import io.tidemark.engine.memory.PooledBytes;
 import io.tidemark.engine.request.ProduceRequests;
 import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.RequestContext;
@@ -82,14 +80,13 @@ final class ProduceStream implements StreamObserver<ProduceStreamRequest> {
 
     @Override
     public void onNext(ProduceStreamRequest message) {
-        List<PooledBytes> batches = PooledWrites.currentBatches();
         if (message.getWritesCount() == 0) {
-            write(message.getSequence(), message.getProduce(), batches.isEmpty() ? null : batches.get(0));
+            write(message.getSequence(), message.getProduce());
         } else if (message.hasProduce() || message.getWritesCount() > WRITES_MAX) {
             refuse("a request has either produce or at most " + WRITES_MAX + " writes; nothing of it was written");
         } else {
             shareResponses();
-            writeAll(message, batches);
+            writeAll(message);
         }
         pause();
     }
@@ -99,12 +96,12 @@ final class ProduceStream implements StreamObserver<ProduceStreamRequest> {
         return quota.limits(context) ? 1 : WRITES_MAX;
     }
 
-    private void writeAll(ProduceStreamRequest message, List<PooledBytes> batches) {
+    private void writeAll(ProduceStreamRequest message) {
         int writesMax = writesMax();
         for (int i = 0; i < message.getWritesCount(); i++) {
             long sequence = message.getSequence() + i;
             if (i < writesMax) {
-                writeShared(sequence, message.getWrites(i), batches.isEmpty() ? null : batches.get(i));
+                writeShared(sequence, message.getWrites(i));
             } else {
                 begin(0);
                 new Write(sequence, 0).accept(NOT_SHARED);
@@ -112,17 +109,10 @@ final class ProduceStream implements StreamObserver<ProduceStreamRequest> {
         }
     }
 
-    /**
-     * A batch on the heap gets its own array, or it would keep the whole message alive and be charged for that. Small pooled
-     * batches move to the heap too, where the log end is cached for readers.
-     */
-    private void writeShared(long sequence, ProduceRequest request, @Nullable PooledBytes batch) {
-        if (batch != null && batch.sizeBytes() >= BatchBuffers.MIN_BYTES) {
-            write(sequence, request, batch);
-            return;
-        }
-        ByteString own = ByteString.copyFrom(batch == null ? request.getBatch().asReadOnlyByteBuffer() : batch.bytes());
-        write(sequence, request.toBuilder().setBatch(own).build(), null);
+    /** The batch gets its own array, or it would keep the whole message alive and be charged for that. */
+    private void writeShared(long sequence, ProduceRequest request) {
+        ByteString own = ByteString.copyFrom(request.getBatch().asReadOnlyByteBuffer());
+        write(sequence, request.toBuilder().setBatch(own).build());
     }
 
     /** The connection's thread has to wake up for a response anyway. It takes the outcomes that are ready by then. */
@@ -142,13 +132,11 @@ final class ProduceStream implements StreamObserver<ProduceStreamRequest> {
         }
     }
 
-    private void write(long sequence, ProduceRequest request, @Nullable PooledBytes batch) {
-        int sizeBytes = request.getSerializedSize()
-                + (batch == null ? 0 : batch.sizeBytes())
-                + ProduceRequests.WRITE_OVERHEAD_BYTES;
+    private void write(long sequence, ProduceRequest request) {
+        int sizeBytes = request.getSerializedSize() + ProduceRequests.WRITE_OVERHEAD_BYTES;
         Write write = new Write(sequence, sizeBytes);
         begin(sizeBytes);
-        writes.produce(context, new ProduceRequests.Write(request, batch), write, write);
+        writes.produce(context, request, write, write);
     }
 
     /** A write whose response is delayed by a quota leaves the window: a paused stream would hold receive budget. */

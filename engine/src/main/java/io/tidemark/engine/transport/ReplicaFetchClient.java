@@ -46,7 +46,7 @@ public final class ReplicaFetchClient implements ReplicaFetchSender, AutoCloseab
             listener.onBroken("the node is stopping");
         } else {
             channel.resetConnectBackoff();
-            connection.start(channel, loops.batchBuffers());
+            connection.start(channel);
         }
         return connection;
     }

@@ -8,7 +8,6 @@ import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
-import io.tidemark.engine.memory.BatchBuffers;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.request.ReplicaWire;
 import io.tidemark.engine.request.WireIds;
@@ -21,7 +20,6 @@ import io.tidemark.v1.ReplicaFetchResponse;
 import io.tidemark.v1.ReplicaFetchedPartition;
 import io.tidemark.v1.ReplicaServiceGrpc;
 import io.tidemark.wire.AliasingMarshaller;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -34,16 +32,11 @@ import org.slf4j.LoggerFactory;
  * message until the last one is appended, and flow control holds the leader back.
  */
 final class ReplicaFetchConnection
-        implements ReplicaFetchSender.Stream,
-                ClientResponseObserver<ReplicaFetchRequest, Received<ReplicaFetchResponse>> {
+        implements ReplicaFetchSender.Stream, ClientResponseObserver<ReplicaFetchRequest, ReplicaFetchResponse> {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaFetchConnection.class);
 
     private static final MethodDescriptor<ReplicaFetchRequest, ReplicaFetchResponse> REPLICA_FETCH =
             AliasingMarshaller.aliasing(ReplicaServiceGrpc.getReplicaFetchMethod());
-    private static final SplitMessage.Layout LAYOUT = new SplitMessage.Layout(
-            ReplicaFetchResponse.PARTITIONS_FIELD_NUMBER,
-            ReplicaFetchedPartition.BATCHES_FIELD_NUMBER,
-            Integer.MAX_VALUE);
 
     private final BrokerIdentity identity;
     private final ReplicaFetchClient.FetchSettings settings;
@@ -65,13 +58,9 @@ final class ReplicaFetchConnection
         this.listener = listener;
     }
 
-    void start(Channel channel, BatchBuffers buffers) {
-        var method = REPLICA_FETCH.toBuilder(
-                        REPLICA_FETCH.getRequestMarshaller(),
-                        new PoolingMarshaller<>(REPLICA_FETCH.getResponseMarshaller(), buffers, List.of(LAYOUT)))
-                .build();
+    void start(Channel channel) {
         // beforeStart keeps the stream; the returned observer is the same.
-        ClientCalls.asyncBidiStreamingCall(channel.newCall(method, CallOptions.DEFAULT), this);
+        ClientCalls.asyncBidiStreamingCall(channel.newCall(REPLICA_FETCH, CallOptions.DEFAULT), this);
     }
 
     @Override
@@ -102,13 +91,8 @@ final class ReplicaFetchConnection
     }
 
     @Override
-    public void onNext(Received<ReplicaFetchResponse> received) {
-        ReplicaFetchResponse response = received.message();
-        List<ByteBuffer> beside = received.batches();
+    public void onNext(ReplicaFetchResponse response) {
         long sizeBytes = 0;
-        for (ByteBuffer batches : beside) {
-            sizeBytes += batches.remaining();
-        }
         for (ReplicaFetchedPartition answer : response.getPartitionsList()) {
             sizeBytes += answer.getSerializedSize();
         }
@@ -118,22 +102,16 @@ final class ReplicaFetchConnection
         AtomicInteger pending = new AtomicInteger(1);
         Runnable consumed = () -> {
             if (pending.decrementAndGet() == 0) {
-                received.release();
                 whenConsumed.run();
             }
         };
         try {
-            for (int i = 0; i < response.getPartitionsCount(); i++) {
-                ReplicaFetchedPartition answer = response.getPartitions(i);
+            for (ReplicaFetchedPartition answer : response.getPartitionsList()) {
                 PartitionKey key = ReplicaWire.keyOf(answer);
                 if (key != null) {
                     pending.incrementAndGet();
                     try {
-                        listener.onReply(
-                                key,
-                                beside.isEmpty()
-                                        ? ReplicaWire.toReply(answer)
-                                        : ReplicaWire.toReply(answer, beside.get(i)));
+                        listener.onReply(key, ReplicaWire.toReply(answer));
                     } finally {
                         listener.afterReplies(key, consumed);
                     }

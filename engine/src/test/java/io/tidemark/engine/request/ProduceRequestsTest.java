@@ -127,7 +127,7 @@ class ProduceRequestsTest {
 
     @ParameterizedTest
     @EnumSource(Compression.class)
-    void aPooledBatchIsHeldUntilItIsAppendedOrComparedWithItsOriginal(Compression codec) {
+    void theMemoryOfAPooledBatchCanBeReusedBeforeItIsAppendedOrComparedWithItsOriginal(Compression codec) {
         BatchBuffers pool = new BatchBuffers(broker.path().memory().limits());
         byte[] value = new byte[BatchBuffers.MIN_BYTES];
         new Random(1).nextBytes(value);
@@ -144,9 +144,9 @@ class ProduceRequestsTest {
             broker.writes()
                     .produce(
                             RequestContext.LOCAL, new ProduceRequests.Write(request, pooled), () -> {}, responses::add);
+            pooled.bytes().put(new byte[batch.remaining()]);
             pooled.release();
             while (responses.isEmpty() && !Thread.currentThread().isInterrupted()) {
-                assertThat(pool.usedBytes()).isPositive();
                 broker.run();
             }
 

@@ -79,7 +79,6 @@ abstract class ListenerFixture {
         loops.close();
         broker.close();
         logs.close();
-        assertThat(loops.batchBuffers().usedBytes()).isZero();
     }
 
     ManagedChannel connect(ConnectionKind kind) {

@@ -90,7 +90,6 @@ class ProduceStreamTest extends ListenerFixture {
                 .getPartitions(0);
     }
 
-    /** The larger messages are received into pooled memory, and only the largest batches stay there. */
     @ParameterizedTest
     @ValueSource(ints = {200, 20_000, 200_000})
     void theWritesOfAMessageAreStoredInOrderAndFailIndependently(int valueBytes) {
@@ -119,7 +118,7 @@ class ProduceStreamTest extends ListenerFixture {
                             .substring(RecordBatch.CRC_COVERAGE_START)
                             .toByteArray());
         }
-        await(() -> loops.batchBuffers().usedBytes() == 0);
+        await(() -> memory.produce().usedBytes() == 0);
     }
 
     @Test

@@ -9,20 +9,15 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.tidemark.engine.memory.BatchBuffers;
-import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.MemoryPool;
-import io.tidemark.engine.memory.PooledBytes;
 import io.tidemark.engine.replication.FetchReply;
 import io.tidemark.engine.request.WireIds;
 import io.tidemark.engine.runtime.BrokerIdentity;
 import io.tidemark.engine.runtime.ReplicaFetchSender;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.ReplicaFetchResponse;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -41,14 +36,14 @@ class ReplicaFetchConnectionTest {
                 new SlowShard(),
                 pool,
                 "leader");
-        connection.start(new CountingChannel(), new BatchBuffers(MemoryLimits.ofJvm()));
+        connection.start(new CountingChannel());
         ReplicaFetchResponse.Builder response = ReplicaFetchResponse.newBuilder();
         response.addPartitionsBuilder()
                 .setTopicId(WireIds.toWire(new UUID(1, 1)))
                 .setBatches(ByteString.copyFrom(new byte[1_000]));
 
         for (int delivered = 0; delivered < Math.min(requested, 10); delivered++) {
-            connection.onNext(new Received<>(response.build()));
+            connection.onNext(response.build());
         }
         assertThat(unappended).hasSize(3);
 
@@ -58,8 +53,7 @@ class ReplicaFetchConnectionTest {
     }
 
     @Test
-    void keepsPooledBatchesUntilEveryPartitionHasConsumedItsOwn() {
-        BatchBuffers buffers = new BatchBuffers(new MemoryLimits(16 << 20, 16 << 20));
+    void keepsItsBudgetUntilEveryPartitionHasConsumedItsBatches() {
         MemoryPool pool = new MemoryPool("test", 1 << 20, 2);
         ReplicaFetchConnection connection = new ReplicaFetchConnection(
                 new BrokerIdentity(1),
@@ -67,23 +61,22 @@ class ReplicaFetchConnectionTest {
                 new SlowShard(),
                 pool,
                 "leader");
-        connection.start(new CountingChannel(), buffers);
-        PooledBytes pooled = Objects.requireNonNull(buffers.take(100_000));
-        List<ByteBuffer> batches =
-                List.of(pooled.bytes().slice(0, 30_000), pooled.bytes().slice(30_000, 70_000));
+        connection.start(new CountingChannel());
         ReplicaFetchResponse.Builder response = ReplicaFetchResponse.newBuilder();
-        response.addPartitionsBuilder().setTopicId(WireIds.toWire(new UUID(1, 1)));
-        response.addPartitionsBuilder().setTopicId(WireIds.toWire(new UUID(1, 2)));
+        response.addPartitionsBuilder()
+                .setTopicId(WireIds.toWire(new UUID(1, 1)))
+                .setBatches(ByteString.copyFrom(new byte[30_000]));
+        response.addPartitionsBuilder()
+                .setTopicId(WireIds.toWire(new UUID(1, 2)))
+                .setBatches(ByteString.copyFrom(new byte[70_000]));
 
-        connection.onNext(new Received<>(response.build(), batches, pooled));
+        connection.onNext(response.build());
 
-        assertThat(replies).map(FetchReply::batches).isEqualTo(batches);
+        assertThat(replies).map(reply -> reply.batches().remaining()).containsExactly(30_000, 70_000);
         unappended.get(0).run();
         assertThat(pool.usedBytes()).isGreaterThan(100_000);
-        assertThat(buffers.usedBytes()).isPositive();
         unappended.get(1).run();
         assertThat(pool.usedBytes()).isZero();
-        assertThat(buffers.usedBytes()).isZero();
     }
 
     private final class SlowShard implements ReplicaFetchSender.Listener {

@@ -49,7 +49,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -162,13 +161,8 @@ class ServerLimitsTest extends ListenerFixture {
                     .setSequence(i)
                     .setProduce(ProduceRequest.newBuilder().setTopic("orders").setBatch(ByteString.copyFrom(batch)))
                     .build());
-            while (i == 0 && loops.batchBuffers().usedBytes() == 0) {
-                // The shard does not run meanwhile, so the first batch stays in the pool.
-                assertThat(Thread.interrupted()).as("timed out").isFalse();
-                LockSupport.parkNanos(200_000);
-            }
         }
-        await(() -> responses.size() == 12 && loops.batchBuffers().usedBytes() == 0);
+        await(() -> responses.size() == 12 && memory.produce().usedBytes() == 0);
 
         assertThat(responses)
                 .allMatch(each -> (each.getProduce().getError() == ErrorCode.ERROR_CODE_UNSPECIFIED)

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Large batches pass through pooled memory and mapped files, on both protocols and between replicas. */
+/** Large batches pass through mapped files, on both protocols and between replicas. */
 @Tag("full")
 @Timeout(180)
 class LargeBatchesTest {

@@ -49,10 +49,7 @@ public interface KafkaCall {
      */
     void overlap();
 
-    /**
-     * The pooled memory that the batches of a Produce request lie in; null if they are on the heap. Read it in the handler. The
-     * call's own hold ends with {@link #overlap} or with the connection.
-     */
+    /** Returns null, because the listener receives every request on the heap. It exists for compatibility. */
     default @Nullable PooledBytes pooledFrame() {
         return null;
     }

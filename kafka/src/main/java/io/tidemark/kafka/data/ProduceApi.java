@@ -4,8 +4,6 @@ package io.tidemark.kafka.data;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.tidemark.engine.broker.BrokerContext;
-import io.tidemark.engine.memory.BatchBuffers;
-import io.tidemark.engine.memory.PooledBytes;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.DataPath;
 import io.tidemark.engine.request.Permission;
@@ -146,7 +144,6 @@ final class ProduceApi {
         private final int timeoutMs;
         private final long startMs = clock.monotonicMs();
         private final RefusedSequences refused;
-        private final @Nullable PooledBytes frame;
         private final Deque<Write> unsent = new ArrayDeque<>();
         private final ProduceResponseData response = new ProduceResponseData();
         private final CompletableFuture<ProduceResponseData> done = new CompletableFuture<>();
@@ -167,7 +164,6 @@ final class ProduceApi {
 
         Submission(KafkaCall call, Acks acks, int timeoutMs) {
             this.call = call;
-            this.frame = call.pooledFrame();
             this.acks = acks;
             this.timeoutMs = timeoutMs;
             this.mayReorder = ClientConnection.of(call).namesSoftware();
@@ -206,20 +202,7 @@ final class ProduceApi {
             return done;
         }
 
-        /** Holds the frame meanwhile, because the connection can close during a submission. */
         private void submitAll(long backOffMs) {
-            if (frame == null) {
-                submitUnsent(backOffMs);
-            } else if (frame.retain()) {
-                try {
-                    submitUnsent(backOffMs);
-                } finally {
-                    frame.release();
-                }
-            }
-        }
-
-        private void submitUnsent(long backOffMs) {
             long delayMs = backOffMs;
             long turnEndMs = clock.monotonicMs() + TURN_MS;
             while (!unsent.isEmpty()) {
@@ -254,8 +237,7 @@ final class ProduceApi {
             // first.
             ApiError refusal = BatchErrors.refusal(write.batch(), call.version(), hasValidAcks);
             CompletableFuture<ProduceResponse> outcome = new CompletableFuture<>();
-            ProduceRequests.Write submitted = toEngine(write, leftMs, refusal == null);
-            ProduceRequest request = submitted.request();
+            ProduceRequest request = toEngine(write, leftMs, refusal == null);
             // In transaction version 2 each transaction starts at sequence 0, and an open one is never forgotten.
             boolean startsAtZero = !request.getTransactionalId().isEmpty() && !request.getPartitionAdded();
             IntPredicate mayResume = leaderEpoch -> sequence != null
@@ -267,9 +249,8 @@ final class ProduceApi {
                                     && leaderEpoch > 0
                                     && path.image().get().brokers().size() > 1);
             if (leftMs <= Math.max(0, timeoutMs - OPENING_WAIT_MS)) {
-                writes.produceUnpaced(call.context(), submitted, mayResume, outcome::complete);
-            } else if (!writes.produceUnlessOpening(
-                    call.context(), submitted, brokerId, mayResume, outcome::complete)) {
+                writes.produceUnpaced(call.context(), request, mayResume, outcome::complete);
+            } else if (!writes.produceUnlessOpening(call.context(), request, brokerId, mayResume, outcome::complete)) {
                 return false;
             }
             if (leftMs > 0 && outcome.isDone() && outcome.join().getError() == ErrorCode.ERROR_CODE_OVERLOADED) {
@@ -295,22 +276,19 @@ final class ProduceApi {
         }
 
         /** A transactional batch is replicated before its response whatever its acks, or a commit could lose it. */
-        private ProduceRequests.Write toEngine(Write write, long leftMs, boolean withBatch) {
-            PooledBytes beside = withBatch && frame != null && write.batch().remaining() >= BatchBuffers.MIN_BYTES
-                    ? frame.part(write.batch())
-                    : null;
+        private ProduceRequest toEngine(Write write, long leftMs, boolean withBatch) {
             ProduceRequest.Builder request = ProduceRequest.newBuilder()
                     .setTopic(write.partition().topic())
                     .setPartition(write.partition().partition())
                     .setAcks(acks)
                     .setTimeoutMs((int) Math.max(1, leftMs))
-                    .setBatch(withBatch && beside == null ? detach(write.batch()) : ByteString.EMPTY);
+                    .setBatch(withBatch ? detach(write.batch()) : ByteString.EMPTY);
             if (withBatch && isTransactional(write.batch())) {
                 request.setTransactionalId(transactionalId)
                         .setPartitionAdded(call.version() < ADDS_PARTITION_VERSION)
                         .setAcks(Acks.ACKS_ALL);
             }
-            return new ProduceRequests.Write(request.build(), beside);
+            return request.build();
         }
 
         /** The error that replaces the engine's, if any. Also lists the records that the topic refuses (KIP-467). */

@@ -4,7 +4,6 @@ package io.tidemark.kafka.listener;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.tidemark.engine.memory.MemoryPool;
-import io.tidemark.engine.memory.PooledBytes;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RejectedRequestException;
 import io.tidemark.engine.request.RequestContext;
@@ -46,9 +45,6 @@ final class Exchange implements KafkaCall {
     /** Kept for an error response, until the request overlaps with the next. */
     private @Nullable ByteBuffer bodyBytes;
 
-    /** The memory of {@link #bodyBytes}, unless that is on the heap. */
-    private @Nullable PooledBytes pooled;
-
     private volatile boolean silent;
     private volatile boolean ended;
 
@@ -71,24 +67,6 @@ final class Exchange implements KafkaCall {
                 BrokerListeners.KAFKA,
                 peer,
                 Objects.requireNonNullElse(request.header().clientId(), ""));
-    }
-
-    /** Takes over the hold on the request's frame. */
-    void hold(@Nullable PooledBytes frame) {
-        pooled = frame;
-    }
-
-    private void dropBody() {
-        bodyBytes = null;
-        if (pooled != null) {
-            pooled.release();
-            pooled = null;
-        }
-    }
-
-    @Override
-    public @Nullable PooledBytes pooledFrame() {
-        return pooled;
     }
 
     void start(Supplier<CompletableFuture<? extends ApiMessage>> handler) {
@@ -152,7 +130,7 @@ final class Exchange implements KafkaCall {
             }
             ended = true;
         }
-        dropBody();
+        bodyBytes = null;
         lease.release();
         endActions.forEach(Runnable::run);
         endActions.clear();
@@ -202,7 +180,7 @@ final class Exchange implements KafkaCall {
     @Override
     public void overlap() {
         if (bodyBytes != null) {
-            dropBody();
+            bodyBytes = null;
             if (key != ApiKeys.PRODUCE) {
                 lease.release();
             }

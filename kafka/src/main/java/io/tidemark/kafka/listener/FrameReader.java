@@ -6,14 +6,11 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
-import io.tidemark.engine.memory.BatchBuffers;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.memory.NodeMemory;
-import io.tidemark.engine.memory.PooledBytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,9 +35,7 @@ final class FrameReader {
     private final Runnable granted;
     private final ByteBuffer prefix = ByteBuffer.allocate(Long.BYTES);
     private final Deque<ByteBuf> input = new ArrayDeque<>();
-    private @Nullable BatchBuffers buffers;
     private @Nullable ByteBuffer frame;
-    private @Nullable PooledBytes pooled;
     private long inputBytes;
     private long consumedBytes;
     private boolean isLarge;
@@ -55,11 +50,6 @@ final class FrameReader {
         this.large = memory.largeReceive().lease(peer);
         this.parked = memory.paused().lease(peer);
         this.granted = granted;
-    }
-
-    /** Makes large Produce frames use pooled memory where there is some. */
-    void receiveInto(BatchBuffers pool) {
-        buffers = pool;
     }
 
     /** Before a login, frames are small and the limit on such connections covers them, so they take nothing from the pools. */
@@ -118,10 +108,7 @@ final class FrameReader {
             if (!reserve()) {
                 return null;
             }
-            pooled = buffers != null && budgeted && apiKey() == ApiKeys.PRODUCE.id ? buffers.take(sizeBytes()) : null;
-            frame = (pooled == null ? ByteBuffer.allocate(sizeBytes()) : pooled.bytes())
-                    .putShort(apiKey())
-                    .putShort(version());
+            frame = ByteBuffer.allocate(sizeBytes()).putShort(apiKey()).putShort(version());
         }
         return fill(frame) ? frame.duplicate().flip() : null;
     }
@@ -163,14 +150,6 @@ final class FrameReader {
         prefix.clear();
     }
 
-    /** Hands over the hold on the memory of the last frame that was read; null if that is on the heap. */
-    @Nullable
-    PooledBytes takePooled() {
-        PooledBytes taken = pooled;
-        pooled = null;
-        return taken;
-    }
-
     void releaseFrame() {
         if (claimed) {
             claimed = false;
@@ -210,10 +189,6 @@ final class FrameReader {
         inputBytes = 0;
         next();
         releaseFrame();
-        PooledBytes abandoned = takePooled();
-        if (abandoned != null) {
-            abandoned.release();
-        }
     }
 
     /** Sizes the socket reads. */

@@ -9,7 +9,6 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
-import io.tidemark.engine.memory.BatchBuffers;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.memory.NodeMemory;
@@ -125,12 +124,6 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
                 : String.valueOf(channel.id());
         this.frames = new FrameReader(memory, peer, this::advanceLater);
         this.responses = new ResponseQueue(channel, memory, peer, this::onSent);
-    }
-
-    /** Returns this connection, which now receives large Produce requests into the pool. */
-    KafkaConnection receivingInto(BatchBuffers pool) {
-        frames.receiveInto(pool);
-        return this;
     }
 
     @Override
@@ -372,12 +365,10 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         Principal caller = login == null ? Principal.ANONYMOUS : login.onRequest(api.key());
         requestPause.onRequest(api.key(), login == null || login.isIdentified());
         if (closed) {
-            // Closing has returned a pooled frame to its pool, so the request's batches may be overwritten.
             lease.release();
             return;
         }
         Exchange exchange = new Exchange(this, api.key(), request, caller, peer, lease);
-        exchange.hold(frames.takePooled());
         clientId = exchange.context().clientId();
         responses.add(exchange);
         ApiMessage body = request.body();

@@ -5,7 +5,6 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.tidemark.engine.broker.BrokerContext;
 import io.tidemark.engine.broker.KafkaSettings;
-import io.tidemark.engine.memory.BatchBuffers;
 import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.security.login.Peer;
 import io.tidemark.engine.transport.connection.KafkaRoute;
@@ -35,24 +34,20 @@ public final class KafkaListener implements KafkaProtocol {
         int frameBytes = Math.max(Math.max(FrameReader.ORDINARY_BYTES, 2 * settings.maxMessageBytes()), (int)
                 memory.limits().largeRequestBytes());
         CallerQuotas quotas = CallerQuotas.of(broker.dataPath().quotas());
-        BatchBuffers buffers = broker.loops().batchBuffers();
         Logins node = broker.loops().logins();
         if (node == null) {
-            return channel ->
-                    new KafkaConnection(channel, table, memory, frameBytes, quotas, null).receivingInto(buffers);
+            return channel -> new KafkaConnection(channel, table, memory, frameBytes, quotas, null);
         }
         return channel -> {
             boolean routed = channel.hasAttr(LISTENER);
             Logins logins = node.of(routed ? channel.attr(LISTENER).get() : BrokerListeners.KAFKA);
             Function<Peer, ChannelHandler> connection = peer -> new KafkaConnection(
-                            channel,
-                            table,
-                            memory,
-                            frameBytes,
-                            quotas,
-                            new KafkaLogin(
-                                    logins.authenticator(), logins.unauthenticated(), broker.clock(), channel, peer))
-                    .receivingInto(buffers);
+                    channel,
+                    table,
+                    memory,
+                    frameBytes,
+                    quotas,
+                    new KafkaLogin(logins.authenticator(), logins.unauthenticated(), broker.clock(), channel, peer));
             if (routed) {
                 // The client port has already terminated TLS.
                 return connection.apply(Logins.peerOf(BrokerListeners.KAFKA, channel, KafkaRoute.tlsPeerOf(channel)));

@@ -16,11 +16,9 @@ import io.netty.channel.DefaultChannelId;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
-import io.tidemark.engine.memory.BatchBuffers;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.memory.NodeMemory;
-import io.tidemark.engine.memory.PooledBytes;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.request.RejectedRequestException;
 import io.tidemark.engine.request.RequestContext;
@@ -33,7 +31,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -61,7 +58,6 @@ class KafkaConnectionTest {
     private static final MetadataRequestData METADATA = metadata(1);
 
     private final NodeMemory memory = NodeMemory.of(new MemoryLimits(8 << 20, 8 << 20));
-    private final BatchBuffers buffers = new BatchBuffers(memory.limits());
     private final List<Started> started = new ArrayList<>();
     private final List<EmbeddedChannel> channels = new ArrayList<>();
     private final ApiTable apis = new ApiTable(
@@ -110,8 +106,7 @@ class KafkaConnectionTest {
     private EmbeddedChannel connect(int frameLimit) {
         EmbeddedChannel channel = new EmbeddedChannel(DefaultChannelId.newInstance());
         channel.freezeTime();
-        channel.pipeline()
-                .addLast(new KafkaConnection(channel, apis, memory, frameLimit, quotas, null).receivingInto(buffers));
+        channel.pipeline().addLast(new KafkaConnection(channel, apis, memory, frameLimit, quotas, null));
         channels.add(channel);
         return channel;
     }
@@ -125,7 +120,6 @@ class KafkaConnectionTest {
                         .map(MemoryPool::name))
                 .isEmpty();
         assertThat(started).allMatch(request -> request.call().hasEnded());
-        assertThat(buffers.usedBytes()).isZero();
         started.clear();
     }
 
@@ -178,29 +172,6 @@ class KafkaConnectionTest {
                 channel.runPendingTasks();
             }
         }
-    }
-
-    @Test
-    void aLargeProduceFrameIsPooledUntilItOverlapsOrItsConnectionCloses() {
-        byte[] frame = produce(1, 100_000);
-        EmbeddedChannel channel = send(connect(), frame);
-        KafkaCall first = started.get(0).call();
-        assertThat(first.pooledFrame())
-                .extracting(PooledBytes::bytes)
-                .isEqualTo(ByteBuffer.wrap(frame, 4, frame.length - 4));
-
-        first.overlap();
-        assertThat(buffers.usedBytes()).isZero();
-
-        send(channel, frame);
-        PooledBytes second = Objects.requireNonNull(started.get(1).call().pooledFrame());
-        EmbeddedChannel partial = send(connect(), Arrays.copyOf(frame, 50_000));
-        assertThat(buffers.usedBytes()).isGreaterThan(200_000);
-        channel.finishAndReleaseAll();
-        partial.finishAndReleaseAll();
-
-        assertThat(buffers.usedBytes()).isZero();
-        assertThat(second.retain()).isFalse();
     }
 
     @Test

@@ -7,7 +7,7 @@ import java.util.SplittableRandom;
 
 /** The bytes of a record: its number, and in a large record, padding that follows from the number. */
 public final class RecordValues {
-    /** From this size, nodes receive a batch into pooled memory and send it from the log's mapping. */
+    /** From this size, nodes send a batch from the log's mapping. */
     public static final int LARGE_MIN_BYTES = 64 << 10;
 
     private RecordValues() {}

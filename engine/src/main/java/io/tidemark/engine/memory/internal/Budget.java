@@ -36,7 +36,6 @@ public enum Budget {
     REPLICA_RECEIVE(Source.RESERVED, Place.BOTH, 16, 16, 0),
     NODE_RECEIVE(Source.RESERVED, Place.DIRECT, 16, 16, 0),
     NODE_CALLS(Source.RESERVED, Place.HEAP, 32, 0, 0),
-    POOLED_BATCHES(Source.RESERVED, Place.DIRECT, 16, 16, 32),
     PENDING_OFFSETS(Source.RESERVED, Place.HEAP, 64, 0, 0),
     GROUP_CALLERS(Source.RESERVED, Place.HEAP, 64, 0, 0),
     COMPACTION(Source.RESERVED, Place.HEAP, 16, 0, 32),
