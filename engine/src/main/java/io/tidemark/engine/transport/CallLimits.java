@@ -2,6 +2,7 @@
 package io.tidemark.engine.transport;
 
 import com.google.protobuf.MessageLite;
+import io.grpc.Context;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -24,7 +25,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the open calls, and the unsent unary responses that no operation has a budget for. Nodes, clients, health checks and
+ * Limits the open calls with their parsed requests, and the unsent unary responses that no operation has a budget for. Nodes, clients, health checks and
  * reflection have separate limits.
  */
 final class CallLimits implements ServerInterceptor {
@@ -84,29 +85,41 @@ final class CallLimits implements ServerInterceptor {
                 && method.getType().serverSendsOneMessage();
         Charged<Q, R> limited = new Charged<>(call, memory.responses().lease(caller.peer(), user));
         ServerCall.Listener<Q> listener = next.startCall(charged ? limited : announced(call), headers);
-        open.add(user, 1);
+        CallClaim claim = new CallClaim(open, user, () -> limit(open, method));
         return new SimpleForwardingServerCallListener<>(listener) {
             @Override
+            public void onHalfClose() {
+                // The requests of nodes must pass whatever their size.
+                Context.current()
+                        .withValue(CallClaim.CURRENT, ofNode ? null : claim)
+                        .run(super::onHalfClose);
+            }
+
+            @Override
             public void onComplete() {
-                open.add(user, -1);
+                claim.onEnd();
                 limited.end();
                 super.onComplete();
             }
 
             @Override
             public void onCancel() {
-                open.add(user, -1);
+                claim.onEnd();
                 limited.end();
                 super.onCancel();
             }
         };
     }
 
-    private @Nullable String refusal(String user, Account open, MethodDescriptor<?, ?> method) {
+    private static long limit(Account open, MethodDescriptor<?, ?> method) {
         long limit = open.capacity();
-        if (limit < open.ceiling() && RELEASING.contains(String.valueOf(method.getBareMethodName()))) {
-            limit = open.ceiling();
-        }
+        return limit < open.ceiling() && RELEASING.contains(String.valueOf(method.getBareMethodName()))
+                ? open.ceiling()
+                : limit;
+    }
+
+    private @Nullable String refusal(String user, Account open, MethodDescriptor<?, ?> method) {
+        long limit = limit(open, method);
         if (!open.isWithinShare(user, 1, limit)) {
             authorizer.refusals().add("open calls", user);
             return ShareRefusals.message(user, "open calls");

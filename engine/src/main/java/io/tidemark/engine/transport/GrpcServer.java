@@ -2,10 +2,7 @@
 package io.tidemark.engine.transport;
 
 import io.grpc.BindableService;
-import io.grpc.Metadata;
 import io.grpc.Server;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -24,13 +21,12 @@ import io.tidemark.wire.BoundedRequests;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
 
 /**
  * The node's one gRPC server, for its own port and the named listeners. Services on the data path run on the network threads and never block; the others have a
@@ -66,7 +62,7 @@ public final class GrpcServer implements AutoCloseable {
      * Services of a node by where they run.
      *
      * @param direct services that never block
-     * @param pooled services that may take a moment
+     * @param pooled services whose methods are unary and may take a moment
      * @param observers interceptors that run outside all others
      */
     public record Services(
@@ -133,7 +129,12 @@ public final class GrpcServer implements AutoCloseable {
         }
         // The interceptor that is added last runs first.
         NodeTls tls = loops.tls();
-        builder.intercept(new FaultInterceptor()).intercept(new CallLimits(loops.memory(), authorizer));
+        Set<String> pooledNames = services.pooled().stream()
+                .map(service -> service.bindService().getServiceDescriptor().getName())
+                .collect(Collectors.toSet());
+        builder.intercept(new FaultInterceptor())
+                .intercept(new PooledCalls(pooledNames, pool))
+                .intercept(new CallLimits(loops.memory(), authorizer));
         if (tls != null) {
             builder.intercept(new NodeCalls(tls.mode()));
         }
@@ -156,15 +157,10 @@ public final class GrpcServer implements AutoCloseable {
         all.addAll(List.of(health.getHealthService(), ProtoReflectionServiceV1.newInstance(), legacyReflection()));
         all.forEach(service ->
                 builder.addService(bounded(service.bindService(), loops.memory().limits(), maxBatchBytes)));
-        Set<String> pooledNames = new HashSet<>();
-        services.pooled()
-                .forEach(service -> pooledNames.add(
-                        service.bindService().getServiceDescriptor().getName()));
         services.observers().forEach(builder::intercept);
         if (lends) {
             builder.intercept(new LendingCalls());
         }
-        builder.callExecutor(new ExecutorChoice(pooledNames, pool));
         try {
             return new GrpcServer(builder.build().start(), health, pool);
         } catch (IOException taken) {
@@ -220,15 +216,5 @@ public final class GrpcServer implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         pool.shutdown();
-    }
-
-    /** Where a call runs, by its service. */
-    private record ExecutorChoice(Set<String> pooledNames, ExecutorService pool) implements ServerCallExecutorSupplier {
-        @Override
-        public <Q, R> java.util.concurrent.@Nullable Executor getExecutor(ServerCall<Q, R> call, Metadata headers) {
-            String service = call.getMethodDescriptor().getServiceName();
-            // Null keeps the server's own choice: the network thread.
-            return pooledNames.contains(service) ? pool : null;
-        }
     }
 }

@@ -21,21 +21,32 @@ public final class UnaryCalls {
         later(request, observer, (context, same) -> CompletableFuture.completedFuture(operation.apply(context, same)));
     }
 
-    /** Responds on the thread that completes the operation. {@link FaultInterceptor} sends the status that this throws. */
+    /** Responds on the thread that completes the operation, and counts the request until then. {@link FaultInterceptor} sends the status that this throws. */
     public static <Q, R> void later(
             Q request, StreamObserver<R> observer, BiFunction<RequestContext, Q, CompletionStage<R>> operation) {
         String name = request.getClass().getSimpleName();
+        Runnable release = CallClaim.hold(request);
+        if (release == null) {
+            throw CallClaim.NO_ROOM.asRuntimeException();
+        }
+        CompletionStage<R> outcome = null;
         try {
-            operation.apply(CallContext.current(), request).whenComplete((response, failure) -> {
-                if (failure == null) {
-                    respond(observer, response);
-                } else {
-                    observer.onError(Faults.unexpected(name, failure));
-                }
-            });
+            outcome = operation.apply(CallContext.current(), request);
         } catch (RejectedRequestException e) {
             throw Faults.refused(e.reason(), e.refusal());
+        } finally {
+            if (outcome == null) {
+                release.run();
+            }
         }
+        outcome.whenComplete((response, failure) -> {
+            release.run();
+            if (failure == null) {
+                respond(observer, response);
+            } else {
+                observer.onError(Faults.unexpected(name, failure));
+            }
+        });
     }
 
     private static <R> void respond(StreamObserver<R> observer, R response) {

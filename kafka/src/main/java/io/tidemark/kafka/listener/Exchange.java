@@ -42,6 +42,9 @@ final class Exchange implements KafkaCall {
     private final List<Runnable> endActions = new ArrayList<>(2);
     private CompletableFuture<? extends ApiMessage> outcome = new CompletableFuture<>();
 
+    /** Completes with the handler, without keeping its response. */
+    private CompletableFuture<Boolean> handled = CompletableFuture.completedFuture(true);
+
     /** Kept for an error response, until the request overlaps with the next. */
     private @Nullable ByteBuffer bodyBytes;
 
@@ -76,7 +79,10 @@ final class Exchange implements KafkaCall {
             outcome = CompletableFuture.failedFuture(failed);
         }
         if (!outcome.isDone()) {
-            Future<?> unused = outcome.whenComplete((response, failure) -> connection.advanceLater());
+            handled = outcome.handle((response, failure) -> {
+                connection.advanceLater();
+                return true;
+            });
         }
     }
 
@@ -131,7 +137,12 @@ final class Exchange implements KafkaCall {
             ended = true;
         }
         bodyBytes = null;
-        lease.release();
+        if (key == ApiKeys.FETCH || !endActions.isEmpty()) {
+            lease.release();
+        } else {
+            // Nothing cancels this handler, so it keeps the parsed request although the client has left.
+            Future<?> unused = handled.thenRun(lease::release);
+        }
         endActions.forEach(Runnable::run);
         endActions.clear();
     }

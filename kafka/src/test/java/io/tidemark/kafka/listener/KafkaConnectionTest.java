@@ -115,6 +115,7 @@ class KafkaConnectionTest {
     void closingReturnsAllMemory() {
         channels.forEach(EmbeddedChannel::finishAndReleaseAll);
         channels.clear();
+        started.forEach(Started::respond);
         assertThat(memory.pools().stream()
                         .filter(pool -> pool.usedBytes() != 0 || pool.isExhausted())
                         .map(MemoryPool::name))
@@ -302,6 +303,14 @@ class KafkaConnectionTest {
         stalled.pipeline().fireUserEventTriggered(ReadTurn.SUSPENDED);
         passSeconds(32);
         assertThat(stalled.isOpen()).isFalse();
+    }
+
+    @Test
+    void aRequestKeepsItsBudgetUntilItsHandlerIsDoneEvenIfTheClientLeaves() {
+        send(connect(), frame(1, 9, metadata(100))).finishAndReleaseAll();
+
+        assertThat(started.get(0).call().hasEnded()).isTrue();
+        assertThat(memory.open().usedBytes()).isPositive();
     }
 
     @Test

@@ -85,7 +85,7 @@ public enum Budget {
     }
 
     /** The estimated size of what the budget counts; 1 if it counts bytes. */
-    int unitBytes() {
+    public int unitBytes() {
         return switch (this) {
             case CONNECTIONS -> 16 << 10;
             case CALLS, NODE_CALLS -> 2 << 10;
