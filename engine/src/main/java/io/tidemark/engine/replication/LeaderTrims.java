@@ -28,6 +28,7 @@ final class LeaderTrims {
 
     private long heldSinceMs;
     private boolean isOverdue;
+    private boolean awaitsSpace;
 
     /** A deletion that waits for the transactions below its target to end. */
     private record Blocked(DeleteInput input, long target, long untilMs) {}
@@ -93,12 +94,17 @@ final class LeaderTrims {
     }
 
     /**
-     * Where deletions and retention stop. They pass a transaction whose marker has stayed uncommitted for longer than a follower may
+     * Where deletions stop. They pass a transaction whose marker has stayed uncommitted for longer than a follower may
      * lag: its outcome is final, and full followers cannot store the marker until they may delete something.
      */
-    long deletableEndOffset() {
+    private long deletableEndOffset() {
         long stable = log.lastStableOffset();
         return isOverdue && stable == heldOffset ? log.transactions().decidedEndOffset() : stable;
+    }
+
+    /** Where retention stops. No reader of committed records has seen such a transaction, so only a full follower justifies passing it. */
+    long expirableEndOffset() {
+        return awaitsSpace ? deletableEndOffset() : log.lastStableOffset();
     }
 
     private void watchMarkers(long nowMs) {
@@ -109,6 +115,16 @@ final class LeaderTrims {
             heldSinceMs = nowMs;
         }
         isOverdue = held != NOT_HELD && nowMs - heldSinceMs > leadership.config.lagMaxMs();
+        awaitsSpace = isOverdue && hasFullFollower(nowMs);
+    }
+
+    private boolean hasFullFollower(long nowMs) {
+        for (ReplicaProgress progress : leadership.followers.all()) {
+            if (progress.cannotStore(leadership.config.lagMaxMs(), nowMs)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Responds to deletions that the entire maximal ISR has applied. */

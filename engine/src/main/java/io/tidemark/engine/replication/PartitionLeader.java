@@ -143,7 +143,7 @@ final class PartitionLeader {
     }
 
     private long stablePartOf(long logStartOffset) {
-        long stable = trims.deletableEndOffset();
+        long stable = trims.expirableEndOffset();
         // The log itself stops at the high watermark.
         return stable < log.highWatermark() ? Math.min(logStartOffset, stable) : logStartOffset;
     }
@@ -195,7 +195,7 @@ final class PartitionLeader {
             return;
         }
         reads.replaceParked(progress.replica, out);
-        progress.onFetch(fetch, log, nowMs);
+        progress.onFetch(fetch, log, leadership.config.lagMaxMs(), nowMs);
         progress.onFetchInRound(refusals.round());
         trims.complete(out);
         isrChanges.onFollowerFetch(progress, nowMs, out);

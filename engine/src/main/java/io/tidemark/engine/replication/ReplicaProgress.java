@@ -25,6 +25,10 @@ final class ReplicaProgress {
     private long fetchedRound;
     private long confirmedRound;
     private boolean alarmed;
+    private long fetchedMs = NEVER;
+
+    /** Since when it has kept fetching the same records. */
+    private long repeatsSinceMs;
 
     ReplicaProgress(int replica) {
         this.replica = replica;
@@ -69,7 +73,11 @@ final class ReplicaProgress {
         return joinedMs != NEVER && nowMs - joinedMs <= lagMaxMs;
     }
 
-    void onFetch(FetchInput.Follower fetch, ReplicaLog log, long nowMs) {
+    void onFetch(FetchInput.Follower fetch, ReplicaLog log, long lagMaxMs, long nowMs) {
+        if (fetch.fetchOffset() != endOffset || endOffset >= log.logEndOffset() || isSilent(lagMaxMs, nowMs)) {
+            repeatsSinceMs = nowMs;
+        }
+        fetchedMs = nowMs;
         brokerEpoch = fetch.replica().brokerEpoch();
         endOffset = fetch.fetchOffset();
         flushedOffset = Math.min(fetch.flushedOffset(), fetch.fetchOffset());
@@ -86,6 +94,15 @@ final class ReplicaProgress {
             sampledMs = nowMs;
             sampledLeaderEnd = log.logEndOffset();
         }
+    }
+
+    /** Whether it has kept fetching the same records for longer than it may lag, as it does on a full disk. */
+    boolean cannotStore(long lagMaxMs, long nowMs) {
+        return !isSilent(lagMaxMs, nowMs) && fetchedMs - repeatsSinceMs > lagMaxMs;
+    }
+
+    private boolean isSilent(long lagMaxMs, long nowMs) {
+        return fetchedMs == NEVER || nowMs - fetchedMs > lagMaxMs / 2;
     }
 
     /** Called after the leader appends. A follower that had reached {@code leaderEndBefore} was caught up until now. */

@@ -42,6 +42,13 @@ class MarkerBelowMinimumTest {
         leader.tick(ReplicaFixture.LAG_MAX_MS + 1);
     }
 
+    private void waitWhileAFullFollowerRetries() {
+        for (int retry = 0; retry < 12; retry++) {
+            leader.fetch(leader.fetchOf(2, 3));
+            leader.tick(ReplicaFixture.LAG_MAX_MS / 10);
+        }
+    }
+
     private long logStartAfterRetention() {
         leader.trim(4);
         return leader.state().logStartOffset();
@@ -52,14 +59,14 @@ class MarkerBelowMinimumTest {
     void retentionPassesADecidedTransactionWhoseMarkerIsAcknowledgedOnlyOnceReplicated(boolean isCommit) {
         TransactionMarker marker = marker(PRODUCER, isCommit);
         dropFollowers();
-        waitLongerThanAFollowerMayLag();
+        waitWhileAFullFollowerRetries();
         assertThat(logStartAfterRetention()).isZero();
 
         assertThat(leader.marker(90, marker))
                 .hasExactlyElementsOfTypes(Effect.AppendBatch.class, Effect.RejectRequest.class);
         leader.appended(5);
         assertThat(leader.marker(91, marker)).hasExactlyElementsOfTypes(Effect.RejectRequest.class);
-        waitLongerThanAFollowerMayLag();
+        waitWhileAFullFollowerRetries();
         assertThat(logStartAfterRetention()).isEqualTo(3);
         assertThat(leader.replica.transactions().lastStableOffset()).isEqualTo(3);
 
@@ -67,6 +74,20 @@ class MarkerBelowMinimumTest {
         assertThat(leader.marker(92, marker)).isEmpty();
         assertThat(leader.fetch(leader.fetchOf(2, 5)))
                 .anyMatch(effect -> effect instanceof Effect.CompleteProduce done && done.replyToken() == 92);
+    }
+
+    /** No reader of committed records has seen the transaction yet, and deleting it would bring no follower back. */
+    @Test
+    void retentionWaitsForAMarkerWhoseFollowersAreDownOrHaveJustReturned() {
+        dropFollowers();
+        leader.marker(90, marker(PRODUCER, true));
+        leader.appended(5);
+        waitLongerThanAFollowerMayLag();
+        assertThat(logStartAfterRetention()).isZero();
+
+        leader.fetch(leader.fetchOf(2, 3));
+        leader.tick(1);
+        assertThat(logStartAfterRetention()).isZero();
     }
 
     /** A follower at the high watermark rejoins the ISR although it can store nothing more. */
