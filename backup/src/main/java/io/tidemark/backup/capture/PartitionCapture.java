@@ -11,6 +11,7 @@ import io.tidemark.client.transfer.BatchMark;
 import io.tidemark.client.transfer.internal.Copy;
 import io.tidemark.client.transfer.internal.SourceEvent;
 import io.tidemark.client.transfer.internal.SourceFollower;
+import io.tidemark.client.transfer.internal.SourceResponse;
 import io.tidemark.client.transfer.internal.Tombstones;
 import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
@@ -57,6 +58,9 @@ public final class PartitionCapture {
         this.output = output;
         this.caughtUpMs = pending.resumedFromMs;
         follower.resumeAfter(TimelineDraft.lastBatch(timeline));
+        timeline.gaps().stream()
+                .filter(gap -> GapList.isOpen(gap) && pending.resumedFromMs > 0)
+                .forEach(gap -> follower.awaitReplacements(gap.endOffset(), pending.resumedFromMs));
     }
 
     public BackupSource.Position position() {
@@ -161,6 +165,9 @@ public final class PartitionCapture {
         if (scanOffset >= 0 || event == SourceEvent.TOMBSTONES_EXPIRED) {
             scan(records, Math.max(endOffset, records.logStartOffset()), nowMs);
         } else {
+            if (Responses.of(records, offset()) instanceof SourceResponse.Records copied) {
+                follower.onCopied(copied, batches.size(), offset(), nowMs);
+            }
             extend(records, nowMs);
         }
     }
@@ -311,7 +318,7 @@ public final class PartitionCapture {
         scanOffset = -1;
         expiredEndOffset = cleanedOffset;
         lostAfterMs = -1;
-        follower.resumeAfter(null);
+        follower.beginAgain();
     }
 
     private static long expiredEnd(BackupSource.Records records) {

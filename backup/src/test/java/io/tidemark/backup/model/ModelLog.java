@@ -31,6 +31,8 @@ public final class ModelLog {
     private final Map<Integer, Long> epochEnds = new HashMap<>();
     private boolean offline;
 
+    private final Map<Long, Runnable> beforeReads = new HashMap<>();
+
     ModelLog(ModelSource source) {
         this.source = source;
     }
@@ -111,6 +113,11 @@ public final class ModelLog {
         }
     }
 
+    /** Changes the log once, in the middle of a backup. */
+    public void beforeReadAt(long offset, Runnable change) {
+        beforeReads.put(offset, change);
+    }
+
     public void setOffline(boolean down) {
         offline = down;
     }
@@ -138,6 +145,10 @@ public final class ModelLog {
 
     /** Returns at most three batches, so that a copy takes several reads. */
     BackupSource.Read read(BackupSource.Position position) {
+        Runnable change = beforeReads.remove(position.offset());
+        if (change != null) {
+            change.run();
+        }
         if (offline) {
             return new BackupSource.Unavailable("the partition has no leader");
         }

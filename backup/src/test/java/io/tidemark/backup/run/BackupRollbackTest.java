@@ -87,6 +87,27 @@ class BackupRollbackTest {
         assertThat(ModelLog.table(Stored.batches(store, "orders", afterMs))).isEqualTo(ModelLog.table(log.batches()));
     }
 
+    /** The first response has a placeholder for the key "a", whose later record the source then loses. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 5})
+    void aRecordThatTheSourceRegainsAfterCompactionIsCopied(int regrown) {
+        List.of("a", "b", "c", "d").forEach(key -> log.append(key, "1"));
+        List<ArrivedBatch> olderDisk = log.batches();
+        log.append("a", "2");
+        log.compact(false);
+        log.beforeReadAt(3, () -> {
+            log.rollBack(4);
+            log.replaceBy(olderDisk);
+            log.fill(regrown);
+        });
+        backUp();
+        long afterMs = backUp();
+
+        assertThat(ModelLog.table(Stored.batches(store, "orders", afterMs)))
+                .containsEntry("a", "1")
+                .isEqualTo(ModelLog.table(log.batches()));
+    }
+
     @ParameterizedTest
     @CsvSource({"false,3", "true,3", "false,0", "true,0"})
     void deletedRecordsStayRestorableSinceTheLastBackupOnlyIfTheBrokerKeptRunning(boolean rolledBack, int added) {

@@ -116,7 +116,8 @@ final class SourceOffsetsPartition {
         if (!records.batches().isEmpty()) {
             lowestCompactedEndOffset = Math.min(lowestCompactedEndOffset, read.compactedEndOffset());
         }
-        follower.onCopied(records, records.batches().size());
+        // Without a clock, only leader epochs show that the source has lost replacements.
+        follower.onCopied(records, records.batches().size(), endOffset, Long.MAX_VALUE);
         endOffset = read.next().offset();
         lastEpoch = read.next().lastEpoch();
         completeUntilMs = Math.max(completeUntilMs, read.completeUntilMs());

@@ -76,6 +76,8 @@ final class PartitionCopier {
         this.sourceEndOffset =
                 checkpoint.row().hasSourceEndOffset() ? checkpoint.row().getSourceEndOffset() : -1;
         this.highestSourceEndOffset = sourceEndOffset;
+        follower.awaitReplacements(
+                checkpoint.row().getCleanedEndOffset(), checkpoint.row().getStartedMs());
     }
 
     CopyTask task() {
@@ -281,13 +283,14 @@ final class PartitionCopier {
         }
         sourceStartOffset = startOffset;
         cut.onSkipped(startOffset, queue, recoveryPoint.completeUntilMs(), clock.wallMs());
-        follower.resumeAfter(null);
+        follower.beginAgain();
         requiredSequence = checkpoint.row().getSequence();
         queue.add(ImportRequest.newBuilder().setEndOffset(startOffset), requiredSequence, answered.buffer());
     }
 
     private void onRecords(SourceRead.Records records, SourceResponse.Records split, int intact, Flight answered) {
         List<ByteBuffer> batches = split.batches();
+        long fromOffset = queue.endOffset();
         source.succeed();
         alone = false;
         respondedMs = clock.monotonicMs();
@@ -312,7 +315,7 @@ final class PartitionCopier {
         for (ImportRequest.Builder chunk : ImportChunks.of(records, accepted, limits.chunkBytes(), suspectEndOffset)) {
             queue.add(chunk, requiredSequence, answered.buffer());
         }
-        follower.onCopied(split, accepted.size());
+        follower.onCopied(split, accepted.size(), fromOffset, clock.wallMs());
         if (history == null) {
             recoveryPoint.mark(highestSourceEndOffset, answered.sentWallMs());
         } else if (history.completeUntilMs() > 0 && accepted.size() == batches.size()) {

@@ -4,6 +4,8 @@ package io.tidemark.mirror.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.metadata.image.PartitionKey;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +69,26 @@ class RolledBackSourceTest {
         source.start = 10;
         rig.run(1_000);
         assertThat(rig.status().message()).isEmpty();
+    }
+
+    /** Offset 0 was compacted away for offset 8, which the copy has not read when the source changes its leader. */
+    @ParameterizedTest
+    @CsvSource({"6,true", "10,false"})
+    void aCopySaysSoIfTheSourceLosesTheReplacementOfARecordThatItLacks(long keptOffset, boolean isReported) {
+        source.append(10, 10);
+        source.batches.remove(0);
+        List<ByteBuffer> unread = List.copyOf(source.batches.subList(4, 9));
+        source.batches.subList(4, 9).clear();
+        rig.run(1_000);
+        assertThat(target.end).isEqualTo(5);
+
+        source.batches.addAll(unread);
+        source.electUncleanly(keptOffset);
+        source.append(5, 10);
+        rig.run(2_000);
+
+        assertThat(target.end).isEqualTo(source.end);
+        assertThat(rig.status().message().contains("could not be compared")).isEqualTo(isReported);
     }
 
     @ParameterizedTest

@@ -29,7 +29,7 @@ public enum SourceEvent {
     SHORTER,
     /** The source still has the copied history. */
     VERIFIED,
-    /** The histories cannot be compared, because compaction has removed the evidence. */
+    /** Compaction has removed the evidence of the history, or copied offsets whose unread replacements the source has lost. */
     EVIDENCE_COMPACTED,
     /** The histories cannot be compared, because the source has deleted every copied offset. */
     EVIDENCE_DELETED

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SourceFollower {
     private final HistoryCheck history = new HistoryCheck();
+    private final Replacements replacements = new Replacements();
     private final LeaderCheck leader;
     private final boolean beginsAgain;
 
@@ -61,8 +62,29 @@ public final class SourceFollower {
         history.resumeAfter(batch);
     }
 
-    /** The copy has taken the leading batches of a response. Without arrival times, only one with records can be recognized later. */
-    public void onCopied(SourceResponse.Records records, int batches) {
+    /** The copy continues without any of its records. */
+    public void beginAgain() {
+        resumeAfter(null);
+        replacements.clear();
+    }
+
+    /** The copy lacks compacted records whose replacements lie below the offset, and had arrived by the time. */
+    public void awaitReplacements(long endOffset, long timeMs) {
+        replacements.await(endOffset, timeMs);
+    }
+
+    /**
+     * The copy, which ended at the offset, has taken the leading batches of a response.
+     *
+     * @param timeMs when the response had arrived, as near to the source's clock as the reader knows
+     */
+    public void onCopied(SourceResponse.Records records, int batches, long endOffset, long timeMs) {
+        replacements.onCopied(records, batches, endOffset, timeMs);
+        mark(records, batches);
+    }
+
+    /** Without arrival times, only a batch with records can be recognized later. */
+    private void mark(SourceResponse.Records records, int batches) {
         int index = batches - 1;
         while (index >= 0
                 && records.history() == null
@@ -143,6 +165,9 @@ public final class SourceFollower {
             return new Finding(SourceEvent.CHECKING);
         } else if (!records.batches().isEmpty() && spans(records.batches().get(0), copy.boundaryOffset())) {
             return new Finding(SourceEvent.ROLLED_BACK);
+        } else if (replacements.areLost(records, copy)) {
+            replacements.clear();
+            return new Finding(SourceEvent.EVIDENCE_COMPACTED);
         }
         leader.reset();
         if (records.logStartOffset() > copy.logStartOffset()

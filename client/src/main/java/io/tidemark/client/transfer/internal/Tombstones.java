@@ -38,7 +38,7 @@ public record Tombstones(long cleanedEndOffset, boolean isWithinRetention) {
     }
 
     /** Without marks, a placeholder stands for an aborted batch or a marker. */
-    private static boolean isSparse(ByteBuffer batch, long offset) {
+    static boolean isSparse(ByteBuffer batch, long offset) {
         return RecordBatch.baseOffset(batch) > offset
                 || (!CompactedBatches.isPlaceholder(batch)
                         && RecordBatch.count(batch) <= RecordBatch.lastOffsetDelta(batch));

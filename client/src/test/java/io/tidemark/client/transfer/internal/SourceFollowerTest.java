@@ -73,8 +73,11 @@ class SourceFollowerTest {
         /** The source's batch at the end of the copy, even if compaction had removed it. */
         private @Nullable Batch tip;
 
-        /** The batches that compaction had replaced when the copy passed them. */
-        private final Set<Batch> replaced = new HashSet<>();
+        /** The batches that compaction had replaced when the copy passed them, with the end of the source's log then. */
+        private final Map<Batch, Long> replaced = new HashMap<>();
+
+        /** Those whose replacements were still unread when the reader restarted without stored state. */
+        private final Set<Batch> forgotten = new HashSet<>();
 
         private boolean sourceEndedEarlier;
         private boolean sourceStartedEarlier;
@@ -118,12 +121,14 @@ class SourceFollowerTest {
             throw new AssertionError("the copy has not caught up");
         }
 
-        /** Nothing shows that a source has lost the unread replacement of a record which was compacted away for it. */
         private void assertSameKeys() {
             Map<Integer, Batch> latest = new HashMap<>();
             source.history.forEach(batch -> latest.put(batch.key(), batch));
             latest.forEach((key, batch) -> {
-                if (!replaced.contains(batch)) {
+                // An unclean election leaves the source itself without a record that it had compacted.
+                boolean lacksOnBothSides =
+                        replaced.containsKey(batch) && source.fate(batch) == ModelPartition.Fate.REPLACED;
+                if (!lacksOnBothSides && !forgotten.contains(batch)) {
                     assertThat(table(copied).get(key))
                             .isEqualTo(table(source.history).get(key));
                 }
@@ -169,6 +174,9 @@ class SourceFollowerTest {
                     var last = follower.last();
                     follower = newFollower();
                     follower.resumeAfter(last);
+                    replaced.keySet().stream()
+                            .filter(batch -> Objects.requireNonNull(replaced.get(batch)) > endOffset)
+                            .forEach(forgotten::add);
                 }
                 case 13 -> isGone = random.nextInt(10) == 0;
                 default -> source.append(random.nextInt(1, 4), random.nextInt(4), random.nextInt(4) == 0, nowMs);
@@ -259,12 +267,13 @@ class SourceFollowerTest {
 
         private void take(SourceResponse.Records records, Map<Long, Batch> byEndOffset, ModelPartition broker) {
             SourceResponse.History known = Objects.requireNonNull(records.history());
+            follower.onCopied(records, records.batches().size(), endOffset, nowMs);
             for (ByteBuffer batch : records.batches()) {
                 broker.history.stream()
                         .filter(each ->
                                 each.endOffset() > endOffset && each.baseOffset() < RecordBatch.endOffset(batch))
                         .filter(each -> broker.fate(each) == ModelPartition.Fate.REPLACED)
-                        .forEach(replaced::add);
+                        .forEach(each -> replaced.put(each, broker.endOffset()));
                 endOffset = RecordBatch.endOffset(batch);
                 lastEpoch = RecordBatch.leaderEpoch(batch);
                 cleanedEndOffset = Math.min(cleanedEndOffset, known.compactedEndOffset());
@@ -276,7 +285,6 @@ class SourceFollowerTest {
                         .findAny()
                         .orElseThrow();
             }
-            follower.onCopied(records, records.batches().size());
             startOffset = Math.max(startOffset, records.logStartOffset());
             completeUntilMs = Math.max(completeUntilMs, known.completeUntilMs());
         }
@@ -284,6 +292,7 @@ class SourceFollowerTest {
         private void beginAt(long offset) {
             copied.clear();
             replaced.clear();
+            forgotten.clear();
             sourceEndedEarlier = false;
             sourceStartedEarlier = false;
             tip = null;
@@ -292,7 +301,7 @@ class SourceFollowerTest {
             lastEpoch = -1;
             cleanedEndOffset = Long.MAX_VALUE;
             completeUntilMs = offset == 0 ? 0 : completeUntilMs;
-            follower.resumeAfter(null);
+            follower.beginAgain();
         }
     }
 }
