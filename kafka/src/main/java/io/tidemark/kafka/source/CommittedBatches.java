@@ -39,7 +39,7 @@ final class CommittedBatches {
     }
 
     /**
-     * Returns the leading batches that are complete and readable.
+     * Returns the leading batches that are complete and readable, with {@link OffsetDeltas} that an import accepts.
      *
      * @throws CorruptBatchException if the first batch is corrupt
      * @throws InvalidRecordException if it is not of format v2
@@ -65,7 +65,7 @@ final class CommittedBatches {
                 throw unreadable;
             }
         }
-        return out.flip();
+        return OffsetDeltas.repair(out.flip());
     }
 
     private static void append(ByteBuffer out, ByteBuffer batch, int batchEnd) {

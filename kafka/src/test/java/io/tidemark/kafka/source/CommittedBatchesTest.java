@@ -9,18 +9,28 @@ import io.tidemark.record.Batches;
 import io.tidemark.record.Crc;
 import io.tidemark.record.ImportedBatches;
 import io.tidemark.record.RecordBatch;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.DefaultRecord;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class CommittedBatchesTest {
     private static final int EPOCH = 7;
@@ -75,6 +85,54 @@ class CommittedBatchesTest {
 
         assertThat(ImportedBatches.validate(rewritten, 1 << 20)).isNull();
         assertThat(rewritten).isEqualTo(join(plain(0)));
+    }
+
+    /** Kafka stores the deltas of an uncompressed batch as they were sent. A hundred right ones take more bytes than these. */
+    @ParameterizedTest
+    @EnumSource(
+            value = TimestampType.class,
+            names = {"CREATE_TIME", "LOG_APPEND_TIME"})
+    void repeatedOffsetDeltasAreReplacedUnlessTheBatchIsCorrupt(TimestampType type) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        DataOutputStream out = new DataOutputStream(bytes);
+        out.write(new byte[RecordBatch.HEADER_BYTES]);
+        for (int index = 0; index < 100; index++) {
+            DefaultRecord.writeTo(out, 0, index, null, ByteBuffer.wrap(new byte[] {(byte) index}), new Header[0]);
+        }
+        ByteBuffer repeated = ByteBuffer.wrap(bytes.toByteArray());
+        DefaultRecordBatch.writeHeader(
+                repeated,
+                1,
+                99,
+                bytes.size(),
+                (byte) 2,
+                CompressionType.NONE,
+                type,
+                5,
+                104,
+                3,
+                (short) 1,
+                2,
+                false,
+                false,
+                false,
+                EPOCH,
+                100);
+        ByteBuffer fetched = join(plain(0), MemoryRecords.readableRecords(repeated.clear()), plain(101));
+
+        List<ByteBuffer> batches = Batches.split(CommittedBatches.rewrite(fetched, List.of()));
+
+        assertThat(batches).hasSize(3).allMatch(batch -> ImportedBatches.validate(batch, 1 << 20) == null);
+        assertThat(batches.get(1).slice(batches.get(1).position() + ATTRIBUTES_AT, 40))
+                .as("the header behind the checksum")
+                .isEqualTo(repeated.slice(ATTRIBUTES_AT, 40));
+        assertThat(BatchRecords.of(batches.get(1))).hasSize(100).allMatch(record -> ByteBuffer.wrap(
+                        new byte[] {(byte) (record.offset() - 1)})
+                .equals(record.value()));
+
+        repeated.put(repeated.limit() - 2, (byte) -1);
+        assertThat(ImportedBatches.validate(CommittedBatches.rewrite(repeated, List.of()), 1 << 20))
+                .isNotNull();
     }
 
     @Test
