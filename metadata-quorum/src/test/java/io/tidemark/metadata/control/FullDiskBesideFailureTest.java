@@ -72,6 +72,20 @@ class FullDiskBesideFailureTest {
         assertThat(cluster.p0().leader()).isZero();
     }
 
+    /** The follower has lacked the leader's acks=1 records since it filled, and could take no writes in return. */
+    @Test
+    void aStalledLeaderDoesNotHandOverToAFullReplicaThatIsOutOfSync() {
+        cluster.alterIsr(0, 1);
+        cluster.alterIsr(0);
+        assertThat(cluster.p0().elr()).containsExactly(1);
+        run(Set.of(1), Set.of());
+        run(Set.of(1), Set.of(0));
+        assertThat(cluster.p0().leader()).isZero();
+
+        run(Set.of(), Set.of(0));
+        assertThat(cluster.p0().leader()).isEqualTo(1);
+    }
+
     @Test
     void aFullReplicaStaysInSyncIfItIsTheOnlyOtherCopy() {
         cluster = TestCluster.withPartition(1, 0, 1).upgraded();

@@ -81,8 +81,15 @@ public final class Demoting {
             // A full leader still works, and its successor from the ELR would discard its acks=1 records.
             ElrRules.changeIsr(draft, List.of(), List.of());
         }
-        return LeaderElection.electSuccessor(cluster, draft) && cluster.isHealthier(draft.leader, partition.leader())
-                ? draft
-                : new PartitionDraft(partition);
+        boolean moves = LeaderElection.electSuccessor(cluster, draft)
+                && cluster.isHealthier(draft.leader, partition.leader())
+                // A full replica outside the ISR would discard acks=1 records, and take no writes in return.
+                && (partition.isr().contains(draft.leader) || !isFull(cluster, draft.leader));
+        return moves ? draft : new PartitionDraft(partition);
+    }
+
+    private static boolean isFull(ClusterDraft cluster, int brokerId) {
+        Demotion demotion = Demotion.fromRow(cluster.rows(Demotion.TABLE).get(brokerId));
+        return demotion != null && demotion.state() == Demotion.State.DISK_FULL;
     }
 }
