@@ -19,6 +19,7 @@ import io.tidemark.engine.request.admin.AdminBackend;
 import io.tidemark.engine.request.admin.AdminRequests;
 import io.tidemark.engine.request.admin.DrillRequests;
 import io.tidemark.engine.request.admin.TopicStateRequests;
+import io.tidemark.engine.request.admin.internal.VetoedMetadata;
 import io.tidemark.engine.request.group.GroupRequests;
 import io.tidemark.engine.request.transaction.TransactionRequests;
 import io.tidemark.engine.runtime.BrokerIdentity;
@@ -225,7 +226,7 @@ final class BrokerRole {
                         parts.metrics()));
         int partitions = (int) config.number(ConfigKey.MAX_BROKER_PARTITIONS);
         AdminBackend admin = new AdminBackend(
-                parts.metadata(),
+                new VetoedMetadata(parts.metadata()),
                 progress,
                 starting,
                 identity,

@@ -8,6 +8,7 @@ import static io.tidemark.v1.ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT;
 
 import io.tidemark.engine.broker.BrokerContext;
+import io.tidemark.engine.request.admin.internal.VetoedMetadata;
 import io.tidemark.engine.runtime.NamedThreads;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.MirrorLinks;
@@ -65,7 +66,7 @@ public final class MirrorControl implements AutoCloseable {
         this.operations = new LinkOperations(target, descriptions);
         this.promoter = new Promoter(target);
         this.veto = new SourceVeto(target);
-        broker.admin().veto().set(veto::on);
+        ((VetoedMetadata) broker.admin().metadata()).setVeto(veto::on);
     }
 
     /** Starts and stops the work that an image assigns to this broker. */

@@ -24,11 +24,8 @@ import io.tidemark.security.FairShare;
 import io.tidemark.v1.ErrorCode;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -44,7 +41,6 @@ import java.util.function.Supplier;
  * @param snapshot captures the state of this broker's replicas; may block briefly
  * @param diskTotalBytes the size of this broker's volume; 0 if unknown
  * @param brokerPartitions the partitions of one broker, of which users get shares
- * @param veto an extension's reason to refuse a command that takes a topic name, or an empty text; it must not block or fail
  */
 public record AdminBackend(
         MetadataClient metadata,
@@ -58,39 +54,8 @@ public record AdminBackend(
         Supplier<BrokerSnapshot> snapshot,
         Authorizer authorizer,
         LongSupplier diskTotalBytes,
-        int brokerPartitions,
-        AtomicReference<Function<ClusterCommand, CompletionStage<String>>> veto) {
+        int brokerPartitions) {
     private static final long TIMEOUT_MS = 15_000;
-
-    /** Without a veto, until an extension sets one. */
-    public AdminBackend(
-            MetadataClient metadata,
-            ImageProgress progress,
-            StartingBrokers starting,
-            BrokerIdentity identity,
-            String clusterId,
-            int partitionCount,
-            int replicationFactor,
-            Map<String, String> nodeConfigs,
-            Supplier<BrokerSnapshot> snapshot,
-            Authorizer authorizer,
-            LongSupplier diskTotalBytes,
-            int brokerPartitions) {
-        this(
-                metadata,
-                progress,
-                starting,
-                identity,
-                clusterId,
-                partitionCount,
-                replicationFactor,
-                nodeConfigs,
-                snapshot,
-                authorizer,
-                diskTotalBytes,
-                brokerPartitions,
-                new AtomicReference<>(command -> CompletableFuture.completedFuture("")));
-    }
 
     /** For a broker whose volume has an unknown size, and without a limit on the partitions of users. */
     public AdminBackend(
@@ -142,11 +107,7 @@ public record AdminBackend(
 
     /** Submits a command. Success is reported once this node's image has the change, so the caller can read its own write. */
     public CompletionStage<CommandAnswer> submit(ClusterCommand command) {
-        return Objects.requireNonNull(veto.get())
-                .apply(command)
-                .thenCompose(reason -> reason.isEmpty()
-                        ? metadata.submit(command, TIMEOUT_MS)
-                        : refuse(ErrorCode.ERROR_CODE_TOPIC_NOT_WRITABLE, reason))
+        return metadata.submit(command, TIMEOUT_MS)
                 .thenCompose(answer -> answer.isOk()
                         ? progress.reached(answer.index()).thenApply(image -> answer)
                         : CompletableFuture.completedFuture(answer));
