@@ -137,7 +137,13 @@ class RecordedDifferentialTest {
     void theCompatibilityPageListsTheAllowedDifferencesWithAcceptedReasons() throws IOException {
         assertThat(Allowed.ALL)
                 .extracting(Allowed::reason)
-                .isSubsetOf("Stronger guarantee", "Memory bound", "Defect of Kafka", "API not advertised", WEAKER);
+                .isSubsetOf(
+                        "Stronger guarantee",
+                        "More lenient",
+                        "Memory bound",
+                        "Defect of Kafka",
+                        "API not advertised",
+                        WEAKER);
         assertThat(Allowed.ALL)
                 .extracting(Allowed::area)
                 .isSubsetOf("data", "groups", "transactions", "admin", "security");
