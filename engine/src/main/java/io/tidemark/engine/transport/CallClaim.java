@@ -47,10 +47,10 @@ final class CallClaim {
      */
     static @Nullable Runnable hold(@Nullable Object request) {
         CallClaim claim = CURRENT.get();
-        if (claim == null || !(request instanceof Message parsed)) {
+        if (claim == null) {
             return () -> {};
         }
-        return claim.acquire(parsed) ? claim::release : null;
+        return claim.acquire(request) ? claim::release : null;
     }
 
     /** The call is complete or cancelled. */
@@ -61,9 +61,11 @@ final class CallClaim {
         }
     }
 
-    private synchronized boolean acquire(Message request) {
+    private synchronized boolean acquire(@Nullable Object request) {
         if (holders == 0) {
-            requestUnits = (objectBytes(request) + request.getSerializedSize()) / Budget.CALLS.unitBytes();
+            // A missing or malformed request takes nothing, but its call stays counted like any other.
+            long bytes = request instanceof Message parsed ? objectBytes(parsed) + parsed.getSerializedSize() : 0;
+            requestUnits = bytes / Budget.CALLS.unitBytes();
             if (requestUnits > 0 && !fits(requestUnits)) {
                 return false;
             }

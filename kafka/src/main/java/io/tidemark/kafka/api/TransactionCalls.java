@@ -78,7 +78,9 @@ public final class TransactionCalls {
             CompletableFuture<Boolean> elapsed = new CompletableFuture<>();
             Future<?> unused = call.executor()
                     .schedule(
-                            () -> !call.hasEnded() && elapsed.complete(true), LOADING_RETRY_MS, TimeUnit.MILLISECONDS);
+                            () -> call.hasEnded() ? elapsed.cancel(false) : elapsed.complete(true),
+                            LOADING_RETRY_MS,
+                            TimeUnit.MILLISECONDS);
             return elapsed.thenCompose(later -> attempt(call, operation, isLoading, retries - 1));
         });
     }

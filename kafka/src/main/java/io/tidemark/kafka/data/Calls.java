@@ -24,11 +24,14 @@ final class Calls {
         return isolationLevel == IsolationLevel.READ_COMMITTED.id();
     }
 
-    /** Completes on the connection's thread after the delay, unless the connection has closed. */
+    /** Completes on the connection's thread after the delay, or fails then if the connection has closed. */
     static CompletableFuture<Boolean> after(KafkaCall call, long delayMs) {
         CompletableFuture<Boolean> elapsed = new CompletableFuture<>();
         Future<?> unused = call.executor()
-                .schedule(() -> !call.hasEnded() && elapsed.complete(true), delayMs, TimeUnit.MILLISECONDS);
+                .schedule(
+                        () -> call.hasEnded() ? elapsed.cancel(false) : elapsed.complete(true),
+                        delayMs,
+                        TimeUnit.MILLISECONDS);
         return elapsed;
     }
 

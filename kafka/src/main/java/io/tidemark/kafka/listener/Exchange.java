@@ -19,6 +19,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -31,6 +32,9 @@ import org.slf4j.LoggerFactory;
 /** One request, from its dispatch until its response has left the process. */
 final class Exchange implements KafkaCall {
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
+
+    /** Longer than any operation waits. A handler that is not done by then has dropped its request without completing. */
+    private static final long ABANDONED_MAX_MS = 60_000;
 
     private final KafkaConnection connection;
     private final ApiKeys key;
@@ -137,11 +141,12 @@ final class Exchange implements KafkaCall {
             ended = true;
         }
         bodyBytes = null;
-        if (key == ApiKeys.FETCH || !endActions.isEmpty()) {
+        if (handled.isDone() || key == ApiKeys.PRODUCE || key == ApiKeys.FETCH || !endActions.isEmpty()) {
             lease.release();
         } else {
-            // Nothing cancels this handler, so it keeps the parsed request although the client has left.
-            Future<?> unused = handled.thenRun(lease::release);
+            // The client has left, but nothing cancels this handler, and no other budget counts its parsed request.
+            Future<?> unused = handled.completeOnTimeout(true, ABANDONED_MAX_MS, TimeUnit.MILLISECONDS)
+                    .thenRun(lease::release);
         }
         endActions.forEach(Runnable::run);
         endActions.clear();

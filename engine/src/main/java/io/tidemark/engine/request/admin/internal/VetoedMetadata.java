@@ -24,7 +24,7 @@ public final class VetoedMetadata implements MetadataClient {
         this.metadata = metadata;
     }
 
-    /** @param reason why a command may not take a topic name, or an empty text; it must not block or fail */
+    /** Sets the source of the reason why a command may not take a topic name, or of an empty text. It must not block or fail. */
     public void setVeto(Function<ClusterCommand, CompletionStage<String>> reason) {
         veto = reason;
     }
