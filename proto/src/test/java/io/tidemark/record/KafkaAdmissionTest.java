@@ -44,6 +44,18 @@ class KafkaAdmissionTest {
         }
     }
 
+    /** Kafka's subtraction overflows too, so there the oldest timestamps count as far ahead. */
+    @Test
+    void aTimestampWhoseAgeOverflowsFallsUnderTheLimitForTheFuture() {
+        ByteBuffer oldest = batch(Compression.NONE, Long.MIN_VALUE, 1, 0);
+
+        assertThat(new BatchPolicy(0, Long.MAX_VALUE, Integer.MAX_VALUE, null).recordFaults(oldest, 1_000, false, 1))
+                .isEmpty();
+        assertThat(new BatchPolicy(Long.MAX_VALUE, 3_600_000, Integer.MAX_VALUE, null)
+                        .recordFaults(oldest, 1_000, false, 1))
+                .containsOnlyKeys(0);
+    }
+
     @Test
     void aRenumberedBatchMustStillFit() {
         assertThatThrownBy(() -> admit(batch(Compression.ZSTD, 5, 70_000, 0, 0), Compression.NONE, 100_000))

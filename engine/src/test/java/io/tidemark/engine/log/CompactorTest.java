@@ -4,9 +4,13 @@ package io.tidemark.engine.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.record.BatchBuilder;
+import io.tidemark.record.BatchRecords;
 import io.tidemark.record.Compression;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.record.TransactionMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class CompactorTest {
@@ -32,6 +36,17 @@ class CompactorTest {
         }
         assertThat(taken).isBetween((long) ROOM_FOR_KEYS / 2, (long) ROOM_FOR_KEYS);
         assertThat(compactor.mappedEndOffset()).isEqualTo(taken);
+    }
+
+    @Test
+    void aRecordWithTheKeyOfAMarkerDoesNotReplaceIt() throws IOException {
+        ByteBuffer marker = new TransactionMarker(7, (short) 0, 1, true, 1000).toBatch(0);
+        BatchBuilder sameKey = new BatchBuilder(Compression.NONE);
+        sameKey.append(1000, BatchRecords.of(marker).iterator().next().keyCopy(), new byte[1], List.of());
+        Compactor compactor = new Compactor(POLICY, 0, 2000);
+        assertThat(compactor.map(marker) && compactor.map(sameKey.build(1, 0))).isTrue();
+
+        assertThat(compactor.filter(marker)).matches(kept -> kept != null && RecordBatch.count(kept) == 1);
     }
 
     @Test
