@@ -71,7 +71,7 @@ record DoctorText(Terminal terminal, DoctorReport report, boolean all) {
                 "RACK",
                 "SITE",
                 "BAD WRITE",
-                "OPEN POINTS",
+                "CHECKLIST",
                 "LEADER-LOSS",
                 "FAILOVER",
                 "RESTORE");
@@ -84,20 +84,19 @@ record DoctorText(Terminal terminal, DoctorReport report, boolean all) {
             omitted -= group.size();
         }
         terminal.line(
-                "\nFailures that each topic survives, open points of the checklist, and when each drill last passed:");
+                "\nFailures that each topic survives, the checklist points that it meets, and when each drill last passed:");
         table.print(terminal);
         if (omitted > 0) {
             terminal.line(omitted + " more topics are omitted; --all lists them");
         }
         terminal.line("");
-        Table points = new Table("POINT", "TOPICS THAT MEET IT");
+        Table points = new Table("CHECKLIST POINT", "NOT MET BY");
         for (Point point : Point.values()) {
-            long met = report.topics().stream()
-                    .filter(topic -> meets(topic, point))
-                    .count();
             points.row(
-                    number(point) + " " + point.label(),
-                    met + " of " + report.topics().size());
+                    point.label(),
+                    names(report.topics().stream()
+                            .filter(topic -> !meets(topic, point))
+                            .toList()));
         }
         points.print(terminal);
         terminal.line("'tidemark doctor NAME' gives the reasons.");
@@ -108,7 +107,7 @@ record DoctorText(Terminal terminal, DoctorReport report, boolean all) {
             terminal.line("");
             Table table = new Table("TOPIC " + topic.topic(), "ANSWER", "REASON");
             topic.checklist().forEach((point, answer) -> {
-                table.row(number(point) + " " + point.label(), answer.verdict().label(), answer.reason());
+                table.row(point.label(), answer.verdict().label(), answer.reason());
                 if (point == Point.FAILURE_BOUNDARY) {
                     topic.survives()
                             .forEach((failure, one) -> table.row(
@@ -125,11 +124,10 @@ record DoctorText(Terminal terminal, DoctorReport report, boolean all) {
     private List<String> cells(TopicSafety topic) {
         List<String> cells = new ArrayList<>();
         topic.survives().values().forEach(answer -> cells.add(answer.verdict().label()));
-        String open = Arrays.stream(Point.values())
-                .filter(point -> !meets(topic, point))
-                .map(DoctorText::number)
-                .collect(Collectors.joining(","));
-        cells.add(open.isEmpty() ? "none" : open);
+        long met = Arrays.stream(Point.values())
+                .filter(point -> meets(topic, point))
+                .count();
+        cells.add(met + " of " + Point.values().length);
         topic.drills().values().forEach(times -> cells.add(lastPassed(times)));
         return cells;
     }
@@ -149,8 +147,12 @@ record DoctorText(Terminal terminal, DoctorReport report, boolean all) {
         return Objects.requireNonNull(topic.checklist().get(point)).verdict() == Verdict.YES;
     }
 
-    private static String number(Point point) {
-        return String.valueOf(List.of(Point.values()).indexOf(point) + 1);
+    private String names(List<TopicSafety> topics) {
+        int shown = all ? topics.size() : Math.min(EXAMPLES, topics.size());
+        String names = topics.stream().limit(shown).map(TopicSafety::topic).collect(Collectors.joining(", "));
+        return topics.isEmpty()
+                ? "-"
+                : names + (shown < topics.size() ? " and " + (topics.size() - shown) + " more" : "");
     }
 
     /** The more common failures weigh more. */

@@ -199,8 +199,9 @@ class HealthCommandTest {
 
         assertThat(out.lines()).hasSizeLessThan(30);
         assertThat(out).containsSubsequence("topic weak: has one replica", "\nweak ", "topic-0 and 1999 more");
+        assertThat(out).containsPattern("\nindependent recovery +\\S+, \\S+, \\S+ and 1998 more\n");
         assertThat(CommandRun.of(cluster, "doctor", "weak").out())
-                .contains("7 independent recovery", "leader-loss never");
+                .contains("\nindependent recovery", "leader-loss never");
         assertThat(json("doctor weak").keySet()).containsExactly("findings", "stale", "topics");
     }
 }
