@@ -86,8 +86,13 @@ public final class Truth {
 
     /** Visits the committed batches from an offset on, even deleted ones, and returns where they end. Void after a loss. */
     public long replay(long fromOffset, Consumer<ByteBuffer> visitor) {
+        return replay(fromOffset, highWatermark, visitor);
+    }
+
+    /** The same, for the batches that begin below an offset. */
+    public long replay(long fromOffset, long endOffset, Consumer<ByteBuffer> visitor) {
         long offset = fromOffset;
-        while (offset < highWatermark) {
+        while (offset < Math.min(endOffset, highWatermark)) {
             // A batch that was deleted unseen is no newer than the next one that was seen.
             int index = indexOf(batches, offset);
             ByteBuffer batch = originals

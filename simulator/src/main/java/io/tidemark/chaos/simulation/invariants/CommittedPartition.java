@@ -36,6 +36,16 @@ final class CommittedPartition {
         return this;
     }
 
+    /** What is decided by the batches below an offset. */
+    static KeptPrefix prefix(String name, Truth truth, long keptOffset) {
+        CommittedPartition kept = new CommittedPartition(truth);
+        long stable = kept.stableOffsetAt(truth.replay(0, keptOffset, kept::add));
+        return new KeptPrefix(
+                name,
+                stable,
+                kept.visible().stream().filter(seen -> seen.offset() < stable).toList());
+    }
+
     private void add(ByteBuffer batch) {
         long producerId = RecordBatch.producerId(batch);
         if (RecordBatch.isControl(batch)) {

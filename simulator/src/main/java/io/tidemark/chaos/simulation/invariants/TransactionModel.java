@@ -95,7 +95,17 @@ public final class TransactionModel {
                                 partition.visible(),
                                 partition.stableOffsetAt(partition.endOffset()),
                                 partition.endOffset())));
-        Findings findings = IsolationChecker.check(journal.history(finalReads, stage.isIntact(OffsetsTopic.NAME)));
+        TransactionHistory history = journal.history(finalReads, stage.isIntact(OffsetsTopic.NAME));
+        for (PartitionKey key : TransactionJournal.partitions(stage.quorum().image())) {
+            long keptOffset = stage.keptEndOffset(key, -1);
+            if (!stage.isIntact(key) && keptOffset > 0) {
+                history = CommittedPartition.prefix(
+                                TransactionJournal.nameOf(key), stage.oracle().truth(key), keptOffset)
+                        .addTo(history);
+                stage.world().reached("transactional history judged below a loss");
+            }
+        }
+        Findings findings = IsolationChecker.check(history);
         stage.world().reached("transactional history judged");
         findings.anomalies()
                 .forEach((anomaly, examples) -> stage.world().violated("history " + anomaly, examples.get(0)));
