@@ -182,7 +182,8 @@ final class LinkSteps {
             } catch (NotYet behind) {
                 if (System.currentTimeMillis() >= wakeMs.get()) {
                     wake(link);
-                    wakeMs.set(System.currentTimeMillis() + WAKE_MS * wakes.incrementAndGet());
+                    // A change voids the synchronization in flight, so the pauses must outgrow the slowest one.
+                    wakeMs.set(System.currentTimeMillis() + (WAKE_MS << wakes.getAndIncrement()));
                 }
                 throw behind;
             }
