@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 /** A Tidemark cluster of one node, with clients that are replaced at every start. */
 final class Cluster implements Site, AutoCloseable {
     /**
-     * A busy machine must not look like a failure, and a single voter need not wait for an election. A killed node may have
-     * to wait for its old session, so the session is well below the time that a start may take.
+     * A busy machine must not look like a failure, and a single voter need not wait for an election. A controller steps
+     * down after four times the longest election timeout without a commit. A killed node may have to wait for its old session, so
+     * the session is well below the time that a start may take.
      */
     private static final Map<String, String> SETTINGS = Map.of(
             "offsets.topic.num.partitions",
@@ -42,7 +43,7 @@ final class Cluster implements Site, AutoCloseable {
             "quorum.election.timeout.min.ms",
             "50",
             "quorum.election.timeout.max.ms",
-            "75");
+            "750");
 
     private final EmbeddedCluster node = EmbeddedCluster.of(1, SETTINGS);
     private final Path copy;
