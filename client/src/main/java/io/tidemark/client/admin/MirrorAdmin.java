@@ -53,6 +53,7 @@ import java.util.function.IntSupplier;
 public final class MirrorAdmin {
     private static final int POLL_MS = 25;
     private static final int OPERATIONS_FEATURE_LEVEL = 8;
+    private static final int ACCESS_FEATURE_LEVEL = 11;
 
     /** A broker needs five seconds to find that the source is unreachable. */
     private static final int SOURCE_ATTEMPT_MS = 20_000;
@@ -71,6 +72,9 @@ public final class MirrorAdmin {
     public MirrorDescription create(MirrorSpec spec) {
         if (spec.getExcludeTopicsCount() + spec.getExcludeGroupsCount() > 0) {
             requireOperations("create mirror " + spec.getName());
+        }
+        if (spec.hasAccess()) {
+            requireLevel("create mirror " + spec.getName(), ACCESS_FEATURE_LEVEL);
         }
         return call(
                 "create mirror " + spec.getName(),
@@ -134,6 +138,9 @@ public final class MirrorAdmin {
                 > 0) {
             requireOperations("alter mirror " + request.getName());
         }
+        if (request.hasAccess()) {
+            requireLevel("alter mirror " + request.getName(), ACCESS_FEATURE_LEVEL);
+        }
         return call("alter mirror " + request.getName(), MirrorServiceGrpc.getAlterMirrorMethod(), request);
     }
 
@@ -147,10 +154,14 @@ public final class MirrorAdmin {
 
     /** An older broker would ignore the request's new fields and report success. */
     private void requireOperations(String what) {
-        if (featureLevel.getAsInt() < OPERATIONS_FEATURE_LEVEL) {
+        requireLevel(what, OPERATIONS_FEATURE_LEVEL);
+    }
+
+    private void requireLevel(String what, int level) {
+        if (featureLevel.getAsInt() < level) {
             throw new TidemarkException(
                     ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
-                    what + ": this needs feature level " + OPERATIONS_FEATURE_LEVEL
+                    what + ": this needs feature level " + level
                             + "; upgrade all nodes, then run `tidemark features upgrade`",
                     Outcome.NOT_WRITTEN);
         }

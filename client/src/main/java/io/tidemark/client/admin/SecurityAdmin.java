@@ -25,6 +25,8 @@ import io.tidemark.v1.DescribeQuotasResponse;
 import io.tidemark.v1.DescribeTopicsRequest;
 import io.tidemark.v1.DescribeUsersRequest;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.ExportUsersRequest;
+import io.tidemark.v1.ExportUsersResponse;
 import io.tidemark.v1.Quota;
 import io.tidemark.v1.QuotaChange;
 import io.tidemark.v1.ScramMechanism;
@@ -59,6 +61,36 @@ public final class SecurityAdmin {
     /** This client's principal and address, as a broker sees them. */
     public WhoAmIResponse whoAmI() {
         return read("identify the caller", SecurityServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance());
+    }
+
+    /**
+     * Whether a broker would let this client do each of up to 1,000 things; see {@code WhoAmIRequest.checks}. Changes nothing.
+     * Release 0.3.0 and earlier cannot check, and the result is then empty.
+     */
+    public List<Boolean> checkPermissions(List<Acl> checks) {
+        return read(
+                        "check permissions",
+                        SecurityServiceGrpc.getWhoAmIMethod(),
+                        WhoAmIRequest.newBuilder().addAllChecks(checks).build())
+                .getAllowedList();
+    }
+
+    /**
+     * The password verifiers of all users but the administrators. Keep them secret. Needs TLS, and Alter on the cluster or an
+     * entry in {@code credential.export.users}.
+     *
+     * @param known the previous result, which is returned if nothing has changed, or the default instance
+     */
+    public ExportUsersResponse exportUsers(ExportUsersResponse known) {
+        ExportUsersResponse export = change(
+                "export users",
+                SecurityServiceGrpc.getExportUsersMethod(),
+                ExportUsersRequest.newBuilder()
+                        .setKnownDigest(known.getDigest())
+                        .build(),
+                ExportUsersResponse::getError,
+                ExportUsersResponse::getErrorMessage);
+        return export.getDigest().equals(known.getDigest()) ? known : export;
     }
 
     /** Whether this client may describe a topic of this name. Listings omit the others, as if they did not exist. */

@@ -37,7 +37,8 @@ final class NodeAccess implements AutoCloseable {
                 ConfigKey.ACCESS.mode(config.values()),
                 ConfigKey.ACCESS.superUsers(config.values()),
                 audit == null ? AuditLog.NONE : audit,
-                refusals);
+                refusals,
+                ConfigKey.ACCESS.exporters(config.values()));
         metadata.addListener(authorizer);
     }
 

@@ -4,6 +4,7 @@ package io.tidemark.engine.request;
 import io.tidemark.security.FairShare;
 import io.tidemark.v1.AuthorizationMode;
 import io.tidemark.v1.ErrorCode;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Decides what a caller may do. Called on network threads for every request, so it must be thread-safe and not block. */
@@ -59,6 +60,11 @@ public interface Authorizer {
     /** Whether the caller is exempt from ACLs. */
     default boolean isSuperUser(RequestContext context) {
         return false;
+    }
+
+    /** The names of the users that may export password verifiers without an ACL, super users included. */
+    default Set<String> credentialExporters() {
+        return Set.of();
     }
 
     /** The user whose {@link FairShare} a request counts towards. Nodes, super users and clusters without users have none. */

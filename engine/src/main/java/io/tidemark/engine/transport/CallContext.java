@@ -10,6 +10,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RequestContext;
+import io.tidemark.tls.TlsPeer;
 import io.tidemark.wire.ClientIdHeader;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -23,6 +24,9 @@ final class CallContext implements ServerInterceptor {
 
     /** The named listener that received the call; empty for the node's own port. */
     static final Context.Key<String> NETWORK = Context.keyWithDefault("tidemark-network", "");
+
+    /** Whether the call's connection uses TLS. */
+    static final Context.Key<Boolean> ENCRYPTED = Context.keyWithDefault("tidemark-encrypted", false);
 
     private static final String LISTENER = "grpc";
     private static final Metadata.Key<String> USER_AGENT =
@@ -47,7 +51,9 @@ final class CallContext implements ServerInterceptor {
                         ClientIdHeader.read(headers), () -> Objects.requireNonNullElse(headers.get(USER_AGENT), "")),
                 NETWORK.get());
 
-        return Contexts.interceptCall(Context.current().withValue(KEY, context), call, headers, next);
+        boolean encrypted = call.getAttributes().get(TlsPeer.ATTRIBUTE) != null;
+        return Contexts.interceptCall(
+                Context.current().withValues(KEY, context, ENCRYPTED, encrypted), call, headers, next);
     }
 
     private static String peerOf(@Nullable SocketAddress address) {

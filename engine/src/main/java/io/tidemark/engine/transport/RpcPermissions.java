@@ -94,7 +94,7 @@ final class RpcPermissions {
 
     static {
         String security = SecurityServiceGrpc.SERVICE_NAME;
-        declare(security, Permission.CLUSTER_ALTER_SECURITY, "AlterUsers", "CreateAcls", "DeleteAcls");
+        declare(security, Permission.CLUSTER_ALTER_SECURITY, "AlterUsers", "ExportUsers", "CreateAcls", "DeleteAcls");
         declare(security, Permission.CLUSTER_DESCRIBE, "DescribeUsers", "DescribeAcls");
         declare(security, Permission.CLUSTER_ALTER_CONFIGS, "AlterQuotas");
         declare(security, Permission.CLUSTER_DESCRIBE_CONFIGS, "DescribeQuotas");

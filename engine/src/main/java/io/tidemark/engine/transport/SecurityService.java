@@ -17,6 +17,8 @@ import io.tidemark.v1.DescribeQuotasRequest;
 import io.tidemark.v1.DescribeQuotasResponse;
 import io.tidemark.v1.DescribeUsersRequest;
 import io.tidemark.v1.DescribeUsersResponse;
+import io.tidemark.v1.ExportUsersRequest;
+import io.tidemark.v1.ExportUsersResponse;
 import io.tidemark.v1.SecurityServiceGrpc;
 import io.tidemark.v1.WhoAmIRequest;
 import io.tidemark.v1.WhoAmIResponse;
@@ -43,6 +45,12 @@ public final class SecurityService extends SecurityServiceGrpc.SecurityServiceIm
     @Override
     public void describeUsers(DescribeUsersRequest request, StreamObserver<DescribeUsersResponse> observer) {
         UnaryCalls.now(request, observer, requests::describeUsers);
+    }
+
+    @Override
+    public void exportUsers(ExportUsersRequest request, StreamObserver<ExportUsersResponse> observer) {
+        UnaryCalls.later(
+                request, observer, (context, same) -> requests.exportUsers(context, same, CallContext.ENCRYPTED.get()));
     }
 
     @Override

@@ -98,6 +98,9 @@ public final class FeatureLevel {
     /** A link's cut has the log ends that it needs. */
     public static final int CUT_ENDS = 11;
 
+    /** Links copy passwords, quotas and ACLs of every type, and the quorum records prunes. */
+    public static final int STANDBY_ACCESS = 11;
+
     /** The highest level that this software supports. */
     public static final int LATEST = OWNED_NAMES;
 

@@ -1,6 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request.admin;
 
+import static io.tidemark.v1.AclOperation.ACL_OPERATION_READ;
+import static io.tidemark.v1.AclOperation.ACL_OPERATION_WRITE;
+import static io.tidemark.v1.AclResourceType.ACL_RESOURCE_TYPE_GROUP;
+import static io.tidemark.v1.AclResourceType.ACL_RESOURCE_TYPE_TOPIC;
+import static io.tidemark.v1.AclResourceType.ACL_RESOURCE_TYPE_TRANSACTIONAL_ID;
+
 import com.google.protobuf.Message;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.ControlLimits;
@@ -31,6 +37,8 @@ import io.tidemark.v1.DescribeQuotasRequest;
 import io.tidemark.v1.DescribeQuotasResponse;
 import io.tidemark.v1.DescribeUsersRequest;
 import io.tidemark.v1.DescribeUsersResponse;
+import io.tidemark.v1.ExportUsersRequest;
+import io.tidemark.v1.ExportUsersResponse;
 import io.tidemark.v1.QuotaChange;
 import io.tidemark.v1.ScramVerifier;
 import io.tidemark.v1.UserDescription;
@@ -43,7 +51,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** Reads and changes users, ACLs and quotas. No response contains a verifier. See {@link AdminRequests}. */
+/** Reads and changes users, ACLs and quotas. Only an export contains verifiers. See {@link AdminRequests}. */
 public final class SecurityRequests {
     /** Most users, ACLs, filters or quotas that one change may list. */
     public static final int CHANGES_MAX = 1_000;
@@ -69,11 +77,35 @@ public final class SecurityRequests {
                     .anyMatch(name -> !TopicAccess.isInternal(name)
                             && !authorizer.allows(context, Permission.TOPIC_DESCRIBE, name)));
         }
+        ControlLimits.check(request.getChecksCount(), CHANGES_MAX, "checks");
+        request.getChecksList().forEach(check -> response.addAllowed(allows(context, check)));
         return response.setPrincipal(context.principal().toString())
                 .setHost(context.host())
                 .setSuperUser(authorizer.isSuperUser(context))
                 .setAuthorization(authorizer.mode())
                 .build();
+    }
+
+    private boolean allows(RequestContext context, Acl check) {
+        boolean reads = check.getOperation() == ACL_OPERATION_READ;
+        boolean writes = check.getOperation() == ACL_OPERATION_WRITE;
+        String name = check.getResourceName();
+        ControlLimits.check(name.length(), ControlLimits.TRANSACTIONAL_ID_MAX_CHARS, "characters in a name");
+        return switch (check.getResourceType()) {
+            case ACL_RESOURCE_TYPE_TOPIC ->
+                (reads || writes)
+                        && authorizer.allows(context, reads ? Permission.TOPIC_READ : Permission.TOPIC_WRITE, name);
+            case ACL_RESOURCE_TYPE_GROUP -> reads && authorizer.allows(context, Permission.GROUP_READ, name);
+            case ACL_RESOURCE_TYPE_TRANSACTIONAL_ID ->
+                writes && authorizer.allows(context, Permission.TRANSACTIONAL_ID_WRITE, name);
+            default -> false;
+        };
+    }
+
+    /** Returns the password verifiers of all users but the administrators. {@code encrypted} is true if the connection uses TLS. */
+    public CompletionStage<ExportUsersResponse> exportUsers(
+            RequestContext context, ExportUsersRequest request, boolean encrypted) {
+        return new UserExport(backend).run(context, request, encrypted);
     }
 
     /** Sets and removes password verifiers, all or none. */

@@ -18,6 +18,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class AclAuthorizer implements Authorizer, ImageListener {
     private final AuthorizationMode mode;
     private final Set<Principal> superUsers;
+    private final Set<String> exporters = new TreeSet<>();
     private final AuditLog audit;
     private final ShareRefusals refusals;
     private Map<SecurityTables.AclKey, Acl> indexed = Collections.emptyMap();
@@ -43,6 +46,17 @@ public final class AclAuthorizer implements Authorizer, ImageListener {
 
     /** With a record of the refusals at shared limits. */
     public AclAuthorizer(AuthorizationMode mode, Set<Principal> superUsers, AuditLog audit, ShareRefusals refusals) {
+        this(mode, superUsers, audit, refusals, superUsers);
+    }
+
+    /** With the users that may export password verifiers besides the super users. */
+    public AclAuthorizer(
+            AuthorizationMode mode,
+            Set<Principal> superUsers,
+            AuditLog audit,
+            ShareRefusals refusals,
+            Set<Principal> exporters) {
+        Stream.concat(superUsers.stream(), exporters.stream()).forEach(user -> this.exporters.add(user.name()));
         this.refusals = refusals;
         this.mode = mode;
         this.superUsers = superUsers;
@@ -115,6 +129,11 @@ public final class AclAuthorizer implements Authorizer, ImageListener {
     @Override
     public boolean isSuperUser(RequestContext context) {
         return isInternal(context) || superUsers.contains(context.principal());
+    }
+
+    @Override
+    public Set<String> credentialExporters() {
+        return Collections.unmodifiableSet(exporters);
     }
 
     @Override

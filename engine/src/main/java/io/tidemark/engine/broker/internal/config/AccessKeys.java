@@ -19,6 +19,7 @@ import java.util.Set;
 public final class AccessKeys {
     private final Setting<String> mode;
     private final Setting<Optional<Set<Principal>>> superUsers;
+    private final Setting<Optional<Set<Principal>>> exporters;
     private final Setting<Optional<Path>> auditDirectory;
     private final Setting<Long> auditFileBytes;
     private final Setting<Long> auditFileCount;
@@ -29,14 +30,19 @@ public final class AccessKeys {
                 "off",
                 ValueType.oneOf("off", "audit", "enforce"),
                 "enforce refuses requests that no ACL allows. audit logs and serves them, except changes of users and ACLs.");
+        ValueType<Optional<Set<Principal>>> principals = ValueType.of(
+                        "principals separated by semicolons, such as User:admin;User:ops", AccessKeys::parsePrincipals)
+                .optional();
         superUsers = all.define(
                 "super.users",
                 "",
-                ValueType.of(
-                                "principals separated by semicolons, such as User:admin;User:ops",
-                                AccessKeys::parsePrincipals)
-                        .optional(),
+                principals,
                 "Users that are exempt from ACLs. Required unless authorizer.mode is off.");
+        exporters = all.define(
+                "credential.export.users",
+                "",
+                principals,
+                "Users that may export password verifiers, for a mirror or a backup, without Alter on the cluster.");
         auditDirectory = all.define(
                 "audit.log.dir",
                 "",
@@ -82,6 +88,10 @@ public final class AccessKeys {
 
     public Set<Principal> superUsers(NodeValues config) {
         return config.get(superUsers).orElse(Set.of());
+    }
+
+    public Set<Principal> exporters(NodeValues config) {
+        return config.get(exporters).orElse(Set.of());
     }
 
     /** Empty if the node keeps no audit log. */
