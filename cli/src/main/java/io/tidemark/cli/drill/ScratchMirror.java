@@ -64,6 +64,7 @@ final class ScratchMirror implements AutoCloseable {
                             .clearExcludeGroups()
                             .setSkipGroups(false)
                             .clearSyncAcls()
+                            .clearAccess()
                             .build());
         }
     }

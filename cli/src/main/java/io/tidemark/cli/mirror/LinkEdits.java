@@ -8,6 +8,7 @@ import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Units;
 import io.tidemark.client.admin.MirrorAdmin;
 import io.tidemark.v1.AlterMirrorRequest;
+import io.tidemark.v1.MirrorAccess;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorPatterns;
 import java.util.ArrayList;
@@ -35,7 +36,7 @@ final class LinkEdits {
     @Command(
             name = "alter",
             description =
-                    "Change a link's filters, throttle or source addresses. A filter option replaces that whole filter, and an empty value clears it.")
+                    "Change a link's filters, throttle or source addresses. A filter option replaces that whole filter, and an empty value clears it. The options for users, quotas and ACLs replace all earlier ones.")
     static final class Alter extends LinkCommand {
         @Option(
                 names = "--throttle",
@@ -65,6 +66,14 @@ final class LinkEdits {
         @Option(names = "--exclude-group", paramLabel = "REGEX", description = "Groups to leave out; may be repeated.")
         private List<String> excludeGroups = new ArrayList<>();
 
+        @Mixin
+        private AccessOptions access = new AccessOptions();
+
+        @Option(
+                names = "--no-sync-access",
+                description = "Stop copying passwords, quotas and the ACLs of users. The copies stay.")
+        private boolean noAccess;
+
         Alter(Session session) {
             super(session);
         }
@@ -78,6 +87,13 @@ final class LinkEdits {
             patterns(excludeTopics).ifPresent(request::setExcludeTopics);
             patterns(groups).ifPresent(request::setGroups);
             patterns(excludeGroups).ifPresent(request::setExcludeGroups);
+            access.toAccess().ifPresent(request::setAccess);
+            if (noAccess && request.hasAccess()) {
+                throw CommandException.usage(
+                        "--no-sync-access cannot be combined with an option that copies users, quotas or ACLs");
+            } else if (noAccess) {
+                request.setAccess(MirrorAccess.getDefaultInstance());
+            }
             if (request.build().getSerializedSize() == 0) {
                 throw CommandException.usage(
                         "nothing to change: pass --throttle or --source, or a filter such as --topic");

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -60,6 +61,9 @@ final class MirrorCreate extends LinkCommand {
             description =
                     "Copy the ACLs of the mirrored topics and groups, replacing this cluster's literal ACLs for them.")
     private boolean syncAcls;
+
+    @Mixin
+    private AccessOptions access = new AccessOptions();
 
     @Option(
             names = "--prefix",
@@ -110,8 +114,9 @@ final class MirrorCreate extends LinkCommand {
         if (syncIntervalMs != (int) syncIntervalMs) {
             throw CommandException.usage("--sync-interval must be 50ms to 1h");
         }
-        MirrorDescription mirror = mirrors.create(MirrorSpec.newBuilder()
-                .setName(name)
+        MirrorSpec.Builder spec = MirrorSpec.newBuilder();
+        access.toAccess().ifPresent(spec::setAccess);
+        MirrorDescription mirror = mirrors.create(spec.setName(name)
                 .setSource(source)
                 .addAllTopics(topics)
                 .addAllGroups(groups)

@@ -39,6 +39,7 @@ final class MirrorText {
                 settings.copiesGroups()
                         ? patterns(settings.groupPatterns(), settings.excludedGroupPatterns())
                         : "none");
+        field(terminal, "Access", settings.access().asOptions());
         field(terminal, "Prefix", settings.prefix());
         if (settings.throttleBytesPerSecond() > 0) {
             field(terminal, "Throttle", settings.throttleBytesPerSecond() + " bytes/s per broker");

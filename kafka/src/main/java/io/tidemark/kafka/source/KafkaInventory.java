@@ -4,7 +4,6 @@ package io.tidemark.kafka.source;
 import io.tidemark.mirror.source.SourceException;
 import io.tidemark.mirror.source.internal.Inventory;
 import io.tidemark.mirror.source.internal.Inventory.GroupKind;
-import io.tidemark.security.QuotaEntity;
 import io.tidemark.v1.Acl;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -96,15 +95,8 @@ final class KafkaInventory {
                 .map(ClientQuotaEntity::entries)
                 .map(entity -> entity.containsKey(ClientQuotaEntity.IP)
                         ? "address " + Objects.requireNonNullElse(entity.get(ClientQuotaEntity.IP), "default")
-                        : new QuotaEntity(
-                                        name(entity, ClientQuotaEntity.USER), name(entity, ClientQuotaEntity.CLIENT_ID))
-                                .toString())
+                        : KafkaQuotas.entity(entity).toString())
                 .toList();
-    }
-
-    /** Kafka's default entity has a null name. */
-    private static @Nullable String name(Map<String, String> entity, String type) {
-        return entity.containsKey(type) ? Objects.requireNonNullElse(entity.get(type), "") : null;
     }
 
     private List<Acl> acls() {

@@ -10,6 +10,7 @@ import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.mirror.source.internal.InspectedSource;
 import io.tidemark.mirror.source.internal.Inventory;
 import io.tidemark.v1.Acl;
+import io.tidemark.v1.Quota;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,6 +33,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a Kafka cluster's metadata with its admin client. */
@@ -148,6 +150,12 @@ final class KafkaSource implements MirrorSource, InspectedSource {
                         .setPermissionTypeValue(acl.entry().permissionType().code())
                         .build())
                 .toList();
+    }
+
+    @Override
+    public List<Quota> quotas() {
+        return KafkaQuotas.of(
+                get(admin().describeClientQuotas(ClientQuotaFilter.all()).entities()));
     }
 
     @Override

@@ -1,105 +1,168 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.control;
 
-import io.tidemark.engine.request.Principal;
-import io.tidemark.engine.request.RequestContext;
+import static io.tidemark.v1.AclPatternType.ACL_PATTERN_TYPE_LITERAL;
+import static io.tidemark.v1.AclResourceType.ACL_RESOURCE_TYPE_GROUP;
+import static io.tidemark.v1.AclResourceType.ACL_RESOURCE_TYPE_TOPIC;
+
 import io.tidemark.metadata.command.SecurityCommands;
-import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.SecurityTables;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceException;
+import io.tidemark.mirror.source.internal.InspectedSource;
 import io.tidemark.mirror.sync.AclSync;
 import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.TopicSync;
+import io.tidemark.mirror.sync.internal.AccessSync;
+import io.tidemark.security.Acls;
 import io.tidemark.v1.Acl;
 import io.tidemark.v1.AclResourceType;
 import io.tidemark.v1.ChangeAcls;
-import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorProblemKind;
 import io.tidemark.v1.MirrorReport;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** Copies the ACLs of a link's topics and groups. One thread at a time. */
+/** Copies the ACLs of a link's topics and groups, together with the passwords, quotas and ACLs of its users. One thread at a time. */
 final class AclFollower {
     private static final int ACLS_PER_COMMAND = 250;
 
     private final TargetCluster target;
     private final MirrorSource source;
+    private final AccessFollower access;
+    private List<MirrorProblem> omissions = List.of();
 
     AclFollower(TargetCluster target, MirrorSource source) {
         this.target = target;
         this.source = source;
+        this.access = new AccessFollower(target, source);
     }
 
-    /** Returns whether every ACL that can be copied is up to date. */
-    boolean sync(MirrorLink link, List<TopicSync.Pair> topics, Set<String> groups, MirrorReport.Builder report) {
-        if (!link.getSpec().getSyncAcls()) {
-            return true;
+    /** What the last comparison of users left out. */
+    List<MirrorProblem> omissions() {
+        return omissions;
+    }
+
+    /**
+     * Returns whether everything that can be copied is up to date. The link's version may change.
+     *
+     * @param groups null while the link's groups are not known. The copied ACLs of a group that is not followed would be removed.
+     */
+    boolean sync(
+            MirrorLink link, List<TopicSync.Pair> topics, @Nullable Set<String> groups, MirrorReport.Builder report) {
+        boolean copiesAccess = AccessSync.isEnabled(link.getSpec().getAccess());
+        if (!copiesAccess) {
+            omissions = List.of();
+            if (!link.getSpec().getSyncAcls() || groups == null) {
+                return true;
+            }
         }
         try {
             target.requireAclSync();
-            AclSync sync = compare(link, topics, groups);
+            if (link.getPhase() == MirrorPhase.MIRROR_PHASE_DRAINING && source instanceof InspectedSource inspected) {
+                // A change that this last comparison missed would be undone by the reversed link.
+                inspected.catchUp();
+            }
+            List<Acl> acls =
+                    link.getSpec().getSyncAcls() || link.getSpec().getAccess().getAcls() ? source.acls() : List.of();
+            AccessSync users = copiesAccess ? compareUsers(link, acls, topics, groups, report) : null;
+            AclSync sync =
+                    new AclSync(acls, target.image().rows(SecurityTables.ACLS).values());
+            if (users != null) {
+                users.addTo(sync);
+            }
+            if (link.getSpec().getSyncAcls() && groups != null) {
+                follow(sync, link, topics, groups);
+            }
             sync.problems().stream()
                     .limit(LinkCoordinator.PROBLEMS_MAX)
                     .forEach(problem -> report.addProblems(problem(problem)));
-            for (AclSync.Step step : sync.steps()) {
-                Tasks.chunks(step.acls(), ACLS_PER_COMMAND)
-                        .forEach(
-                                chunk -> apply(link, step.adds() ? chunk : List.of(), step.adds() ? List.of() : chunk));
+            if (users == null) {
+                apply(link, sync);
+                return !copiesAccess;
             }
+            MirrorLink current = access.store(link, users.during());
+            access.deleteUsers(current, users);
+            apply(current, sync);
+            access.setQuotasAndUsers(current, users);
+            access.store(current, users.after());
             return true;
         } catch (SourceException | LinkException failure) {
-            report.addProblems(Links.obstacle("ACLs", "not copied: " + failure.getMessage()).toBuilder()
-                    .setKind(MirrorProblemKind.MIRROR_PROBLEM_KIND_ACLS)
-                    .build());
+            report.addProblems(obstacle(
+                    (copiesAccess ? "users, quotas or ACLs are not copied: " : "not copied: ") + failure.getMessage()));
             return false;
         }
     }
 
-    private AclSync compare(MirrorLink link, List<TopicSync.Pair> topics, Set<String> groups) {
-        List<Acl> acls = source.acls();
-        ClusterImage image = target.image();
-        AclSync sync = new AclSync(acls, image.rows(SecurityTables.ACLS).values());
+    /** Null after a failure, which must not keep the ACLs of topics and groups from being copied. */
+    private @Nullable AccessSync compareUsers(
+            MirrorLink link,
+            List<Acl> acls,
+            List<TopicSync.Pair> topics,
+            @Nullable Set<String> groups,
+            MirrorReport.Builder report) {
+        Set<String> names = topics.stream().map(pair -> pair.local().name()).collect(Collectors.toSet());
+        Predicate<Acl> isMirrored = acl -> link.getSpec().getSyncAcls()
+                && acl.getPatternType() == ACL_PATTERN_TYPE_LITERAL
+                && !acl.getResourceName().equals(Acls.WILDCARD)
+                && switch (acl.getResourceType()) {
+                    case ACL_RESOURCE_TYPE_TOPIC -> names.contains(acl.getResourceName());
+                    case ACL_RESOURCE_TYPE_GROUP -> groups != null && groups.contains(acl.getResourceName());
+                    default -> false;
+                };
+        try {
+            AccessSync users = access.compare(link, acls, isMirrored);
+            omissions = users.omissions();
+            return users;
+        } catch (SourceException | LinkException failure) {
+            report.addProblems(obstacle("users, their quotas and their ACLs are not copied: " + failure.getMessage()));
+            return null;
+        }
+    }
+
+    private void follow(AclSync sync, MirrorLink link, List<TopicSync.Pair> topics, Set<String> groups) {
         topics.forEach(pair -> sync.follow(
                 AclResourceType.ACL_RESOURCE_TYPE_TOPIC,
                 pair.source().name(),
                 pair.local().name(),
                 false));
         // Group ids get no prefix, so links from two clusters would keep removing each other's ACLs.
-        boolean sharesGroups = image.rows(MirrorLinks.TABLE).values().stream()
+        boolean sharesGroups = target.image().rows(MirrorLinks.TABLE).values().stream()
                 .anyMatch(other -> other.getSpec().getSyncAcls()
                         && MirrorLinks.isFollowing(other)
                         && !other.getSourceClusterId().equals(link.getSourceClusterId()));
         groups.forEach(group -> sync.follow(AclResourceType.ACL_RESOURCE_TYPE_GROUP, group, group, sharesGroups));
-        return sync;
     }
 
-    private void apply(MirrorLink link, List<Acl> add, List<Acl> remove) {
-        // Fails on a coordinator that missed a switch or the link's deletion.
-        target.submit(Links.change(link));
-        target.submit(new SecurityCommands.AlterAcls(add, remove));
-        RequestContext context = new RequestContext(
-                Principal.node(target.broker().identity().brokerId()),
-                RequestContext.LOCAL.listener(),
-                "mirror",
-                "mirror");
-        target.broker()
-                .admin()
-                .authorizer()
-                .audit()
-                .changed(
-                        context,
+    private void apply(MirrorLink link, AclSync sync) {
+        for (AclSync.Step step : sync.steps()) {
+            for (List<Acl> chunk : Tasks.chunks(step.acls(), ACLS_PER_COMMAND)) {
+                List<Acl> add = step.adds() ? chunk : List.of();
+                List<Acl> remove = step.adds() ? List.of() : chunk;
+                access.apply(
+                        link,
+                        new SecurityCommands.AlterAcls(add, remove),
                         "MirrorAcls",
                         ChangeAcls.newBuilder()
                                 .addAllAdd(add)
                                 .addAllRemove(remove)
-                                .build(),
-                        ErrorCode.ERROR_CODE_UNSPECIFIED);
+                                .build());
+            }
+        }
+    }
+
+    private static MirrorProblem obstacle(String message) {
+        return Links.obstacle("ACLs", message).toBuilder()
+                .setKind(MirrorProblemKind.MIRROR_PROBLEM_KIND_ACLS)
+                .build();
     }
 
     private static MirrorProblem problem(String message) {

@@ -81,6 +81,7 @@ final class LinkOperations {
         if (Links.excludes(spec)) {
             Links.requireOperations(image, "an exclude filter");
         }
+        AccessFollower.requireSupport(target, spec.getAccess());
         MirrorLink present = image.rows(MirrorLinks.TABLE).get(spec.getName());
         if (present != null) {
             Links.require(
@@ -163,6 +164,7 @@ final class LinkOperations {
                     "a split cannot be combined with other changes");
             return split(image, link, request.getSplit());
         }
+        AccessFollower.requireSupport(target, request.getAccess());
         ChangeMirror.Builder change = new LinkEdit(image, link).alter(request);
         if (request.hasSource()) {
             try (MirrorSource source = MirrorSource.open(target.resolve(request.getSource(), link.getSpec()))) {

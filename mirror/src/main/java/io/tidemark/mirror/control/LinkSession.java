@@ -140,10 +140,8 @@ final class LinkSession implements AutoCloseable {
             }
         }
         topics.syncConfigs(link, sync.followed(), report);
-        // The copied ACLs of a group that is not followed would be removed.
-        if (!groups.awaitsCut()) {
-            acls.sync(link, sync.followed(), groups.followed(), report);
-        }
+        acls.sync(link, sync.followed(), groups.awaitsCut() ? null : groups.followed(), report);
+        omissions.setAccess(acls.omissions());
         omissions.refresh(link, topics.omittedConfigs());
         omissions.addTo(report, link);
         if (Links.controlsSource(link)) {
@@ -187,7 +185,7 @@ final class LinkSession implements AutoCloseable {
             return "group offsets that cannot be copied; see the mirror's problems";
         }
         if (!acls.sync(link, sync.followed(), groups.followed(), report)) {
-            return "ACLs that cannot be copied; see the mirror's problems";
+            return "ACLs, users or quotas that cannot be copied; see the mirror's problems";
         }
         if (controlled
                 && !link.getSpec().getSkipGroups()

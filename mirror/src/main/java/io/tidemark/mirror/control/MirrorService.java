@@ -23,6 +23,7 @@ import io.tidemark.v1.ListMirrorsResponse;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorResponse;
 import io.tidemark.v1.MirrorServiceGrpc;
+import io.tidemark.v1.MirrorSpec;
 import io.tidemark.v1.ReverseMirrorRequest;
 import io.tidemark.v1.SwitchMirrorRequest;
 import io.tidemark.v1.SwitchMirrorResponse;
@@ -167,12 +168,15 @@ public final class MirrorService extends MirrorServiceGrpc.MirrorServiceImplBase
 
     /** A link that copies ACLs would take them from its new source, or for other topics and groups. */
     private static boolean mayCopyAcls(Message request) {
-        return (request instanceof CreateMirrorRequest create
-                        && create.getSpec().getSyncAcls())
+        return (request instanceof CreateMirrorRequest create && copiesAccess(create.getSpec()))
                 || (request instanceof AlterMirrorRequest alter
-                        && (alter.hasSource() || LinkEdit.changesFilters(alter)))
+                        && (alter.hasSource() || alter.hasAccess() || LinkEdit.changesFilters(alter)))
                 || (request instanceof ReverseMirrorRequest reverse
-                        && reverse.getLink().getSpec().getSyncAcls());
+                        && copiesAccess(reverse.getLink().getSpec()));
+    }
+
+    private static boolean copiesAccess(MirrorSpec spec) {
+        return spec.getSyncAcls() || spec.hasAccess();
     }
 
     private static ErrorCode outcome(Object response) {

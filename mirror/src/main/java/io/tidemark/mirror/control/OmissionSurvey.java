@@ -11,6 +11,7 @@ import io.tidemark.mirror.source.internal.Inventory;
 import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.TopicSync;
+import io.tidemark.mirror.sync.internal.AccessSync;
 import io.tidemark.mirror.sync.internal.Omissions;
 import io.tidemark.mirror.sync.internal.UnseenTopics;
 import io.tidemark.v1.MirrorLink;
@@ -43,6 +44,7 @@ final class OmissionSurvey {
     private @Nullable List<MirrorProblem> latest;
     private @Nullable MirrorSpec surveyed;
     private @Nullable TopicLifetimes unseen;
+    private List<MirrorProblem> access = List.of();
     private long dueMs;
 
     OmissionSurvey(TargetCluster target, MirrorSource source) {
@@ -57,13 +59,24 @@ final class OmissionSurvey {
         }
     }
 
+    /** Takes what the link leaves out of the users that it selects. A change makes a survey due. */
+    void setAccess(List<MirrorProblem> omissions) {
+        if (!omissions.equals(access)) {
+            access = omissions;
+            surveyed = null;
+        }
+    }
+
     /** Surveys the source if that is due. */
     void refresh(MirrorLink link, Collection<String> omittedConfigs) {
         if (!isStored(target.image())
                 || (link.getSpec().equals(surveyed) && target.broker().clock().monotonicMs() < dueMs)) {
             return;
         }
-        latest = survey(target.image(), link, source, omittedConfigs, known(link));
+        latest = Stream.concat(
+                        survey(target.image(), link, source, omittedConfigs, known(link)).stream(), access.stream())
+                .distinct()
+                .toList();
         surveyed = link.getSpec();
         dueMs = target.broker().clock().monotonicMs()
                 + Math.min(PAUSE_MAX_MS, (long) SYNCS_PER_SURVEY * Links.syncIntervalMs(link.getSpec()));
@@ -104,6 +117,7 @@ final class OmissionSurvey {
         return Stream.of(
                         survey(image, link, source, read, stored).stream(),
                         configs.stream(),
+                        stored.stream().filter(each -> each.getSubject().equals(AccessSync.SUBJECT)),
                         UnseenTopics.omission(unseen(image, link, source)).stream())
                 .flatMap(entries -> entries)
                 .distinct()

@@ -133,6 +133,13 @@ final class SourceCheck {
                 !Links.excludes(link.getSpec()) || control.featureLevel() >= FeatureLevel.MIRROR_OPERATIONS,
                 "the reversed link has exclude filters, which need feature level " + FeatureLevel.MIRROR_OPERATIONS
                         + " on the source; run `tidemark features upgrade` there");
+        if (link.getSpec().hasAccess()) {
+            plan.addWarnings(
+                    control.featureLevel() < FeatureLevel.STANDBY_ACCESS
+                            ? "The reversed link copies no users, quotas or ACLs of users while the source is below feature level "
+                                    + FeatureLevel.STANDBY_ACCESS + "."
+                            : "The reversed link copies the selected users back, with the changes and deletions made here.");
+        }
         String unreachable = control.checkReversal(
                 new Reversal(image, link, List.of()).request().getLink());
         if (!unreachable.isEmpty()) {

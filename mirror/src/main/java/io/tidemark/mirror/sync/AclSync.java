@@ -8,6 +8,7 @@ import io.tidemark.v1.AclPermissionType;
 import io.tidemark.v1.AclResourceType;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
 /**
  * Compares the ACLs of mirrored topics and groups. A source's wildcard and prefixed ACLs become literal ones, so a link
  * never grants access beyond what it copies. The target's own wildcard, prefixed and cluster ACLs are never changed.
+ * A link that copies all ACLs of its users adds those with {@link #carry}.
  */
 public final class AclSync {
     /** A cluster stores no more. */
@@ -25,8 +27,9 @@ public final class AclSync {
 
     private final Map<Scope, List<Acl>> source;
     private final Map<Scope, List<Acl>> target;
-    private final List<Acl> additions = new ArrayList<>();
-    private final List<Acl> removals = new ArrayList<>();
+    private final Set<Acl> additions = new LinkedHashSet<>();
+    private final Set<Acl> removals = new LinkedHashSet<>();
+    private final Set<Acl> carried = new HashSet<>();
     private final Set<String> problems = new LinkedHashSet<>();
 
     private record Scope(AclResourceType type, AclPatternType pattern, String name) {}
@@ -38,6 +41,14 @@ public final class AclSync {
     public AclSync(Collection<Acl> source, Collection<Acl> target) {
         this.source = index(source);
         this.target = index(target);
+    }
+
+    /** Makes the target have some ACLs as they are, and lose others unless a followed resource needs them. Call it first. */
+    public void carry(Collection<Acl> wanted, Collection<Acl> obsolete) {
+        Set<Acl> present = target.values().stream().flatMap(List::stream).collect(Collectors.toSet());
+        carried.addAll(wanted);
+        wanted.stream().filter(acl -> !present.contains(acl)).forEach(additions::add);
+        removals.addAll(obsolete);
     }
 
     /** Makes one resource's literal ACLs follow the source. Those of a resource that may be shared are only added. */
@@ -63,10 +74,13 @@ public final class AclSync {
         }
         if (!isShared) {
             lookUp(target, type, AclPatternType.ACL_PATTERN_TYPE_LITERAL, localName).stream()
-                    .filter(acl -> !wanted.contains(acl))
+                    .filter(acl -> !wanted.contains(acl) && !carried.contains(acl))
                     .forEach(removals::add);
         }
-        applying(target, type, localName).forEach(acl -> wanted.remove(literal(acl, localName)));
+        wanted.forEach(removals::remove);
+        applying(target, type, localName).stream()
+                .filter(acl -> !removals.contains(acl))
+                .forEach(acl -> wanted.remove(literal(acl, localName)));
         if (additions.size() + wanted.size() > ADDITIONS_MAX) {
             problems.add(
                     "there are too many ACLs to copy; add the source's wildcard and prefixed ACLs to this cluster");

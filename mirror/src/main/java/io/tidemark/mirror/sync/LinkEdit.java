@@ -13,6 +13,7 @@ import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.AlterMirrorRequest;
 import io.tidemark.v1.ChangeMirror;
+import io.tidemark.v1.MirrorAccess;
 import io.tidemark.v1.MirrorCut;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorSpec;
@@ -49,6 +50,16 @@ public final class LinkEdit {
         }
         if (request.hasSource()) {
             next.clearSourceBrokers().getSpecBuilder().setSource(request.getSource());
+        }
+        if (request.hasAccess()) {
+            Links.require(
+                    isSteady() || link.getPhase() == MIRROR_PHASE_FAILED_OVER,
+                    "what a mirror copies of users can be changed while mirroring or after a failover, but not during or after another switch");
+            if (request.getAccess().equals(MirrorAccess.getDefaultInstance())) {
+                next.clearCarried().getSpecBuilder().clearAccess();
+            } else {
+                next.getSpecBuilder().setAccess(request.getAccess());
+            }
         }
         if (!changesFilters(request)) {
             Links.validate(next.getSpec());
@@ -147,8 +158,11 @@ public final class LinkEdit {
                 .clearReversesVersion()
                 .clearAborted()
                 .clearTails()
+                .clearCarried()
                 .clearFullCopies();
+        // Users follow one link. Two that are switched separately would copy them in both directions.
         created.getSpecBuilder()
+                .clearAccess()
                 .setName(split.getName())
                 .clearTopics()
                 .addAllTopics(patterns)

@@ -15,7 +15,10 @@ import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.mirror.source.SourceAddress;
+import io.tidemark.security.Acls;
+import io.tidemark.security.SecurityNames;
 import io.tidemark.v1.ChangeMirror;
+import io.tidemark.v1.MirrorAccess;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorProblemKind;
@@ -57,6 +60,25 @@ public final class Links {
                 "the sync interval must be between 50 ms and one hour");
         Stream.of(spec.getTopicsList(), spec.getGroupsList(), spec.getExcludeTopicsList(), spec.getExcludeGroupsList())
                 .forEach(NameFilter::new);
+        validate(spec.getAccess());
+    }
+
+    private static void validate(MirrorAccess access) {
+        var unused = new NameFilter(access.getUsersList());
+        require(
+                access.getPasswords()
+                        || access.getQuotas()
+                        || access.getAcls()
+                        || access.getUsersCount() + access.getAdoptedUsersCount() == 0,
+                "selecting users has no effect unless the mirror copies their passwords, quotas or ACLs");
+        require(
+                access.getAcls() || access.getAclPrefixesCount() == 0,
+                "an ACL prefix has no effect unless the mirror copies all ACLs");
+        for (String prefix : access.getAclPrefixesList()) {
+            require(
+                    SecurityNames.problem("a prefix", prefix) == null && !prefix.contains(Acls.WILDCARD),
+                    "an ACL prefix is the plain start of a name, with 1 to 255 characters and no wildcard");
+        }
     }
 
     /** Throws {@link LinkException} with the message unless the condition holds. */

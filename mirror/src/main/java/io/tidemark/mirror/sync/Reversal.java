@@ -64,6 +64,7 @@ public final class Reversal {
                         .clearReplicationFactor())
                 .setSourcePrefix(link.getSpec().getPrefix())
                 .setSourceClusterId(image.clusterId())
+                .addAllCarried(link.getCarriedList())
                 .setPhase(MIRROR_PHASE_MIRRORING)
                 .setReversesVersion(link.getCreatedVersion())
                 .setAfterCut(link.getPhase() == MIRROR_PHASE_FAILING_BACK

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.tidemark;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.client.metadata.ClientSecurity;
 import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.engine.request.WireIds;
 import io.tidemark.metadata.image.FeatureLevel;
@@ -23,23 +25,29 @@ import io.tidemark.v1.Acl;
 import io.tidemark.v1.AuthorizationMode;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.ExportUsersResponse;
 import io.tidemark.v1.GroupListing;
+import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.Quota;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicLifetimes;
 import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
 import io.tidemark.v1.UserDescription;
+import io.tidemark.v1.UserRecord;
 import io.tidemark.v1.WhoAmIResponse;
 import io.tidemark.wire.ReservedNames;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Reads a Tidemark cluster's metadata with the admin clients. */
@@ -49,6 +57,7 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
     private final GroupAdmin groups;
     private final KnownOffsets known = new KnownOffsets();
     private volatile boolean hasTransactions;
+    private volatile ExportUsersResponse export = ExportUsersResponse.getDefaultInstance();
 
     /** What the source has refused to list. It is not asked again, because it would audit each denial. */
     private final Set<String> denied = ConcurrentHashMap.newKeySet();
@@ -196,6 +205,45 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
     @Override
     public List<Acl> acls() {
         return call(admin.security()::describeAcls);
+    }
+
+    @Override
+    public Optional<List<UserRecord>> users() {
+        if (!new ClientSecurity(config).usesTls()) {
+            throw new SourceException(
+                    "passwords are copied only over TLS; add the source's CA to its file in mirror.credentials.dir",
+                    null);
+        }
+        try {
+            export = admin.security().exportUsers(export);
+            return Optional.of(export.getUsersList());
+        } catch (TidemarkException failure) {
+            // Only a node that predates the export finds the request invalid.
+            if (failure.code() == ErrorCode.ERROR_CODE_INVALID_REQUEST
+                    && export.getDigest().isEmpty()) {
+                return Optional.empty();
+            } else if (failure.code() == ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {
+                throw new SourceException(
+                        failure.getMessage() + "; list the mirror's user in the source's credential.export.users",
+                        failure);
+            }
+            throw unavailable(failure);
+        }
+    }
+
+    @Override
+    public List<Quota> quotas() {
+        return call(admin.security()::describeAllQuotas);
+    }
+
+    @Override
+    public Set<ByteString> carriedFrom(String clusterId) {
+        return call(admin.mirrors()::list).stream()
+                .map(MirrorDescription::getLink)
+                .filter(link -> MirrorLinks.isFollowing(link)
+                        && link.getSourceClusterId().equals(clusterId))
+                .flatMap(link -> link.getCarriedList().stream())
+                .collect(Collectors.toSet());
     }
 
     @Override

@@ -1,7 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.source.internal;
 
+import com.google.protobuf.ByteString;
+import io.tidemark.v1.Quota;
 import io.tidemark.v1.TopicLifetimes;
+import io.tidemark.v1.UserRecord;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /** The calls of the built-in sources that a link can do without. They block and fail as those of the source port do. */
 public interface InspectedSource {
@@ -14,6 +20,19 @@ public interface InspectedSource {
     /** The topics that were created or deleted at or after a time. Kafka keeps no such record. */
     default TopicLifetimes lifetimes(long sinceMs) {
         return TopicLifetimes.getDefaultInstance();
+    }
+
+    /** The users with their verifiers, which an administrator lacks; nothing if the source cannot export them, as Kafka cannot. */
+    default Optional<List<UserRecord>> users() {
+        return Optional.empty();
+    }
+
+    /** The quotas of users and client ids. */
+    List<Quota> quotas();
+
+    /** The keys of what the source's own links carry from a cluster. Copying that back would undo changes. */
+    default Set<ByteString> carriedFrom(String clusterId) {
+        return Set.of();
     }
 
     /** Whether the source confirms that it has no such topic. A listing also lacks the topics that an ACL hides. */

@@ -138,12 +138,19 @@ public final class Omissions {
         Set<Acl> present = new HashSet<>(image.rows(SecurityTables.ACLS).values());
         add(
                 "ACLs",
-                link.getSpec().getSyncAcls()
-                        ? "copied only as literal ACLs of mirrored topics and their groups, so these are missing here"
-                        : "not copied without --sync-acls, and missing here",
+                aclConsequence(),
                 inventory.acls().stream()
                         .filter(acl -> !present.contains(acl) && !isAccountedFor(acl))
                         .map(Acls::describe));
+    }
+
+    private String aclConsequence() {
+        if (link.getSpec().getAccess().getAcls()) {
+            return "not copied, or only in a narrower or renamed form";
+        }
+        return link.getSpec().getSyncAcls()
+                ? "copied only as literal ACLs of mirrored topics and their groups, so these are missing here"
+                : "not copied without --sync-acls, and missing here";
     }
 
     /** Whether it is a literal ACL of something that the filters leave out, or of a topic whose ACLs the link copies. */
