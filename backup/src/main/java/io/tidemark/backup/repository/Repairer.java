@@ -6,7 +6,6 @@ import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.Chunk;
 import io.tidemark.backup.catalog.GroupSnapshot;
 import io.tidemark.backup.catalog.Pack;
-import io.tidemark.backup.format.AclSnapshot;
 import io.tidemark.backup.format.Author;
 import io.tidemark.backup.format.Change;
 import io.tidemark.backup.format.Commit;
@@ -51,7 +50,9 @@ final class Repairer {
         dropCorrupt(Layout.COMMITS, Commit.class);
         dropCorrupt(Layout.GROUPS, GroupSnapshot.class);
         dropCorrupt(Layout.SUMMARIES, IndexSummary.Batch.class);
-        List<String> lostAcls = repairAcls();
+        List<String> lostSnapshots = Snapshots.all(storage).stream()
+                .flatMap(history -> repair(history).stream())
+                .toList();
         if (applies) {
             writer = RepositoryWriter.begin(new Repository(storage, state), Author.Role.PRUNE, 0);
             writer.seal();
@@ -80,7 +81,7 @@ final class Repairer {
         for (String key : groups.wrongKeys()) {
             act("Delete " + key + ", which contradicts the log of group offsets.", () -> store.delete(key));
         }
-        List<String> problems = writer == null ? lostAcls : commit(writer, state, indexes);
+        List<String> problems = writer == null ? lostSnapshots : commit(writer, state, indexes);
         return new Repair(List.copyOf(actions), lost.describe(catalog), lostHistory, problems);
     }
 
@@ -189,17 +190,17 @@ final class Repairer {
     }
 
     /** Returns a problem for each snapshot without an intact copy. It stays, so that no restore uses an older one. */
-    private List<String> repairAcls() {
+    private <T> List<String> repair(Snapshots<T> history) {
         List<String> problems = new ArrayList<>();
-        for (long seenMs : new AclHistory(storage).times()) {
-            Optional<AclSnapshot> first = storage.readIfIntact(Layout.acls(seenMs), AclSnapshot.class);
-            Optional<AclSnapshot> second = storage.readIfIntact(Layout.aclCopy(seenMs), AclSnapshot.class);
+        for (long seenMs : history.times()) {
+            Optional<T> first = storage.readIfIntact(history.key(seenMs), history.type());
+            Optional<T> second = storage.readIfIntact(history.copyKey(seenMs), history.type());
             if (first.isPresent() != second.isPresent()) {
                 recreate(
-                        first.isEmpty() ? Layout.acls(seenMs) : Layout.aclCopy(seenMs),
+                        first.isEmpty() ? history.key(seenMs) : history.copyKey(seenMs),
                         first.or(() -> second).orElseThrow());
             } else if (first.isEmpty() && problems.size() < ACTIONS_MAX) {
-                problems.add("Object " + Layout.acls(seenMs) + " has no intact copy.");
+                problems.add("Object " + history.key(seenMs) + " has no intact copy.");
             }
         }
         return problems;

@@ -7,7 +7,6 @@ import io.tidemark.backup.catalog.Chunk;
 import io.tidemark.backup.catalog.GroupSnapshot;
 import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.catalog.Timeline;
-import io.tidemark.backup.format.AclSnapshot;
 import io.tidemark.backup.format.Commit;
 import io.tidemark.backup.format.Index;
 import io.tidemark.backup.format.Layout;
@@ -69,15 +68,17 @@ final class Verifier {
         if (storage.hasWrongConfigCopy()) {
             addProblem(Storage.corruption(storage.corrupt(Layout.CONFIG_COPY, "is corrupt (it differs from config)")));
         }
-        new AclHistory(storage)
-                .findMissing()
+        Snapshots.all(storage).stream()
+                .flatMap(history -> history.findMissing().stream())
                 .forEach(key -> addProblem(Storage.corruption(storage.corrupt(key, "is missing"))));
         try (Prefetch documents = new Prefetch();
                 Prefetch packs = new Prefetch()) {
             checkDocuments(Layout.CHECKPOINTS, RepositoryState.class, documents);
             checkDocuments(Layout.COMMITS, Commit.class, documents);
-            checkDocuments(Layout.ACLS, AclSnapshot.class, documents);
-            checkDocuments(Layout.ACL_COPIES, AclSnapshot.class, documents);
+            for (Snapshots<?> history : Snapshots.all(storage)) {
+                checkDocuments(history.prefix(), history.type(), documents);
+                checkDocuments(history.copyPrefix(), history.type(), documents);
+            }
             checkDocuments(Layout.GROUPS, GroupSnapshot.class, documents);
             checkDocuments(Layout.SUMMARIES, IndexSummary.Batch.class, documents);
             Summaries summaries = new Summaries(storage);

@@ -82,6 +82,7 @@ public final class Backup implements AutoCloseable {
     }
 
     private BackupProgress run(boolean continuously) {
+        UserCapture.requireProtection(options);
         Outages outages = new Outages(options, stop, continuously);
         store.onRetry(outages::onStoreRetry);
         String clusterId = outages.outlast(source::clusterId);
@@ -188,7 +189,9 @@ public final class Backup implements AutoCloseable {
             options.listener.onExclusion(
                     "Topics that the filter does not select are not backed up: " + Names.brief(unselected) + ".");
         }
-        source.exclusions().forEach(options.listener::onExclusion);
+        source.exclusions().stream()
+                .filter(line -> !UserCapture.covers(options, line))
+                .forEach(options.listener::onExclusion);
     }
 
     private Repository open(Outages outages, String clusterId, ClusterReport report, boolean continuously) {

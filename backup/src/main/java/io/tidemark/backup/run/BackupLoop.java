@@ -49,6 +49,7 @@ final class BackupLoop implements AutoCloseable {
     private final Capture capture;
     private final ReadQueue queue;
     private final AclHistory acls;
+    private final UserCapture users;
     private final HiddenTopics hidden;
     private final ClusterReport report;
     private long progressedMs = MonotonicClock.nowMs();
@@ -70,6 +71,7 @@ final class BackupLoop implements AutoCloseable {
         this.recorder = recorder;
         this.capture = new Capture(recorder.writer().state(), options::selects, recorder);
         this.acls = recorder.writer().acls();
+        this.users = new UserCapture(source, options, acls);
         this.hidden = new HiddenTopics(source, options);
         this.queue = new ReadQueue(source, new ReadThrottle(options.bytesPerSecond, progressedMs));
     }
@@ -218,6 +220,7 @@ final class BackupLoop implements AutoCloseable {
             List<MissedTopic> found = findMissed(topics, afterMs);
             topics = hidden.onListing(capture.catalog(), topics);
             source.acls().ifPresent(current -> acls.save(beforeMs, current));
+            users.save(beforeMs);
             capture.setMergesGaps(source.allowsMergedGaps());
             capture.onListing(topics, new Window(Math.min(beforeMs, afterMs), afterMs));
             missed = found;

@@ -27,6 +27,8 @@ public final class BackupOptions {
     boolean singleWriter;
     boolean create = true;
     boolean acceptsHiddenGroups;
+    boolean includesUsers;
+    boolean includesQuotas;
     BackupListener listener = new BackupListener() {};
 
     private BackupOptions() {}
@@ -49,6 +51,16 @@ public final class BackupOptions {
     /** Whether it is intended that the credentials may not read the group offsets. By default it is an omission. */
     public BackupOptions withHiddenGroups(boolean accepted) {
         return copy(copy -> copy.acceptsHiddenGroups = accepted);
+    }
+
+    /** Whether to back up the password verifiers of all users but the administrators. That needs a passphrase. */
+    public BackupOptions withUsers(boolean included) {
+        return copy(copy -> copy.includesUsers = included);
+    }
+
+    /** Whether to back up the quotas. */
+    public BackupOptions withQuotas(boolean included) {
+        return copy(copy -> copy.includesQuotas = included);
     }
 
     /** Encrypts a new repository, or opens an encrypted one; null for no encryption. */
@@ -121,6 +133,8 @@ public final class BackupOptions {
         copy.singleWriter = singleWriter;
         copy.create = create;
         copy.acceptsHiddenGroups = acceptsHiddenGroups;
+        copy.includesUsers = includesUsers;
+        copy.includesQuotas = includesQuotas;
         copy.listener = listener;
         change.accept(copy);
         return copy;

@@ -5,7 +5,9 @@ import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.client.transfer.ReadSession;
 import io.tidemark.v1.Acl;
+import io.tidemark.v1.Quota;
 import io.tidemark.v1.TopicLifetimes;
+import io.tidemark.v1.UserRecord;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -149,6 +151,16 @@ public interface BackupSource extends AutoCloseable {
 
     /** All ACLs, in a stable order; nothing if the source does not support them. */
     default Optional<List<Acl>> acls() {
+        return Optional.empty();
+    }
+
+    /** The users with their password verifiers, which an administrator lacks; nothing if the source cannot export them. */
+    default Optional<List<UserRecord>> users() {
+        return Optional.empty();
+    }
+
+    /** All quotas, in a stable order; nothing if the source does not support them. */
+    default Optional<List<Quota>> quotas() {
         return Optional.empty();
     }
 

@@ -19,12 +19,15 @@ import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.ConfigSource;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.ExportUsersResponse;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.PartitionTruncation;
+import io.tidemark.v1.Quota;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicLifetimes;
 import io.tidemark.v1.TopicListing;
 import io.tidemark.v1.TopicState;
+import io.tidemark.v1.UserRecord;
 import io.tidemark.wire.ReservedNames;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -36,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +59,7 @@ public final class ClusterSource implements BackupSource {
     private long nextClockCheckMs = Long.MIN_VALUE;
     private Map<UUID, TopicSettings> listed = Map.of();
     private long listedMs;
+    private ExportUsersResponse export = ExportUsersResponse.getDefaultInstance();
 
     /** Partitions that the cluster lost by starting from older data. They read as empty until they are added again. */
     private final Set<Missing> lost = new HashSet<>();
@@ -227,10 +232,27 @@ public final class ClusterSource implements BackupSource {
 
     @Override
     public Optional<List<Acl>> acls() {
+        return ifSupported(admin.security()::describeAcls);
+    }
+
+    @Override
+    public Optional<List<UserRecord>> users() {
+        return ifSupported(() -> {
+            export = admin.security().exportUsers(export);
+            return export.getUsersList();
+        });
+    }
+
+    @Override
+    public Optional<List<Quota>> quotas() {
+        return ifSupported(admin.security()::describeAllQuotas);
+    }
+
+    private static <T> Optional<T> ifSupported(Supplier<T> request) {
         try {
-            return Optional.of(admin.security().describeAcls());
+            return Optional.of(request.get());
         } catch (TidemarkException e) {
-            // Only a node that predates ACLs finds the request invalid.
+            // Only a node that predates the request finds it invalid.
             if (e.code() == ErrorCode.ERROR_CODE_INVALID_REQUEST) {
                 return Optional.empty();
             }

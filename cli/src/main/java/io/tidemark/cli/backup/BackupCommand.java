@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 /** {@code tidemark backup}: the commands on backup repositories. */
 @Command(
         name = "backup",
-        description = "Back up topics, group offsets and ACLs, and restore them to a point in time.",
+        description = "Back up topics, group offsets, ACLs, users and quotas, and restore them to a point in time.",
         footer = {
             "",
             "Examples:",
@@ -24,6 +24,7 @@ public final class BackupCommand {
         backup.addSubcommand(new BackupRun(session));
         backup.addSubcommand(new BackupRestore(session));
         backup.addSubcommand(new BackupRestoreAcls(session));
+        backup.addSubcommand(new BackupRestoreUsers(session));
         backup.addSubcommand(new BackupList(session));
         backup.addSubcommand(new BackupVerify(session));
         backup.addSubcommand(new BackupPrune(session));

@@ -1,22 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.backup;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.repository.Prune;
 import io.tidemark.backup.repository.Repository;
+import io.tidemark.backup.source.TopicIds;
 import io.tidemark.backup.store.ObjectStore;
+import io.tidemark.cli.terminal.ClusterOptions;
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.ConsentOptions;
 import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Terminal;
+import io.tidemark.client.TidemarkException;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.text.Durations;
 import io.tidemark.text.Times;
+import io.tidemark.v1.BackupStatus;
+import io.tidemark.v1.RestoreDrillResult;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -27,9 +38,11 @@ import picocli.CommandLine.Option;
         name = "prune",
         description =
                 "Give up old points in time and delete the data that only they need. Keeps the last restorable point."
-                        + " Needs no cluster, and may run while a backup does. Exits with 3 if the store refuses a deletion or keeps earlier versions, or a pack is unreadable.",
+                        + " Needs no cluster without --record, and may run while a backup does. Exits with 3 if the store refuses a deletion or keeps earlier versions, or a pack is unreadable.",
         footer = {"", "Example:", "  tidemark backup prune --repo /mnt/backup --keep 30d --yes"})
 final class BackupPrune implements Callable<Integer> {
+    private static final int RECORD_FEATURE_LEVEL = 11;
+
     private final Session session;
 
     @Mixin
@@ -54,6 +67,15 @@ final class BackupPrune implements Callable<Integer> {
             names = "--no-merge",
             description = "Do not merge small packs, as on a store that cannot delete the old ones.")
     private boolean noMerge;
+
+    @Option(
+            names = "--record",
+            description =
+                    "Record the result in the backed-up cluster, for the alert on overdue prunes. Exits with 3 if that fails.")
+    private boolean records;
+
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
 
     @Mixin
     private ConsentOptions consent = new ConsentOptions();
@@ -90,13 +112,48 @@ final class BackupPrune implements Callable<Integer> {
                 }
                 return ExitCode.OK;
             }
+            long startMs = MonotonicClock.nowMs();
             Prune.Result result = Prune.run(opened, beforeMs, gracePeriod, !noMerge);
             print(result, session.terminal());
             boolean complete = result.refusedObjects() == 0
                     && result.unreadablePacks() == 0
                     && (allowsVersions || result.versionedBytes() == 0);
-            return complete ? ExitCode.OK : ExitCode.UNHEALTHY;
+            boolean recorded = !records || record(opened, complete, MonotonicClock.nowMs() - startMs);
+            return complete && recorded ? ExitCode.OK : ExitCode.UNHEALTHY;
         }
+    }
+
+    /** Returns whether the cluster has stored the result. An older one would drop it silently. */
+    private boolean record(Repository pruned, boolean complete, long durationMs) {
+        Set<ByteString> held = pruned.catalog().topics().stream()
+                .map(topic -> TopicIds.bytes(topic.id()))
+                .collect(Collectors.toSet());
+        RestoreDrillResult result = RestoreDrillResult.newBuilder()
+                .setPassed(complete)
+                .setRecoveryTimeMs(durationMs)
+                .build();
+        String problem;
+        try (Admin admin = session.clients().admin(cluster.clientConfig(Map.of()))) {
+            List<BackupStatus> statuses = admin.listTopics().stream()
+                    .filter(topic -> held.contains(topic.getTopicId()))
+                    .map(topic -> BackupStatus.newBuilder()
+                            .setTopicId(topic.getTopicId())
+                            .setPrune(result)
+                            .build())
+                    .toList();
+            if (statuses.isEmpty()) {
+                problem = "the cluster has none of the repository's topics; check its address and this user's ACLs";
+            } else if (admin.describeQuorum().getFeatureLevel() < RECORD_FEATURE_LEVEL) {
+                problem = "that needs feature level " + RECORD_FEATURE_LEVEL + "; run 'tidemark features upgrade'";
+            } else {
+                admin.recordBackups(statuses);
+                return true;
+            }
+        } catch (TidemarkException e) {
+            problem = String.valueOf(e.getMessage());
+        }
+        session.terminal().warn("The prune was not recorded: " + problem);
+        return false;
     }
 
     /** The repository's times are the cluster's, so a local clock that is ahead must not shorten the history. */

@@ -129,6 +129,9 @@ final class BackupRestore implements Callable<Integer> {
             if (!repository.acls().isEmpty()) {
                 session.terminal().news("ACLs are restored separately, by 'tidemark backup restore-acls'");
             }
+            if (repository.acls().usersSeenMs(Long.MAX_VALUE).isPresent()) {
+                session.terminal().news("Users and quotas are restored separately, by 'tidemark backup restore-users'");
+            }
             if (!plan.problems().isEmpty() || !consent.isConfirmed()) {
                 printer.notRun(plan);
                 return plan.problems().isEmpty() ? ExitCode.OK : ExitCode.ERROR;

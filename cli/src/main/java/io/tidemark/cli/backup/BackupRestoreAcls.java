@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.backup;
 
+import static io.tidemark.v1.AclPermissionType.ACL_PERMISSION_TYPE_DENY;
+
 import io.tidemark.backup.format.AclSnapshot;
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.store.ObjectStore;
@@ -12,11 +14,14 @@ import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.security.Acls;
+import io.tidemark.security.internal.Administrators;
 import io.tidemark.v1.Acl;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -26,7 +31,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "restore-acls",
         description =
-                "Add the backed-up ACLs that the cluster lacks, and remove none. Only lists them unless --yes is given. Exits with 3 if the backup ends before --to-time.")
+                "Add the backed-up ACLs that the cluster lacks, and remove none. Only lists them unless --yes is given. Exits with 3 if the backup ends before --to-time, or would lock out an administrator.")
 final class BackupRestoreAcls implements Callable<Integer> {
     private final Session session;
 
@@ -67,6 +72,16 @@ final class BackupRestoreAcls implements Callable<Integer> {
             Set<Acl> present = new HashSet<>(admin.security().describeAcls());
             List<Acl> missing =
                     saved.acls().stream().filter(acl -> !present.contains(acl)).toList();
+            boolean locksOut = missing.stream().anyMatch(locksOut(Administrators.of(List.of(), present)));
+            if (locksOut) {
+                // Without their denials, the grants would allow more than the backup did.
+                missing = missing.stream()
+                        .filter(acl -> !Administrators.coversAlter(acl))
+                        .toList();
+                session.terminal()
+                        .warn(
+                                "The backup denies Alter on the cluster to an administrator of this cluster, so its ACLs for Alter and All on the cluster are left out. Add those that you want with 'tidemark acl add'.");
+            }
             if (consent.isConfirmed()) {
                 admin.security().createAcls(missing);
             }
@@ -84,7 +99,16 @@ final class BackupRestoreAcls implements Callable<Integer> {
                         .warn("The backup ends at " + BackupText.time(endMs) + ", so it lacks any ACL change from then"
                                 + " until " + toTime + ".");
             }
-            return isCovered || !consent.isConfirmed() ? ExitCode.OK : ExitCode.UNHEALTHY;
+            return (isCovered && !locksOut) || !consent.isConfirmed() ? ExitCode.OK : ExitCode.UNHEALTHY;
         }
+    }
+
+    /** Super users are exempt from denials, so only those that an ACL makes administrators can be locked out. */
+    private static Predicate<Acl> locksOut(Administrators administrators) {
+        return acl -> Administrators.coversAlter(acl)
+                && acl.getPermissionType() == ACL_PERMISSION_TYPE_DENY
+                && (Administrators.userOf(acl).equals(Acls.WILDCARD)
+                        ? !administrators.names().isEmpty()
+                        : administrators.includes(Administrators.userOf(acl)));
     }
 }

@@ -91,6 +91,15 @@ final class BackupRun implements Callable<Integer> {
     @Option(names = "--allow-hidden-groups", description = "Accept that ACLs keep the group offsets out of the backup.")
     private boolean allowsHiddenGroups;
 
+    @Option(
+            names = "--include-users",
+            description =
+                    "Also back up the password verifiers of all users but the administrators. Needs an encrypted repository.")
+    private boolean includesUsers;
+
+    @Option(names = "--include-quotas", description = "Also back up the quotas.")
+    private boolean includesQuotas;
+
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
@@ -122,6 +131,8 @@ final class BackupRun implements Callable<Integer> {
             return BackupOptions.defaults()
                     .withAnyTopicOf(topics.patterns())
                     .withHiddenGroups(allowsHiddenGroups)
+                    .withUsers(includesUsers)
+                    .withQuotas(includesQuotas)
                     .withPassphrase(repository.passphrase())
                     .withCompression(compression)
                     .withRateLimit(bytesPerSecond)

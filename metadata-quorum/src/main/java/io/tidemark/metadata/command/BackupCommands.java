@@ -48,6 +48,7 @@ public final class BackupCommands {
      * @param leaderLoss null to keep the recorded leader-loss drill
      * @param failover null to keep the recorded failover drill
      * @param locationId identifies the reporting repository's location, whose earlier time is replaced even by 0
+     * @param prune null to keep the recorded prune
      */
     public record Result(
             UUID topicId,
@@ -56,7 +57,20 @@ public final class BackupCommands {
             @Nullable Copy copy,
             @Nullable Drill leaderLoss,
             @Nullable Drill failover,
-            @Nullable UUID locationId) {
+            @Nullable UUID locationId,
+            @Nullable Drill prune) {
+        /** A result of anything but a prune. */
+        public Result(
+                UUID topicId,
+                long restorableUntilMs,
+                @Nullable Drill drill,
+                @Nullable Copy copy,
+                @Nullable Drill leaderLoss,
+                @Nullable Drill failover,
+                @Nullable UUID locationId) {
+            this(topicId, restorableUntilMs, drill, copy, leaderLoss, failover, locationId, null);
+        }
+
         /** A result that names no repository. */
         public Result(
                 UUID topicId,
@@ -94,6 +108,9 @@ public final class BackupCommands {
             }
             if (failover != null) {
                 row.setFailoverDrill(failover.toRow());
+            }
+            if (prune != null) {
+                row.setPrune(prune.toRow());
             }
             if (copy != null) {
                 row.getMirrorBuilder()
@@ -133,7 +150,8 @@ public final class BackupCommands {
                     status.hasMirror() ? readCopy(status.getMirror()) : null,
                     status.hasLeaderLossDrill() ? Drill.of(status.getLeaderLossDrill()) : null,
                     status.hasFailoverDrill() ? Drill.of(status.getFailoverDrill()) : null,
-                    status.getLocationId().isEmpty() ? null : IdCodec.read(status.getLocationId(), "location id")));
+                    status.getLocationId().isEmpty() ? null : IdCodec.read(status.getLocationId(), "location id"),
+                    status.hasPrune() ? Drill.of(status.getPrune()) : null));
         }
         return new RecordBackups(List.copyOf(results));
     }

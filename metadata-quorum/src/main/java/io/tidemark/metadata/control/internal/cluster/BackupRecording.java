@@ -38,6 +38,11 @@ public final class BackupRecording {
                 if (cluster.before().featureLevel() >= FeatureLevel.BACKUP_LOCATIONS) {
                     after = withLocation(after.toBuilder(), before, result.toRow(), cluster.timeMs());
                 }
+                if (result.prune() != null && cluster.before().featureLevel() >= FeatureLevel.STANDBY_ACCESS) {
+                    after = after.toBuilder()
+                            .setPrune(next(before.getPrune(), result.toRow().getPrune(), cluster.timeMs()))
+                            .build();
+                }
                 if (!after.equals(before)) {
                     rows.put(result.topicId(), after);
                 }

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.run;
+
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_NOT_AUTHORIZED;
+
+import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.repository.AclHistory;
+import io.tidemark.backup.source.BackupSource;
+import io.tidemark.client.TidemarkException;
+import io.tidemark.text.internal.Names;
+import io.tidemark.v1.Quota;
+import io.tidemark.v1.UserRecord;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the repository's snapshot of users and quotas current. What a run does not read is recorded as absent, so that a restore
+ * never takes an outdated password for the latest.
+ */
+final class UserCapture {
+    private final BackupSource source;
+    private final BackupOptions options;
+    private final AclHistory history;
+    private final Set<String> reported = new HashSet<>();
+    private List<String> administrators = List.of();
+
+    UserCapture(BackupSource source, BackupOptions options, AclHistory history) {
+        this.source = source;
+        this.options = options;
+        this.history = history;
+    }
+
+    /** Fails before a repository is created that could not protect the verifiers. */
+    static void requireProtection(BackupOptions options) {
+        if (options.includesUsers && options.passphrase == null) {
+            throw new BackupException(
+                    BackupException.Kind.REFUSED,
+                    "Password verifiers are stored only in an encrypted repository. Back up to a new location with a passphrase.");
+        }
+    }
+
+    /** Whether one of a source's exclusions is about something that these options include after all. */
+    static boolean covers(BackupOptions options, String exclusion) {
+        return (options.includesUsers && exclusion.startsWith("Passwords "))
+                || (options.includesQuotas && exclusion.startsWith("Quotas "));
+    }
+
+    void save(long nowMs) {
+        List<UserRecord> users = options.includesUsers
+                ? read("Users", source::users, "Alter on the cluster or an entry in credential.export.users")
+                : null;
+        List<Quota> quotas =
+                options.includesQuotas ? read("Quotas", source::quotas, "DescribeConfigs on the cluster") : null;
+        history.saveUsers(nowMs, users, quotas);
+        List<String> withheld = Objects.requireNonNullElse(users, List.<UserRecord>of()).stream()
+                .filter(user -> user.getVerifiersCount() == 0)
+                .map(UserRecord::getName)
+                .toList();
+        if (!withheld.isEmpty() && !withheld.equals(administrators)) {
+            options.listener.onExclusion(
+                    "The passwords of administrators are not backed up: " + Names.brief(withheld) + ".");
+        }
+        administrators = withheld;
+    }
+
+    /** A refusal must not stop the backup of records. */
+    private <T> @Nullable List<T> read(String subject, Supplier<Optional<List<T>>> request, String permission) {
+        String reason = "the cluster cannot export them. Upgrade all its nodes.";
+        try {
+            Optional<List<T>> rows = request.get();
+            if (rows.isPresent()) {
+                reported.remove(subject);
+                return rows.get();
+            }
+        } catch (TidemarkException e) {
+            if (e.code() != ERROR_CODE_NOT_AUTHORIZED) {
+                throw e;
+            }
+            reason = e.getMessage() + ". That needs " + permission + ".";
+        }
+        if (reported.add(subject)) {
+            options.listener.onOmission(subject + " are not backed up: " + reason);
+        }
+        return null;
+    }
+}
