@@ -42,7 +42,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "failover",
         description =
-                "Mirror a scratch topic with the settings of a link, fail it over under load, and measure the recovery time and recovery point. Run it against the target. The link itself is not changed. Exits with 3 if the link is unhealthy or a limit is exceeded.",
+                "Mirror a scratch topic with the settings of a link, fail it over under load, and measure the recovery time and recovery point. Run it against the target. The link itself is not changed. Exits with 3 if the link is unhealthy, a limit is exceeded or a user's check fails.",
         footer = {
             "",
             "Examples:",
@@ -103,6 +103,9 @@ final class DrillFailover implements Callable<Integer> {
     private long recoveryPointMaxMs = Long.MAX_VALUE;
 
     @Mixin
+    private TrialUserOptions user = new TrialUserOptions();
+
+    @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
     @Mixin
@@ -116,7 +119,8 @@ final class DrillFailover implements Callable<Integer> {
             String mirror,
             @Json.Inline TrialResult trial,
             @Nullable Long linkRecoveryPointMs,
-            List<String> problems) {}
+            List<String> problems,
+            UserTrial.@Nullable Result user) {}
 
     @Override
     public Integer call() {
@@ -124,6 +128,7 @@ final class DrillFailover implements Callable<Integer> {
         requireRange("--records", records, TrialPlan.RECORDS_MAX);
         requireRange("--pace", pace, 1_000_000);
         ClientConfig target = cluster.clientConfig(Map.of());
+        ClientConfig application = user.clientConfig(target);
         try (Admin admin = session.clients().admin(target)) {
             MirrorAdmin mirrors = admin.mirrors();
             MirrorDescription link = chooseLink(mirrors);
@@ -145,7 +150,11 @@ final class DrillFailover implements Callable<Integer> {
                                 .news(step + ": " + text));
                 TrialResult result = trial.run(() -> mirrors.pause(scratch.name()));
                 MirrorDescription after = mirrors.describe(spec.getName());
-                int exitCode = report(spec.getName(), result, new MirrorProgress(after));
+                UserTrial.Result tried = application == null
+                        ? null
+                        : new UserTrial(session, application)
+                                .run(admin, scratch.name(), after.getTopicsList(), user.required());
+                int exitCode = report(spec.getName(), result, new MirrorProgress(after), tried);
                 DrillReceipts receipts =
                         new DrillReceipts(session.terminal(), exitCode == ExitCode.OK, result.recoveryTimeMs());
                 record(receipts, target, after.getPartitionsList().stream().map(MirrorPartitionStatus::getTopic));
@@ -202,8 +211,8 @@ final class DrillFailover implements Callable<Integer> {
     }
 
     /** A scratch topic has no backlog, so the real link's state is part of the verdict. */
-    private int report(String linkName, TrialResult result, MirrorProgress link) {
-        List<String> problems = new ArrayList<>();
+    private int report(String linkName, TrialResult result, MirrorProgress link, UserTrial.@Nullable Result tried) {
+        List<String> problems = new ArrayList<>(tried == null ? List.of() : tried.problems());
         link.problem().ifPresent(problem -> problems.add("mirror " + linkName + " is unhealthy: " + problem));
         long linkMs = link.recoveryPointMs();
         if (result.recoveryTimeMs() > recoveryTimeMaxMs) {
@@ -227,12 +236,15 @@ final class DrillFailover implements Callable<Integer> {
                             + " would lose their positions");
         }
         if (output.isJson()) {
-            session.terminal().json(new Report(linkName, result, linkMs < 0 ? null : linkMs, problems));
+            session.terminal().json(new Report(linkName, result, linkMs < 0 ? null : linkMs, problems, tried));
         } else {
             session.terminal()
                     .line("Mirror:          " + linkName
                             + (linkMs < 0 ? "" : ", whose own recovery point is " + linkMs + " ms"));
             result.lines().forEach(session.terminal()::line);
+            if (tried != null) {
+                tried.lines().forEach(session.terminal()::line);
+            }
             problems.forEach(session.terminal()::warn);
         }
         if (!result.passed()) {

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "leader-loss",
         description =
-                "Make one broker stop responding without warning, and measure the pause, errors and losses of a canary producer and consumer. Applications pause too. The outage ends by itself, even if this command dies. Exits with 3 if a limit is exceeded, and with 1 if the drill is unsafe or records are lost.",
+                "Make one broker stop responding without warning, and measure the pause, errors and losses of a canary producer and consumer. Applications pause too. Without --stop-command the outage ends by itself, even if this command dies. Exits with 3 if a limit is exceeded, and with 1 if the drill is unsafe or records are lost.",
         footer = {
             "",
             "Examples:",
@@ -71,6 +71,9 @@ final class DrillLeaderLoss implements Callable<Integer> {
     private boolean acceptRisk;
 
     @Mixin
+    private StopCommands commands = new StopCommands();
+
+    @Mixin
     private ConsentOptions consent = new ConsentOptions();
 
     @Mixin
@@ -87,15 +90,19 @@ final class DrillLeaderLoss implements Callable<Integer> {
     public Integer call() {
         requireRange("--duration", outageMs, 2);
         requireRange("--rejoin-timeout", rejoinTimeoutMs, 30);
+        boolean stops = commands.isGiven();
         ClientConfig config = cluster.clientConfig(Map.of());
         DrillTarget target;
         try (Admin admin = session.clients().admin(config)) {
             target = DrillTarget.choose(admin, brokerId, acceptRisk);
+            if (stops) {
+                StopCommands.requireStoppable(admin, target);
+            }
         }
         if (!consent.isGiven(
                 session.terminal(),
-                "silence broker " + target.id() + " for " + outageMs + " ms and pause the clients of "
-                        + target.topics().size() + " topic(s) until it is fenced")) {
+                (stops ? "stop" : "silence") + " broker " + target.id() + " for " + outageMs
+                        + " ms and pause the clients of " + target.topics().size() + " topic(s) until it is fenced")) {
             return ExitCode.OK;
         }
         GracefulStop onSignal = new GracefulStop(Thread.currentThread()::interrupt);
@@ -129,12 +136,15 @@ final class DrillLeaderLoss implements Callable<Integer> {
                         config,
                         admin.describeTopics(List.of(claim.topic())).get(0))) {
             session.terminal().news("setup: the canary topic is " + claim.topic());
-            OutageWatch.Timeline timeline = new OutageWatch(admin, session.terminal(), target, canary.start())
-                    .run(claim, outageMs, rejoinTimeoutMs);
+            OutageWatch watch = new OutageWatch(admin, session.terminal(), target, canary.start());
+            OutageWatch.Timeline timeline = commands.isGiven()
+                    ? watch.runStop(commands, outageMs, rejoinTimeoutMs)
+                    : watch.run(claim, outageMs, rejoinTimeoutMs);
             canary.drain();
             // The second pass then reads the copy of the broker that was away.
             admin.electLeaders(ElectionKind.ELECTION_KIND_PREFERRED, claim.topic(), List.of(0));
-            return LeaderLossReport.of(target, timeline, canary.verify(), pauseMaxMs);
+            LeaderLossReport report = LeaderLossReport.of(target, timeline, canary.verify(), pauseMaxMs);
+            return commands.isGiven() ? report.ofStop(watch.hasRestarted()) : report;
         }
     }
 

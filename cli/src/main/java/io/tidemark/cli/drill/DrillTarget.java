@@ -133,7 +133,7 @@ record DrillTarget(
                 .filter(partition -> partition.getReplicasList().contains(brokerId));
     }
 
-    private static CommandException unsafe(List<String> reasons, String remedy) {
+    static CommandException unsafe(List<String> reasons, String remedy) {
         String more = reasons.size() > REASONS_SHOWN ? " (and " + (reasons.size() - REASONS_SHOWN) + " more)" : "";
         return CommandException.failed("the drill is not safe now: "
                 + reasons.stream().limit(REASONS_SHOWN).collect(Collectors.joining("; ")) + more + "; " + remedy);

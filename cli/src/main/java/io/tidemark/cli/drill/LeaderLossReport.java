@@ -6,6 +6,7 @@ import io.tidemark.cli.terminal.Json;
 import io.tidemark.cli.terminal.Terminal;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The result of a leader-loss drill. */
 record LeaderLossReport(
@@ -16,7 +17,8 @@ record LeaderLossReport(
         long pauseMs,
         @Json.Inline OutageWatch.Timeline timeline,
         @Json.Inline CanaryLedger.Result canary,
-        List<String> problems) {
+        List<String> problems,
+        @Nullable Boolean restarted) {
     static LeaderLossReport of(
             DrillTarget target, OutageWatch.Timeline timeline, CanaryLedger.Result canary, long pauseMaxMs) {
         List<String> problems = new ArrayList<>();
@@ -50,7 +52,18 @@ record LeaderLossReport(
                 canary.pauseMs(),
                 timeline,
                 canary,
-                problems);
+                problems,
+                null);
+    }
+
+    /** The result of a drill with a real stop, which only a new broker epoch confirms. */
+    LeaderLossReport ofStop(boolean hasRestarted) {
+        List<String> all = new ArrayList<>(problems);
+        if (!hasRestarted) {
+            all.add(0, "broker " + broker + " did not restart; check that the commands act on that broker");
+        }
+        return new LeaderLossReport(
+                all.isEmpty(), broker, ledPartitions, activeController, pauseMs, timeline, canary, all, hasRestarted);
     }
 
     int exitCode() {
@@ -62,6 +75,9 @@ record LeaderLossReport(
 
     void print(Terminal terminal) {
         terminal.line("Broker:    " + broker + ", which led " + ledPartitions + " partition(s)");
+        if (restarted != null) {
+            terminal.line("Restart:   " + (restarted ? "confirmed by a new broker epoch" : "none"));
+        }
         terminal.line("Detection: " + (timeline.fencedMs() == null ? "none" : timeline.fencedMs() + " ms"));
         terminal.line("Pause:     " + canary.writePauseMs() + " ms for writes, " + canary.readPauseMs()
                 + " ms for reads, including detection");
@@ -71,7 +87,7 @@ record LeaderLossReport(
         terminal.line("Full ISR:  "
                 + (timeline.fullIsrMs() == null ? "not reached" : timeline.fullIsrMs() + " ms after the outage"));
         terminal.line("Result:    " + (passed ? "passed" : "failed"));
-        if (activeController) {
+        if (activeController && restarted == null) {
             terminal.news("note: node " + broker
                     + " stayed the active controller; losing the whole node would add a quorum election to the pause");
         }

@@ -46,10 +46,65 @@ record OutageWatch(Admin admin, Terminal terminal, DrillTarget target, CanaryLed
         }
         long endMs = Math.min(plannedEndMs, MonotonicClock.nowMs());
         terminal.news("rejoin: waiting for broker " + target.id() + " to catch up");
-        boolean rejoined = await(
-                MonotonicClock.nowMs() + rejoinTimeoutMs,
-                () -> !isFenced() && target.isInSync(admin.describeTopics(List.of())));
+        boolean rejoined = awaitRejoin(rejoinTimeoutMs);
         return new Timeline(fencedMs, recovered, endedEarly, rejoined ? MonotonicClock.nowMs() - endMs : null);
+    }
+
+    /** As {@link #run}, with a real stop. The broker stays down for {@code outageMs} after the stop command has ended. */
+    Timeline runStop(StopCommands commands, long outageMs, long rejoinTimeoutMs) throws InterruptedException {
+        warmUp();
+        StopCommands.requireStoppable(admin, target);
+        terminal.news("outage: stopping broker " + target.id() + " for " + outageMs + " ms");
+        long startMs = MonotonicClock.nowMs();
+        Long fencedMs = null;
+        boolean recovered = false;
+        long stopDeadlineMs = startMs + StopCommands.TIMEOUT.toMillis();
+        Process stopping = commands.stop(target);
+        try {
+            await(stopDeadlineMs, () -> !stopping.isAlive() || isGone());
+            boolean failed = !stopping.isAlive() && stopping.exitValue() != 0;
+            if (!failed && await(MonotonicClock.nowMs() + outageMs, this::isGone)) {
+                fencedMs = MonotonicClock.nowMs() - startMs;
+                terminal.news("detected: the controller fenced it after " + fencedMs + " ms");
+                int sent = canary.sent();
+                await(stopDeadlineMs, () -> !stopping.isAlive());
+                long plannedEndMs = MonotonicClock.nowMs() + outageMs;
+                recovered = await(plannedEndMs, () -> canary.flowsSince(sent));
+                await(plannedEndMs, () -> !isFenced() || !isSafe());
+            }
+        } finally {
+            terminal.news("rejoin: starting broker " + target.id());
+            commands.start(stopping, target);
+        }
+        long endMs = MonotonicClock.nowMs();
+        return new Timeline(
+                fencedMs, recovered, false, awaitRejoin(rejoinTimeoutMs) ? MonotonicClock.nowMs() - endMs : null);
+    }
+
+    private boolean awaitRejoin(long timeoutMs) throws InterruptedException {
+        return await(
+                MonotonicClock.nowMs() + timeoutMs,
+                () -> !isFenced() && target.isInSync(admin.describeTopics(List.of())));
+    }
+
+    /** A supervisor may restart the broker between two checks. */
+    private boolean isGone() {
+        return isFenced() || hasRestarted();
+    }
+
+    /** Whether the broker has registered again since the drill chose it. */
+    boolean hasRestarted() {
+        return admin.describeCluster().getBrokersList().stream()
+                .anyMatch(broker -> broker.getBrokerId() == target.id()
+                        && broker.getBrokerEpoch() != target.broker().getBrokerEpoch());
+    }
+
+    /** Another failure ends the stop early, as it ends a silence. */
+    private boolean isSafe() {
+        return admin.describeTopics(List.of()).stream()
+                .flatMap(topic -> topic.getPartitionsList().stream())
+                .allMatch(partition -> !partition.getReplicasList().contains(target.id())
+                        || partition.getIsrCount() >= partition.getMinIsr());
     }
 
     private void warmUp() throws InterruptedException {

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,16 @@ public final class ClusterAccess {
                     file + " has no " + SERVERS + "; add the source's addresses, or pass --source");
         }
         return locate(servers, directory, own, Map.of());
+    }
+
+    /** Another user of a cluster that a command has found. Of the command's own settings it inherits only a missing CA. */
+    public static ClusterAccess ofUser(Path file, ClientConfig cluster) {
+        Map<String, String> own = new TreeMap<>(read(file));
+        String authority = cluster.values().get(ClientKeys.SSL_CA.name());
+        if (authority != null) {
+            own.putIfAbsent(ClientKeys.SSL_CA.name(), authority);
+        }
+        return new ClusterAccess(Objects.requireNonNull(cluster.values().get(SERVERS)), own, Map.of());
     }
 
     private static ClusterAccess locate(

@@ -23,10 +23,17 @@ final class SecuredSite implements AutoCloseable {
     private final Path directory;
 
     SecuredSite(Path directory, int nodes) throws IOException {
+        this(directory, nodes, "");
+    }
+
+    /** With a value for {@code credential.export.users}. */
+    SecuredSite(Path directory, int nodes, String exporters) throws IOException {
         this.directory = directory;
         cluster = EmbeddedCluster.secure(
                 nodes,
                 Map.of(
+                        "credential.export.users",
+                        exporters,
                         "offsets.topic.num.partitions",
                         "1",
                         "mirror.credentials.dir",
