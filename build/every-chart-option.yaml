@@ -4,5 +4,12 @@ rackFrom: node
 tls: {enabled: true, certManager: true}
 external: {enabled: true, host: "kafka-{id}.example.com", tlsSecret: public, sourceRanges: [192.0.2.0/24]}
 monitoring: {podMonitor: true, rules: "groups: [{name: none}]", labels: {release: prometheus}}
-backup: {enabled: true, repository: /backup/main, claim: backup, envSecret: backup, serviceAccount: backup}
+backup:
+  enabled: true
+  repository: /backup/main
+  claim: backup
+  envSecret: backup
+  serviceAccount: backup
+  drill: {enabled: true}
+  prune: {enabled: true, keep: 30d}
 console: {enabled: true}

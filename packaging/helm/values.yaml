@@ -98,6 +98,20 @@ backup:
   serviceAccount: ""
   # Further arguments of "backup run".
   arguments: []
+  # CronJobs on that repository. See docs/operations/scheduled-jobs.md.
+  drill:
+    # A drill needs the disk space of a real restore; limit it with arguments such as [--topic, orders].
+    enabled: false
+    schedule: "17 3 * * 0"
+    arguments: []
+    deadlineSeconds: 43200
+  prune:
+    enabled: false
+    schedule: "17 1 * * *"
+    # Required: the history to keep, such as 30d. Older points in time are deleted.
+    keep: ""
+    arguments: []
+    deadlineSeconds: 43200
 
 # The read-only web console, for kubectl port-forward.
 console:

@@ -103,6 +103,25 @@ groups:
           summary: "Voter {{ $labels.voter }} is not replicating the metadata log"
           runbook_url: docs/operations/alerts.md#tidemarkvoterbehind
 
+      - alert: TidemarkReplicaLag
+        expr: max by (cluster, replica) (tidemark_replica_max_lag_seconds) > 5
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Broker {{ $labels.replica }} is {{ $value | humanizeDuration }} behind its leaders"
+          runbook_url: docs/operations/alerts.md#tidemarkreplicalag
+
+      - alert: TidemarkIsrFlapping
+        expr: >-
+          max by (cluster, instance) (changes(tidemark_isr_unplanned_shrinks_total[30m]) -
+          resets(tidemark_isr_unplanned_shrinks_total[30m])) >= 4
+        labels:
+          severity: warning
+        annotations:
+          summary: "Followers of {{ $labels.instance }} keep dropping out of the ISR"
+          runbook_url: docs/operations/alerts.md#tidemarkisrflapping
+
       - alert: TidemarkLeaderChurn
         expr: >-
           max by (cluster) (changes(tidemark_leader_elections_total{kind="unplanned"}[1h]) -
@@ -243,6 +262,24 @@ groups:
         annotations:
           summary: "The last restore drill of {{ $labels.topic }} failed"
           runbook_url: docs/operations/alerts.md#tidemarkrestoredrillfailed
+
+      - alert: TidemarkRestoreDrillOverdue
+        expr: max by (cluster) (tidemark_restore_drill_age_seconds) > 8 * 86400
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "No restore drill has passed in the last eight days"
+          runbook_url: docs/operations/alerts.md#tidemarkrestoredrilloverdue
+
+      - alert: TidemarkPruneOverdue
+        expr: max by (cluster) (tidemark_prune_age_seconds) > 3 * 86400
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "No prune of the backup has succeeded in the last three days"
+          runbook_url: docs/operations/alerts.md#tidemarkpruneoverdue
 
   - name: tidemark-security
     rules:

@@ -42,6 +42,9 @@ class ChartTest {
             external.enabled=true,external.host=k                         | external.host needs {id}
             external.enabled=true,external.host=k,external.type=NodePort  | gives everyone full access
             backup.enabled=true,backup.repository=/tmp/b,backup.claim=c   | must outlive its pod
+            backup.drill.enabled=true                                     | set backup.enabled=true
+            backup.prune.enabled=true                                     | backup.prune.keep is not set
+            backup.prune.keep=30                                          | /backup/prune/keep
             monitoring.rules=rules.yml                                    | pass the file with --set-file
             """)
     void anInvalidValueIsExplained(String values, String explanation) throws Exception {
@@ -102,6 +105,16 @@ class ChartTest {
     void theShippedAlertsBecomeARuleResource() throws Exception {
         assertThat(render("monitoring", "--set-file", "monitoring.rules=packaging/prometheus/tidemark-rules.yml"))
                 .contains("kind: PrometheusRule", "alert: TidemarkNoActiveController", "{{ $value }}");
+    }
+
+    @Test
+    void theDrillAndThePruneRunOnTheBackupsRepositoryAndHost() throws Exception {
+        String[] jobs =
+                render("schedules", "--values", "build/every-chart-option.yaml").split("kind: CronJob", -1);
+
+        assertThat(jobs[1]).contains("[\"drill\",\"restore\",\"--repo\",\"/backup/main\"", "podAffinity", "secretRef");
+        assertThat(jobs[2])
+                .contains("\"prune\",\"--keep\",\"30d\",\"--record\",\"--yes\"", "concurrencyPolicy: Forbid");
     }
 
     private static String properties(int id, String... options) throws IOException, InterruptedException {

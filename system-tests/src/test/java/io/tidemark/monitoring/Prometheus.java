@@ -29,7 +29,7 @@ final class Prometheus implements AutoCloseable {
 
     private static final String HANDOVER_LIMIT = "10s";
     private static final int MINUTE_SECONDS = 3;
-    private static final Path PROGRAM = Path.of(
+    static final Path PROGRAM = Path.of(
             System.getenv()
                     .getOrDefault("PROMETHEUS_DIR", System.getProperty("user.home") + "/.cache/tidemark/prometheus"),
             "usr/bin/prometheus");

@@ -110,6 +110,45 @@ class PrometheusAlertsTest {
     }
 
     @Test
+    void anUnsteadyFollowerAndJobsThatNeverRanRaiseTheirAlerts(@TempDir Path directory) throws IOException {
+        ClusterSetup setup = ClusterSetup.threeNodes(Path.of(System.getProperty("tidemark.home")), directory);
+        try (ProcessCluster cluster = ProcessCluster.start(setup, new LoopbackNetwork());
+                Prometheus prometheus = new Prometheus(
+                        directory,
+                        cluster.nodes().stream()
+                                .map(node -> node.ports().metrics())
+                                .toList(),
+                        "");
+                Admin admin = Admin.create(cluster.config())) {
+            cluster.forgoData();
+            cluster.createTopic("orders", 1, Map.of());
+            prometheus.awaitScraping();
+            BackupStatus.Builder status = BackupStatus.newBuilder()
+                    .setTopicId(cluster.describe("orders").getTopicId());
+            admin.recordBackups(List.of(
+                    status.setRestorableUntilMs(System.currentTimeMillis()).build()));
+            int follower = cluster.describe("orders").getPartitions(0).getReplicas(2);
+            assertThat(cluster.stop(List.of(follower))).isTrue();
+            prometheus.await("tidemark_isr_shrinks_total > 0");
+            assertThat(prometheus.query("tidemark_isr_unplanned_shrinks_total > 0"))
+                    .isEmpty();
+            prometheus.awaitFiring("ReplicaLag", "RestoreDrillOverdue", "PruneOverdue");
+            RestoreDrillResult passed =
+                    RestoreDrillResult.newBuilder().setPassed(true).build();
+            admin.recordBackups(List.of(status.setDrill(passed).setPrune(passed).build()));
+            cluster.start(follower);
+            for (int drops = 1; drops <= 4; drops++) {
+                cluster.awaitWhole("orders", LIMIT);
+                cluster.freeze(follower);
+                prometheus.await("tidemark_isr_unplanned_shrinks_total >= " + drops);
+                cluster.thaw(List.of(follower));
+            }
+            prometheus.awaitFiring("IsrFlapping");
+            prometheus.await("absent(ALERTS{alertname=~'Tidemark(.*Overdue|ReplicaLag)'})");
+        }
+    }
+
+    @Test
     void certificateAndLoginProblemsRaiseTheirAlertsOverHttps(@TempDir Path directory) throws IOException {
         int port = FreePorts.take(1).get(0);
         try (EmbeddedCluster cluster = EmbeddedCluster.secure(

@@ -9,14 +9,17 @@ import io.tidemark.metadata.control.RackSpread;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Demotion;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.BalancerWait;
+import io.tidemark.v1.RestoreDrillResult;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -97,6 +100,23 @@ public final class ClusterSamples {
                         backup.status().getDrill().getPassed(),
                         backup.topic()));
         out.add(Metric.SCRAPE_OMITTED, Math.max(0, Math.max(ages.size(), drills.size()) - detailLimit), "backups");
+        if (!ages.isEmpty()) {
+            out.add(Metric.RESTORE_DRILL_AGE_SECONDS, secondsSincePassed(backups, BackupStatus::getDrill, wallMs));
+            if (image.featureLevel() >= FeatureLevel.STANDBY_ACCESS) {
+                out.add(Metric.PRUNE_AGE_SECONDS, secondsSincePassed(backups, BackupStatus::getPrune, wallMs));
+            }
+        }
+    }
+
+    /** A job that has never succeeded counts from 1970, so that its alert fires. */
+    private static double secondsSincePassed(
+            List<Backup> backups, Function<BackupStatus, RestoreDrillResult> job, long wallMs) {
+        long passedMs = backups.stream()
+                .map(backup -> job.apply(backup.status()))
+                .mapToLong(last -> last.getPassed() ? last.getTimeMs() : last.getLastPassedMs())
+                .max()
+                .orElse(0);
+        return Math.max(0, wallMs - passedMs) / 1e3;
     }
 
     private static int inSync(PartitionImage partition) {

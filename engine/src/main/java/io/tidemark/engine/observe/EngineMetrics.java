@@ -32,6 +32,7 @@ public final class EngineMetrics {
     private final Counter damageFound;
     private final Counter elections;
     private final Counter isrShrinks;
+    private final Counter isrUnplannedShrinks;
     private final Counter isrExpands;
     private final Counter bytesIn;
     private final Counter bytesOut;
@@ -49,6 +50,7 @@ public final class EngineMetrics {
         damageFound = Metric.LOG_DAMAGE_FOUND.counter(registry);
         elections = Metric.ELECTIONS_SEEN.counter(registry);
         isrShrinks = Metric.ISR_SHRINKS.counter(registry);
+        isrUnplannedShrinks = Metric.ISR_UNPLANNED_SHRINKS.counter(registry);
         isrExpands = Metric.ISR_EXPANDS.counter(registry);
         bytesIn = Metric.PRODUCE_BYTES.counter(registry);
         bytesOut = Metric.FETCH_BYTES.counter(registry);
@@ -147,6 +149,11 @@ public final class EngineMetrics {
     /** A partition led here lost an in-sync replica. */
     public void isrShrunk() {
         isrShrinks.increment();
+    }
+
+    /** That replica failed or fell behind. */
+    public void isrShrunkUnplanned() {
+        isrUnplannedShrinks.increment();
     }
 
     /** A partition led here won an in-sync replica. */

@@ -65,6 +65,14 @@ public enum Metric {
             "tidemark_topic_restore_drill_passed",
             "1 if the last restore drill passed, 0 if it failed",
             "topic"),
+    RESTORE_DRILL_AGE_SECONDS(
+            Section.CLUSTER,
+            "tidemark_restore_drill_age_seconds",
+            "Time since a restore drill of any topic passed, or since 1970 if none has; absent without a backup"),
+    PRUNE_AGE_SECONDS(
+            Section.CLUSTER,
+            "tidemark_prune_age_seconds",
+            "Time since backup prune --record succeeded, or since 1970 if it never has; absent without a backup and below feature level 11"),
 
     CONTROLLER_ACTIVE(
             Section.QUORUM, "tidemark_controller_active", "1 on the active controller, 0 on the other quorum nodes"),
@@ -135,6 +143,10 @@ public enum Metric {
             "replica"),
     ELECTIONS_SEEN(Section.BROKER, "tidemark_elections_seen_total", "Leader changes of partitions with a replica here"),
     ISR_SHRINKS(Section.BROKER, "tidemark_isr_shrinks_total", "ISR shrinks of partitions led here"),
+    ISR_UNPLANNED_SHRINKS(
+            Section.BROKER,
+            "tidemark_isr_unplanned_shrinks_total",
+            "Those shrinks that neither a graceful shutdown nor a reassignment caused"),
     ISR_EXPANDS(Section.BROKER, "tidemark_isr_expands_total", "ISR expansions of partitions led here"),
     PARTITIONS_WENT_OFFLINE(Section.BROKER, "tidemark_partitions_went_offline_total", "Local replicas taken offline"),
     LOG_DAMAGE_FOUND(

@@ -102,7 +102,7 @@ public final class AssignmentTracker implements ImageListener {
             PartitionKey key = new PartitionKey(topic.topicId(), number);
             if (partition.replicas().contains(brokerId)) {
                 if (isNewToAll || !partition.equals(before)) {
-                    count(before, partition);
+                    count(image, before, partition);
                     directory.assign(
                             key,
                             topic,
@@ -128,7 +128,15 @@ public final class AssignmentTracker implements ImageListener {
         }
     }
 
-    private void count(@Nullable PartitionImage before, PartitionImage after) {
+    private static boolean hasDroppedOut(ClusterImage image, PartitionImage partition, int replica) {
+        BrokerImage broker = image.brokers().get(replica);
+        return !partition.isr().contains(replica)
+                && partition.replicas().contains(replica)
+                && broker != null
+                && !broker.inControlledShutdown();
+    }
+
+    private void count(ClusterImage image, @Nullable PartitionImage before, PartitionImage after) {
         if (before == null) {
             return;
         }
@@ -138,6 +146,9 @@ public final class AssignmentTracker implements ImageListener {
         if (after.leader() == brokerId) {
             if (!after.isr().containsAll(before.isr())) {
                 metrics.isrShrunk();
+                if (before.isr().stream().anyMatch(id -> hasDroppedOut(image, after, id))) {
+                    metrics.isrShrunkUnplanned();
+                }
             }
             if (!before.isr().containsAll(after.isr())) {
                 metrics.isrExpanded();
