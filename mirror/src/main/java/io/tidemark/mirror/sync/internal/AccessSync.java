@@ -135,6 +135,9 @@ public final class AccessSync {
         Map<String, List<Acl>> localAcls = localAcls().stream().collect(Collectors.groupingBy(Administrators::userOf));
         names.addAll(localAcls.keySet());
         NameFilter filter = new NameFilter(access.getUsersList());
+        List<Acl> forEveryone = sourceAcls.computeIfAbsent(Acls.WILDCARD, user -> new ArrayList<>());
+        forEveryone.removeIf(this::hasLocally);
+        int repeated = 0;
         for (String user : names) {
             ByteString key = Carried.key(user);
             boolean isCarried = before.contains(key);
@@ -145,6 +148,8 @@ public final class AccessSync {
                     || source.returning().contains(key)) {
                 continue;
             }
+            repeated += forEveryone.size();
+            requireRoom(repeated);
             if (!access.getAdoptedUsersList().contains(user)
                     && isLocal(user, localAcls.getOrDefault(user, List.of()), isMirrored)) {
                 local.add(user);
@@ -184,11 +189,9 @@ public final class AccessSync {
     private List<Acl> aclsFor(String user) {
         List<Acl> acls = new ArrayList<>(sourceAcls.getOrDefault(user, List.of()));
         for (Acl acl : sourceAcls.getOrDefault(Acls.WILDCARD, List.of())) {
-            if (!hasLocally(acl)) {
-                acls.add(acl.toBuilder()
-                        .setPrincipal(SecurityNames.USER_PREFIX + user)
-                        .build());
-            }
+            acls.add(acl.toBuilder()
+                    .setPrincipal(SecurityNames.USER_PREFIX + user)
+                    .build());
         }
         return acls;
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.sync.internal;
 
+import static io.tidemark.v1.AclOperation.ACL_OPERATION_ALL;
 import static io.tidemark.v1.AclOperation.ACL_OPERATION_CREATE;
 import static io.tidemark.v1.AclOperation.ACL_OPERATION_DESCRIBE;
 import static io.tidemark.v1.AclOperation.ACL_OPERATION_DESCRIBE_CONFIGS;
@@ -12,11 +13,14 @@ import static io.tidemark.v1.AclResourceType.ACL_RESOURCE_TYPE_CLUSTER;
 import static io.tidemark.v1.AclResourceType.ACL_RESOURCE_TYPE_TOPIC;
 
 import io.tidemark.security.Acls;
+import io.tidemark.security.SecurityNames;
 import io.tidemark.v1.Acl;
 import io.tidemark.v1.AclOperation;
 import io.tidemark.v1.MirrorLink;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Turns a source's ACLs into those that a link may store: within the prefixes that the operator chose, under the local names. */
 final class AclScope {
@@ -24,13 +28,21 @@ final class AclScope {
     private static final List<AclOperation> CLUSTER_GRANTS =
             List.of(ACL_OPERATION_DESCRIBE, ACL_OPERATION_DESCRIBE_CONFIGS, ACL_OPERATION_IDEMPOTENT_WRITE);
 
+    private static final String EVERYONE = SecurityNames.USER_PREFIX + Acls.WILDCARD;
+
     private final MirrorLink link;
+    private final Set<String> deniedCreation;
     private final List<String> prefixes;
     private final List<Acl> unstorableDenials;
 
     AclScope(MirrorLink link, List<Acl> source) {
         List<String> chosen = link.getSpec().getAccess().getAclPrefixesList();
         this.link = link;
+        this.deniedCreation = source.stream()
+                .filter(acl -> !grants(acl) && acl.getResourceType() == ACL_RESOURCE_TYPE_CLUSTER)
+                .filter(acl -> acl.getOperation() == ACL_OPERATION_CREATE || acl.getOperation() == ACL_OPERATION_ALL)
+                .map(Acl::getPrincipal)
+                .collect(Collectors.toSet());
         this.prefixes = chosen.isEmpty() ? List.of("") : chosen;
         this.unstorableDenials = source.stream()
                 .filter(acl -> !grants(acl) && Acls.problem(acl) != null)
@@ -50,12 +62,18 @@ final class AclScope {
         } else if (acl.getOperation() != ACL_OPERATION_CREATE) {
             return List.of();
         }
-        // Create on the cluster allows every topic name.
+        // Create on the cluster allows every topic name. A denial on the cluster would not limit the narrowed grant.
         Acl anyTopic = named(acl, "", true).toBuilder()
                 .setResourceType(ACL_RESOURCE_TYPE_TOPIC)
                 .build();
         List<Acl> scoped = scoped(anyTopic);
-        return scoped.contains(anyTopic) ? List.of(acl) : scoped;
+        if (scoped.contains(anyTopic)) {
+            return List.of(acl);
+        }
+        boolean isLimited = acl.getPrincipal().equals(EVERYONE)
+                ? !deniedCreation.isEmpty()
+                : deniedCreation.contains(acl.getPrincipal()) || deniedCreation.contains(EVERYONE);
+        return isLimited ? List.of() : scoped;
     }
 
     private List<Acl> scoped(Acl acl) {

@@ -180,6 +180,15 @@ class AccessSyncTest {
     }
 
     @Test
+    void aDeniedCreateOnTheClusterDoesNotBecomeAGrantOnTopics() {
+        link.getSpecBuilder().getAccessBuilder().addAclPrefixes("shop.");
+        acls.addAll(List.of(cluster("*", ACL_OPERATION_CREATE), deny(cluster("a", ACL_OPERATION_CREATE))));
+        sync();
+
+        assertThat(localAcls()).containsExactly(deny(cluster("a", ACL_OPERATION_CREATE)));
+    }
+
+    @Test
     void aReversedLinkStripsItsPrefixWithoutMakingAWildcardOfALiteralName() {
         link.setSourcePrefix("east.");
         acls.addAll(List.of(grant("a", "east.orders"), grant("a", "east.*"), grant("a", "east."), grant("a", "own")));
