@@ -3,6 +3,10 @@ package io.tidemark.cli.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.backup.format.Layout;
+import io.tidemark.backup.format.RepositoryConfig;
+import io.tidemark.backup.store.ObjectStore;
+import io.tidemark.backup.store.ObjectStores;
 import io.tidemark.cli.Polling;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.metadata.ClientConfig;
@@ -102,6 +106,7 @@ class StandbyAccessTest {
             String repository = " --repo DIR/repo --passphrase-file DIR/password";
             assertThat(site.run("backup", 1, "backup run --include-users --repo DIR/repo"))
                     .contains("encrypted");
+            createCheapRepository(site, directory.resolve("repo"));
             assertThat(site.run("app", 3, "backup run --include-users" + repository))
                     .contains("credential.export.users");
             assertThat(site.run("backup", 0, "backup run --include-users --include-quotas" + repository))
@@ -109,7 +114,7 @@ class StandbyAccessTest {
 
             site.admin("user delete app --yes");
             site.admin("user delete ops --yes");
-            site.admin("acl remove --user ops --yes");
+            site.admin("acl remove --user ops --deny --operation alter --cluster-resource --yes");
             site.admin("acl add --user ops --operation alter --cluster-resource");
             assertThat(site.admin("backup restore-users --replace --yes" + repository))
                     .contains("restored 1 user and 0 quotas", "it administers this cluster");
@@ -123,6 +128,17 @@ class StandbyAccessTest {
                 assertThat(admin.describeBackups().getStatusesList())
                         .anyMatch(status -> status.getPrune().getPassed());
             }
+        }
+    }
+
+    /** Deriving the key of a real repository takes seconds for each command. */
+    private static void createCheapRepository(SecuredSite site, Path location) {
+        try (Admin admin = Admin.create(site.cluster.clientConfig());
+                ObjectStore store = ObjectStores.open(location.toString())) {
+            store.createIfAbsent(
+                    Layout.CONFIG,
+                    RepositoryConfig.create(admin.describeCluster().getClusterId(), SecuredSite.PASSWORD, 10)
+                            .encode());
         }
     }
 
