@@ -26,6 +26,9 @@ import org.slf4j.LoggerFactory;
 final class BrokerHealth implements ImageListener {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerHealth.class);
 
+    /** With the checks disabled, a broker without a lease still probes its peers. */
+    private static final long PROBE_TIMEOUT_MS = 4_000;
+
     private final int brokerId;
     private final DiskProbe disk;
     private final PeerProbeClient peers;
@@ -35,7 +38,7 @@ final class BrokerHealth implements ImageListener {
         long timeoutMs = config.number(ConfigKey.BROKER_STALL_TIMEOUT_MS);
         brokerId = config.nodeId();
         disk = new DiskProbe(dataDirectory, new NamedThreads("tidemark-disk-probe"));
-        peers = new PeerProbeClient(2 * timeoutMs, loops.dialer());
+        peers = new PeerProbeClient(timeoutMs == 0 ? PROBE_TIMEOUT_MS : 2 * timeoutMs, loops.dialer());
         checks = new HealthChecks(
                 brokerId, timeoutMs, workers, () -> probeDisk(store), peers, new NetworkLag(loops.listenerThreads()));
     }

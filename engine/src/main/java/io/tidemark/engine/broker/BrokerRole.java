@@ -202,7 +202,7 @@ final class BrokerRole {
                                 new TransactionService(context.transactions(), context.groups()),
                                 new ReplicaFetchService(shared)),
                         List.of(
-                                new AdminService(new AdminRequests(context.admin())),
+                                new AdminService(new AdminRequests(context.admin()), engine.directory()),
                                 new SecurityService(new AdminRequests(context.admin()).security()),
                                 new DrillService(new DrillRequests(context.admin())),
                                 new TopicStateService(new TopicStateRequests(context.admin()))))

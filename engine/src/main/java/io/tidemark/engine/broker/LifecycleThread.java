@@ -123,6 +123,9 @@ public final class LifecycleThread implements LifecycleActions, ImageListener, A
             checks.onTick(metadata.image(), nowMs);
         }
         lifecycle.onTick(nowMs);
+        if (phase != BrokerLifecycle.Phase.REGISTERING && phase != BrokerLifecycle.Phase.CATCHING_UP) {
+            engine.directory().checkIsolation(identity.brokerId(), peer -> checks != null && checks.hasExited(peer));
+        }
     }
 
     /** Begins to leave; completes when the broker may be left alone. */

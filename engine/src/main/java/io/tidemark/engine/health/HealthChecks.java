@@ -3,6 +3,7 @@ package io.tidemark.engine.health;
 
 import io.tidemark.metadata.control.HealthGrade;
 import io.tidemark.metadata.control.HealthReport;
+import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -32,6 +33,7 @@ public final class HealthChecks {
     private final List<StallTimer> workers;
     private final Supplier<Future<?>> diskProbe;
     private final PeerChecks peers;
+    private final PeerProbe peerProbe;
     private final NetworkLag lag;
     private long lastTickMs;
     private long observedMs;
@@ -67,6 +69,7 @@ public final class HealthChecks {
         this.intervalMs = Math.max(MAX_TICK_MS, timeoutMs / PROBES_PER_TIMEOUT);
         this.workers = workers.stream().map(StallTimer::new).toList();
         this.diskProbe = diskProbe;
+        this.peerProbe = peerProbe;
         this.peers = new PeerChecks(brokerId, timeoutMs, intervalMs, peerProbe);
     }
 
@@ -90,6 +93,11 @@ public final class HealthChecks {
     /** The grade of the storage alone, without the lag that {@link #report} includes. */
     public HealthGrade storage() {
         return storage;
+    }
+
+    /** See {@link PeerProbe#hasExited}. */
+    public boolean hasExited(BrokerImage peer) {
+        return peerProbe.hasExited(peer);
     }
 
     /** The results as of the last tick. */

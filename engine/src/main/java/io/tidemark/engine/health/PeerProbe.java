@@ -9,4 +9,9 @@ import java.util.concurrent.CompletableFuture;
 public interface PeerProbe {
     /** Sends one probe without blocking. The result is true on a response, false on a failure or a timeout. */
     CompletableFuture<Boolean> probe(BrokerImage peer);
+
+    /** Whether the peer's process is known to have ended. Does not block, so a later call may know more. */
+    default boolean hasExited(BrokerImage peer) {
+        return false;
+    }
 }

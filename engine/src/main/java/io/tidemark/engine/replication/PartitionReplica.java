@@ -47,6 +47,11 @@ public final class PartitionReplica {
         return assignment == null ? -1 : assignment.leaderEpoch();
     }
 
+    /** The leader in the last assignment applied; -1 if there is none. */
+    public int leaderId() {
+        return assignment == null ? -1 : assignment.leader();
+    }
+
     /** A copy of the log's leader epochs. */
     public EpochHistory epochs() {
         return log.epochs().copy();
@@ -284,6 +289,11 @@ public final class PartitionReplica {
         });
     }
 
+    /** Fails every waiting request as a change of leader would. The replica keeps its role (R62). */
+    public void onWithdrawn(Effects out) {
+        guarded(out, () -> Roles.failWaiting(leader, follower, out));
+    }
+
     /** Time passed: deadlines, lag, retries. */
     public void onTick(long nowMs, Effects out) {
         guarded(out, () -> {
@@ -308,7 +318,7 @@ public final class PartitionReplica {
 
     /** The replica as it stands. */
     public ReplicaState state() {
-        return ReplicaState.of(role(), assignment, log, leader, pendingFetches());
+        return ReplicaState.of(Roles.of(offline, leader, follower), assignment, log, leader, pendingFetches());
     }
 
     /** The producer state, ordered by last write. Apart from expiry it is a function of the log (guard G41). */
@@ -471,29 +481,11 @@ public final class PartitionReplica {
         PartitionAssignment known = assignment;
         out.emit(new Effect.RejectRequest(
                 replyToken,
-                rejection(),
+                Roles.rejection(offline, known),
                 false,
                 known == null ? -1 : known.leader(),
                 known == null ? -1 : known.leaderEpoch(),
                 log.logStartOffset(),
                 log.logEndOffset()));
-    }
-
-    private ReplicaError rejection() {
-        if (offline) {
-            return ReplicaError.LOG_OFFLINE;
-        }
-        boolean isLeaderless = assignment != null && assignment.leader() < 0;
-        return isLeaderless ? ReplicaError.LEADER_NOT_AVAILABLE : ReplicaError.NOT_LEADER_OR_FOLLOWER;
-    }
-
-    private ReplicaState.Role role() {
-        if (offline) {
-            return ReplicaState.Role.OFFLINE;
-        }
-        if (leader != null) {
-            return ReplicaState.Role.LEADER;
-        }
-        return follower != null ? ReplicaState.Role.FOLLOWER : ReplicaState.Role.LEADERLESS;
     }
 }

@@ -50,7 +50,7 @@ public record DataPath(
     }
 
     TopicAccess topics() {
-        return new TopicAccess(image, authorizer);
+        return new TopicAccess(image, authorizer, "", key -> directory.hasWithdrawnFrom(key));
     }
 
     /** Charges an open request to the lease; null on success. */

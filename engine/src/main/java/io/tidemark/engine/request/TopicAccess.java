@@ -18,6 +18,7 @@ import io.tidemark.wire.ReservedNames;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,13 +27,17 @@ public final class TopicAccess {
     private final Supplier<ClusterImage> image;
     private final Authorizer authorizer;
     private final String network;
+    private final Predicate<PartitionKey> withdrawn;
 
     /** Reads {@code image} again for every call. */
     public TopicAccess(Supplier<ClusterImage> image, Authorizer authorizer) {
-        this(image, authorizer, "");
+        this(image, authorizer, "", key -> false);
     }
 
-    private TopicAccess(Supplier<ClusterImage> image, Authorizer authorizer, String network) {
+    /** Its hints name no leader for the partitions that this broker has withdrawn from. */
+    TopicAccess(
+            Supplier<ClusterImage> image, Authorizer authorizer, String network, Predicate<PartitionKey> withdrawn) {
+        this.withdrawn = withdrawn;
         this.network = network;
         this.image = image;
         this.authorizer = authorizer;
@@ -130,14 +135,16 @@ public final class TopicAccess {
 
     /** The same, with hints that hold the addresses of the caller's listener, or none for a broker that lacks it. */
     public TopicAccess seenBy(RequestContext context) {
-        return context.network().equals(network) ? this : new TopicAccess(image, authorizer, context.network());
+        return context.network().equals(network)
+                ? this
+                : new TopicAccess(image, authorizer, context.network(), withdrawn);
     }
 
     /** The partition's leader according to this node's image. */
     public LeaderHint leaderOf(PartitionKey key) {
         ClusterImage current = image.get();
         PartitionImage partition = current.partition(key);
-        return partition == null
+        return partition == null || withdrawn.test(key)
                 ? LeaderHint.newBuilder().setLeaderId(PartitionImage.NO_LEADER).build()
                 : hint(current, partition.leader(), partition.leaderEpoch()).toBuilder()
                         .setTopicId(WireIds.toWire(key.topicId()))

@@ -142,6 +142,11 @@ public final class GroupHost implements ImageListener {
     private void tick() {
         refreshTopics();
         hosted.values().forEach(HostedGroups::tick);
+        hosted.forEach((key, groups) -> {
+            if (hasWithdrawnFrom(key)) {
+                groups.failWaiting();
+            }
+        });
         topic.tick(parts.clock().monotonicMs());
     }
 
@@ -168,7 +173,7 @@ public final class GroupHost implements ImageListener {
         PartitionKey key = partitionOf(request.groupId());
         submit(user, request, reply, counted -> {
             HostedGroups groups = key == null ? null : hosted.get(key);
-            if (groups == null) {
+            if (groups == null || hasWithdrawnFrom(key)) {
                 counted.accept(HostedGroups.notCoordinator());
             } else {
                 if (request instanceof GroupRequest.Describe || request instanceof GroupRequest.DeleteOffsets) {
@@ -262,6 +267,11 @@ public final class GroupHost implements ImageListener {
         return new PartitionKey(
                 offsets.topicId(),
                 OffsetsTopic.partitionOf(groupId, offsets.partitions().size()));
+    }
+
+    /** See {@link PartitionDirectory#hasWithdrawnFrom}; false without a partition. */
+    public boolean hasWithdrawnFrom(@Nullable PartitionKey key) {
+        return key != null && parts.directory().hasWithdrawnFrom(key);
     }
 
     /** Asks the controller to create the offsets topic. The client that needs it retries. */

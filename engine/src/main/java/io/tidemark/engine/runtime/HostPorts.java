@@ -5,6 +5,7 @@ import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.runtime.internal.replica.DamagedReplicas;
 import io.tidemark.engine.runtime.internal.replica.FailureReports;
 import io.tidemark.engine.runtime.internal.replica.HighWatermarkHints;
+import io.tidemark.engine.runtime.internal.replica.Isolation;
 import io.tidemark.engine.runtime.internal.replica.LogEndReports;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
@@ -27,6 +28,7 @@ import java.util.function.Supplier;
  * @param lease the broker's lease
  * @param image the broker's current image, which may be ahead of what a shard has applied
  * @param metrics the engine's metrics
+ * @param isolation decides which replicas refuse clients while the broker has no lease
  */
 record HostPorts(
         ReplicaFetchers fetchers,
@@ -39,7 +41,35 @@ record HostPorts(
         DamagedReplicas damaged,
         BrokerLease lease,
         Supplier<ClusterImage> image,
-        EngineMetrics metrics) {
+        EngineMetrics metrics,
+        Isolation isolation) {
+    /** For a broker that has not heard from a peer yet. */
+    HostPorts(
+            ReplicaFetchers fetchers,
+            IsrProposer isrProposer,
+            LogFlusher flusher,
+            HighWatermarkHints highWatermarks,
+            Executor reads,
+            LogEndReports logEnds,
+            FailureReports failures,
+            DamagedReplicas damaged,
+            BrokerLease lease,
+            Supplier<ClusterImage> image,
+            EngineMetrics metrics) {
+        this(
+                fetchers,
+                isrProposer,
+                flusher,
+                highWatermarks,
+                reads,
+                logEnds,
+                failures,
+                damaged,
+                lease,
+                image,
+                metrics,
+                new Isolation());
+    }
 
     /**
      * Whether the broker's lease covers a replica in that leader epoch. A lease vouches for the broker's image, and is

@@ -10,7 +10,9 @@ import io.tidemark.engine.replication.PartitionReplica;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.replication.ReplicationConfig;
 import io.tidemark.engine.runtime.internal.replica.RemovedReplicas;
+import io.tidemark.engine.runtime.internal.replica.Withdrawal;
 import io.tidemark.engine.runtime.internal.shard.KeyedTasks;
+import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
@@ -24,6 +26,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -232,6 +235,49 @@ public final class PartitionDirectory {
     /** Whether the broker has a lease that has not ended. */
     public boolean isLeaseValid() {
         return ports.lease().isValid(clock.monotonicMs());
+    }
+
+    /**
+     * Decides from which partitions a broker without a lease withdraws. Called on one thread, several times a second.
+     *
+     * @param hasExited whether a peer's process is known to have ended; it must not block
+     */
+    public void checkIsolation(int brokerId, Predicate<BrokerImage> hasExited) {
+        if (!ports.isolation().update(ports.image().get(), brokerId, isLeaseValid(), hasExited, clock.monotonicMs())) {
+            return;
+        }
+        Withdrawal now = ports.isolation().withdrawal();
+        if (now.isEmpty()) {
+            LOG.info("Broker {} serves the clients of all its partitions again", brokerId);
+        } else {
+            LOG.warn(
+                    "Broker {} has no lease and its peers are silent, so it sends away the clients of {} partitions that it"
+                            + " leads and {} that it follows; check the network between the nodes",
+                    brokerId,
+                    now.led().size(),
+                    now.followed().size());
+            shards.deliverToAll(PartitionHost::onWithdrawal);
+        }
+    }
+
+    /** Whether the broker sends the clients of any partition away, because it has no lease and its peers are silent. */
+    public boolean isCutOff() {
+        return !ports.isolation().withdrawal().isEmpty();
+    }
+
+    /** Whether the broker {@link #isCutOff} and no longer claims to lead any partition. */
+    public boolean hasWithdrawnFromAll() {
+        return ports.isolation().withdrawal().leadsNothing();
+    }
+
+    /** Whether the image names this broker as the partition's leader, but it no longer claims to be. */
+    public boolean hasWithdrawnFrom(PartitionKey key) {
+        return ports.isolation().withdrawal().led().containsKey(key);
+    }
+
+    /** The replica that has probably been elected, if this broker {@link #hasWithdrawnFrom} the partition. */
+    public int likelyLeader(PartitionKey key, int leaderInImage) {
+        return ports.isolation().withdrawal().led().getOrDefault(key, leaderInImage);
     }
 
     private void open(PartitionKey key, TopicImage topic) {

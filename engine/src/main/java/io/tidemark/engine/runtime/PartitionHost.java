@@ -122,8 +122,14 @@ public final class PartitionHost extends HostEffects {
 
     /** A consumer or follower asks to read. */
     public void fetch(ReadReply reply, LongFunction<FetchInput> input, long nowMs) {
-        if (isTaken(reply)) {
+        if (isOnline(reply)) {
             FetchInput fetch = input.apply(replies.open(reply));
+            if (fetch instanceof FetchInput.Follower follower) {
+                ports.isolation().onFetchFrom(follower.replica().brokerId(), nowMs);
+            } else if (!isTaken(reply)) {
+                replies.forget(reply);
+                return;
+            }
             if (fetch.deadlineMs() > nowMs) {
                 shard.tickAtEndOfWait(this, fetch.deadlineMs(), nowMs);
             }
@@ -171,6 +177,13 @@ public final class PartitionHost extends HostEffects {
         if (offlineReason == null) {
             queueLeaseChange(nowMs);
             work(nowMs);
+        }
+    }
+
+    /** Ends the requests that wait here, if the broker has withdrawn from the partition. */
+    void onWithdrawal(long nowMs) {
+        if (ports.isolation().withdrawal().covers(key)) {
+            accept((r, now, out) -> r.onWithdrawn(out), nowMs);
         }
     }
 
@@ -282,6 +295,9 @@ public final class PartitionHost extends HostEffects {
 
     /** Passes a leader's response to the replica, once its digests are stored. */
     void onFetchReply(FetchReply reply, long nowMs) {
+        if (reply.error() == null) {
+            ports.isolation().onServedBy(replica.leaderId(), nowMs);
+        }
         if (reply.digests().hasRemaining()) {
             log.addDigests(reply);
         } else {
@@ -361,7 +377,16 @@ public final class PartitionHost extends HostEffects {
         offlineReason = "closed";
     }
 
+    /** Rejects a client's request unless the replica serves clients. */
     private boolean isTaken(Reply reply) {
+        if (ports.isolation().withdrawal().covers(key)) {
+            reply.rejected(Rejection.withoutReplica(ReplicaError.NOT_LEADER_OR_FOLLOWER));
+            return false;
+        }
+        return isOnline(reply);
+    }
+
+    private boolean isOnline(Reply reply) {
         if (offlineReason != null) {
             reply.rejected(Rejection.withoutReplica(ReplicaError.LOG_OFFLINE));
             return false;

@@ -227,6 +227,11 @@ public final class TransactionHost implements ImageListener {
             usersWithoutRoom.clear();
         }
         hosted.values().forEach(HostedTransactions::tick);
+        hosted.forEach((key, coordinator) -> {
+            if (hasWithdrawnFrom(key)) {
+                coordinator.failWaiting();
+            }
+        });
         caller.tick(nowMs);
         if (TransactionTopic.of(followed) != null) {
             topic.tick(nowMs);
@@ -293,7 +298,12 @@ public final class TransactionHost implements ImageListener {
     }
 
     private @Nullable HostedTransactions hostedAt(@Nullable PartitionKey key) {
-        return key == null ? null : hosted.get(key);
+        return key == null || hasWithdrawnFrom(key) ? null : hosted.get(key);
+    }
+
+    /** See {@link PartitionDirectory#hasWithdrawnFrom}; false without a partition. */
+    public boolean hasWithdrawnFrom(@Nullable PartitionKey key) {
+        return key != null && parts.directory().hasWithdrawnFrom(key);
     }
 
     /** Reads the coordinator of an id, if that is here. */

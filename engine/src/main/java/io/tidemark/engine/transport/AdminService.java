@@ -3,6 +3,7 @@ package io.tidemark.engine.transport;
 
 import io.grpc.stub.StreamObserver;
 import io.tidemark.engine.request.admin.AdminRequests;
+import io.tidemark.engine.runtime.PartitionDirectory;
 import io.tidemark.v1.AdminServiceGrpc;
 import io.tidemark.v1.AlterBalancerRequest;
 import io.tidemark.v1.AlterBalancerResponse;
@@ -42,14 +43,23 @@ import io.tidemark.v1.UndeleteTopicRequest;
 import io.tidemark.v1.UndeleteTopicResponse;
 import io.tidemark.v1.UnregisterBrokerRequest;
 import io.tidemark.v1.UnregisterBrokerResponse;
+import java.util.function.UnaryOperator;
 
 /** The gRPC adapter of {@link AdminRequests}. */
 public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     private final AdminRequests requests;
+    private final UnaryOperator<DescribeTopicsResponse> described;
 
     /** Serves the given operations. */
     public AdminService(AdminRequests requests) {
         this.requests = requests;
+        this.described = UnaryOperator.identity();
+    }
+
+    /** The same for a broker that names no leader for the partitions that it has withdrawn from. */
+    public AdminService(AdminRequests requests, PartitionDirectory directory) {
+        this.requests = requests;
+        this.described = topics -> WithdrawnLeaders.hide(topics, directory);
     }
 
     /**
@@ -79,7 +89,10 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
 
     @Override
     public void describeTopics(DescribeTopicsRequest request, StreamObserver<DescribeTopicsResponse> observer) {
-        UnaryCalls.now(request, observer, requests.topics()::describeTopics);
+        UnaryCalls.now(
+                request,
+                observer,
+                (context, asked) -> described.apply(requests.topics().describeTopics(context, asked)));
     }
 
     @Override

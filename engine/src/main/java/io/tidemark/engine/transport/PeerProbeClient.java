@@ -31,6 +31,7 @@ public final class PeerProbeClient implements PeerProbe, AutoCloseable {
 
     private final long timeoutMs;
     private final NodeDialer dialer;
+    private final PeerExits exits = new PeerExits();
 
     @SuppressWarnings("deprecation") // The replacement does not exist in Netty 4.1, which the testkit supports.
     private final EventLoopGroup loop = new NioEventLoopGroup(1, new DefaultThreadFactory("tidemark-peer-probe", true));
@@ -60,12 +61,21 @@ public final class PeerProbeClient implements PeerProbe, AutoCloseable {
                 : CompletableFuture.completedFuture(peer).thenComposeAsync(this::send, loop);
     }
 
+    /** Probes the peer too, because the health checks cover only a few. */
+    @Override
+    public boolean hasExited(BrokerImage peer) {
+        if (exits.takeTurn(peer.brokerId(), System.nanoTime())) {
+            var unused = probe(peer);
+        }
+        return exits.hasExited(peer.brokerId());
+    }
+
     private CompletableFuture<Boolean> send(BrokerImage peer) {
         ManagedChannel channel = channelTo(peer);
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         HealthGrpc.newStub(channel)
                 .withDeadlineAfter(timeoutMsOn(channel), TimeUnit.MILLISECONDS)
-                .check(HealthCheckRequest.getDefaultInstance(), new Response(channel, result));
+                .check(HealthCheckRequest.getDefaultInstance(), new Response(channel, result, peer.brokerId(), exits));
         return result;
     }
 
@@ -111,10 +121,11 @@ public final class PeerProbeClient implements PeerProbe, AutoCloseable {
         }
     }
 
-    private record Response(ManagedChannel channel, CompletableFuture<Boolean> result)
+    private record Response(ManagedChannel channel, CompletableFuture<Boolean> result, int brokerId, PeerExits exits)
             implements StreamObserver<HealthCheckResponse> {
         @Override
         public void onNext(HealthCheckResponse response) {
+            exits.onResponse(brokerId);
             result.complete(true);
         }
 
@@ -122,7 +133,10 @@ public final class PeerProbeClient implements PeerProbe, AutoCloseable {
         public void onError(Throwable failure) {
             // A peer that sheds load has responded.
             boolean responded = Status.fromThrowable(failure).getCode() == Status.Code.RESOURCE_EXHAUSTED;
-            if (!responded) {
+            if (responded) {
+                exits.onResponse(brokerId);
+            } else {
+                exits.onFailure(brokerId, Status.fromThrowable(failure));
                 // The next probe connects again at once: this connection may be dead without ever being reset.
                 channel.shutdownNow();
             }

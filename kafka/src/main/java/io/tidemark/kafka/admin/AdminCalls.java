@@ -11,6 +11,7 @@ import io.tidemark.engine.runtime.NamedThreads;
 import io.tidemark.kafka.api.Entries;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.PartitionKey;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -54,6 +55,10 @@ final class AdminCalls {
 
     AdminRequests requests() {
         return requests;
+    }
+
+    boolean hasWithdrawnFrom(PartitionKey key) {
+        return path.directory().hasWithdrawnFrom(key);
     }
 
     ClusterImage image() {

@@ -10,6 +10,7 @@ import io.tidemark.kafka.api.KafkaIds;
 import io.tidemark.metadata.control.TopicName;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import java.util.List;
 import java.util.NavigableSet;
@@ -78,9 +79,11 @@ final class TopicPartitionsApi {
             int next = name.equals(cursor.topicName()) ? cursor.partitionIndex() : 0;
             DescribeTopicPartitionsResponseTopic described = topic(call, topic);
             for (; next < topic.partitions().size() && room > 0; next++, room--) {
-                described
-                        .partitions()
-                        .add(partition(topic.partitions().get(next), live).setPartitionIndex(next));
+                var partition = partition(topic.partitions().get(next), live).setPartitionIndex(next);
+                if (calls.hasWithdrawnFrom(new PartitionKey(topic.topicId(), next))) {
+                    partition.setLeaderId(PartitionImage.NO_LEADER);
+                }
+                described.partitions().add(partition);
             }
             response.topics().add(described);
             if (next < topic.partitions().size()) {

@@ -38,6 +38,11 @@ public final class KafkaEndpoints {
         return new KafkaEndpoints(selfId, self, call.listener());
     }
 
+    /** The same without this broker, so that clients stop asking it. */
+    public KafkaEndpoints withoutSelf() {
+        return new KafkaEndpoints(selfId, Map.of(), listener);
+    }
+
     /** The broker, fenced or not; null if it is not registered or has no address for this listener. */
     public @Nullable Node node(ClusterImage image, int brokerId) {
         BrokerImage broker = image.brokers().get(brokerId);

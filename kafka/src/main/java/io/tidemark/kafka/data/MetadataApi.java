@@ -6,6 +6,7 @@ import io.tidemark.engine.broker.KafkaSettings;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.TopicAccess;
+import io.tidemark.engine.runtime.PartitionDirectory;
 import io.tidemark.kafka.api.AuthorizedOperations;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.kafka.api.KafkaEndpoints;
@@ -13,6 +14,7 @@ import io.tidemark.kafka.api.KafkaIds;
 import io.tidemark.metadata.control.TopicName;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import java.util.Collection;
 import java.util.HashSet;
@@ -36,6 +38,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class MetadataApi {
 
     private final Supplier<ClusterImage> images;
+    private final PartitionDirectory directory;
     private final Authorizer authorizer;
     private final KafkaEndpoints endpoints;
     private final AutoCreation autoCreation;
@@ -43,6 +46,7 @@ final class MetadataApi {
     MetadataApi(BrokerContext broker, KafkaSettings settings, KafkaEndpoints endpoints) {
         this.images = broker.dataPath().image();
         this.authorizer = broker.dataPath().authorizer();
+        this.directory = broker.dataPath().directory();
         this.endpoints = endpoints;
         this.autoCreation = new AutoCreation(
                 broker.admin(), settings.autoCreateTopics(), KafkaSettings.defaultReplicationFactor(broker.config()));
@@ -76,7 +80,9 @@ final class MetadataApi {
         }
 
         MetadataResponseData build() {
-            for (Node node : endpoints.of(call).live(image)) {
+            KafkaEndpoints offered =
+                    directory.hasWithdrawnFromAll() ? endpoints.of(call).withoutSelf() : endpoints.of(call);
+            for (Node node : offered.live(image)) {
                 live.add(node.id());
                 response.brokers()
                         .add(new MetadataResponseBroker()
@@ -89,8 +95,7 @@ final class MetadataApi {
             if (request.includeClusterAuthorizedOperations()) {
                 response.setClusterAuthorizedOperations(operations(Permission.Resource.CLUSTER, Authorizer.CLUSTER));
             }
-            return response.setClusterId(image.clusterId())
-                    .setControllerId(endpoints.of(call).controllerId(image));
+            return response.setClusterId(image.clusterId()).setControllerId(offered.controllerId(image));
         }
 
         /** The distinct topics to describe. Unknown ids go straight into the response. */
@@ -148,10 +153,11 @@ final class MetadataApi {
                 return described.setErrorCode(absence(name).code());
             }
             for (PartitionImage partition : topic.partitions()) {
-                described
-                        .partitions()
-                        .add(partition(partition)
-                                .setPartitionIndex(described.partitions().size()));
+                PartitionKey key =
+                        new PartitionKey(topic.topicId(), described.partitions().size());
+                // A client that is given no leader waits and may ask this broker again. A wrong one redirects it.
+                int leader = directory.likelyLeader(key, partition.leader());
+                described.partitions().add(partition(partition, leader).setPartitionIndex(key.partition()));
             }
             return described.setTopicId(KafkaIds.toKafka(topic.topicId()));
         }
@@ -163,11 +169,11 @@ final class MetadataApi {
             return TopicName.problem(name) == null ? Errors.UNKNOWN_TOPIC_OR_PARTITION : Errors.INVALID_TOPIC_EXCEPTION;
         }
 
-        private MetadataResponsePartition partition(PartitionImage partition) {
-            boolean reachable = live.contains(partition.leader());
+        private MetadataResponsePartition partition(PartitionImage partition, int leader) {
+            boolean reachable = live.contains(leader);
             return new MetadataResponsePartition()
                     .setErrorCode((reachable ? Errors.NONE : Errors.LEADER_NOT_AVAILABLE).code())
-                    .setLeaderId(reachable ? partition.leader() : PartitionImage.NO_LEADER)
+                    .setLeaderId(reachable ? leader : PartitionImage.NO_LEADER)
                     .setLeaderEpoch(partition.leaderEpoch())
                     .setReplicaNodes(partition.replicas())
                     .setIsrNodes(partition.isr())

@@ -404,7 +404,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
                 responses.sentBytes(),
                 memory.fetch().isExhausted() ? CONTENDED_CHECKS : PATIENT_CHECKS)) {
             fail(new BadConnectionException("it has stopped reading its responses"));
-        } else if (idleChecks > IDLE_CHECKS
+        } else if (idleChecks > (states.containsKey(Dismissal.class) ? 0 : IDLE_CHECKS)
                 || (login != null && login.hasEnded() && (responses.isEmpty() || responses.isFetching()))) {
             channel.close();
         }

@@ -76,6 +76,7 @@ public final class KafkaListener implements KafkaProtocol {
         if (broker.loops().logins() != null) {
             apis.addAll(KafkaLogin.apis());
         }
+        apis.replaceAll(api -> Dismissal.around(api, broker.dataPath().directory()));
         return apis;
     }
 }

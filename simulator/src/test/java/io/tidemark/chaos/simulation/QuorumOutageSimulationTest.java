@@ -3,6 +3,7 @@ package io.tidemark.chaos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.chaos.simulation.cluster.SimBroker;
 import io.tidemark.chaos.simulation.invariants.LeaselessAcks;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -15,6 +16,7 @@ class QuorumOutageSimulationTest {
         // The brokers have no lease for more than a third of the time in which the producers write.
         long succeeded = reached.getOrDefault("produce answered ERROR_CODE_UNSPECIFIED", 0L);
         assertThat(reached.get(LeaselessAcks.QUORUM_DOWN)).isGreaterThan(succeeded / 4);
+        assertThat(reached).doesNotContainKey(SimBroker.WITHDRAWN);
     }
 
     @Test

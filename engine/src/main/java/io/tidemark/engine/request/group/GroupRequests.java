@@ -106,7 +106,12 @@ public final class GroupRequests {
         LeaderHint coordinator = coordinatorOf(context, request.getGroupId());
         FindCoordinatorResponse.Builder response =
                 FindCoordinatorResponse.newBuilder().setCoordinator(coordinator);
-        if (coordinator.getLeaderId() < 0) {
+        if (host.hasWithdrawnFrom(host.partitionOf(request.getGroupId()))) {
+            // With this error, a client asks another node.
+            response.setError(ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE)
+                    .setErrorMessage(
+                            "this broker is cut off from the cluster and does not know the coordinator; ask another");
+        } else if (coordinator.getLeaderId() < 0) {
             host.createTopic();
             response.setError(ErrorCode.ERROR_CODE_COORDINATOR_NOT_AVAILABLE)
                     .setErrorMessage("the group has no coordinator yet; retry");
@@ -278,7 +283,7 @@ public final class GroupRequests {
 
     private LeaderHint coordinatorOf(RequestContext context, String groupId) {
         PartitionKey key = host.partitionOf(groupId);
-        return key == null
+        return key == null || host.hasWithdrawnFrom(key)
                 ? LeaderHint.newBuilder().setLeaderId(-1).build()
                 : topics.seenBy(context).leaderOf(key);
     }

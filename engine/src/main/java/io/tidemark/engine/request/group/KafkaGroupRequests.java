@@ -72,7 +72,7 @@ public final class KafkaGroupRequests {
         if (partition == null) {
             host.createTopic();
         }
-        return partition == null ? -1 : partition.leader();
+        return partition == null || host.hasWithdrawnFrom(key) ? -1 : partition.leader();
     }
 
     /** Passes a request to the group's coordinator. The reply arrives on the group thread. */

@@ -103,6 +103,11 @@ public final class TransactionRequests {
         TransactionResult refusal = host.unsupported();
         if (refusal != null) {
             response.setError(refusal.getError()).setErrorMessage(refusal.getErrorMessage());
+        } else if (host.hasWithdrawnFrom(TransactionTopic.partitionOf(image.get(), request.getTransactionalId()))) {
+            // With this error, a client asks another node.
+            response.setError(ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE)
+                    .setErrorMessage(
+                            "this broker is cut off from the cluster and does not know the coordinator; ask another");
         } else if (coordinator.getLeaderId() < 0) {
             host.createTopic();
             response.setError(ERROR_CODE_COORDINATOR_NOT_AVAILABLE)
@@ -305,7 +310,7 @@ public final class TransactionRequests {
 
     private LeaderHint coordinatorOf(RequestContext context, String transactionalId) {
         PartitionKey key = TransactionTopic.partitionOf(image.get(), transactionalId);
-        return key == null
+        return key == null || host.hasWithdrawnFrom(key)
                 ? LeaderHint.newBuilder().setLeaderId(-1).build()
                 : topics.seenBy(context).leaderOf(key);
     }

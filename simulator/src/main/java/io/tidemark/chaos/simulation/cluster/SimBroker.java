@@ -47,6 +47,11 @@ import org.jspecify.annotations.Nullable;
 
 /** One incarnation of a broker process: the production engine and lifecycle over simulated ports. */
 public final class SimBroker extends SimProcess {
+    /** Counts the ticks at which a leader has withdrawn from a partition, and no write waits there. */
+    public static final String WITHDRAWN = "a leader has sent its clients away";
+
+    private static final String WITHDRAWING = "a leader has withdrawn, and writes still wait";
+
     static final int FETCH_BYTES = 4_096;
     private static final long ROUND_MICROS = 1_500;
     private static final long TICK_MICROS = 50_000;
@@ -166,8 +171,17 @@ public final class SimBroker extends SimProcess {
         world().after(TICK_MICROS, this, World.TICK, () -> {
             planRound(0);
             reportDisk();
+            noteWithdrawal();
             tick();
         });
+    }
+
+    private void noteWithdrawal() {
+        for (PartitionHost host : engine.directory().isCutOff() ? hosts() : List.<PartitionHost>of()) {
+            if (engine.directory().hasWithdrawnFrom(host.key())) {
+                world().reached(host.state().pendingProduces() == 0 ? WITHDRAWN : WITHDRAWING);
+            }
+        }
     }
 
     /** The simulated disk has no size, so it always has room. */

@@ -159,6 +159,11 @@ public final class HostedGroups extends HostedCoordinator<GroupRecord, Groups> {
             }
         });
         // The failed input and the discarded effects leave requests that the coordinator no longer knows.
+        failWaiting();
+    }
+
+    /** Sends the callers of all waiting requests to look for the coordinator. Their outcome is unknown. */
+    public void failWaiting() {
         List.copyOf(replies.keySet()).forEach(token -> answer(new GroupEffect.Answer(token, notCoordinator())));
     }
 

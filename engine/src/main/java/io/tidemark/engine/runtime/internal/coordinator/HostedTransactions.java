@@ -115,6 +115,11 @@ public final class HostedTransactions extends HostedCoordinator<StateRecord, Tra
     void onResigned() {
         generation++;
         coordinator.onResigned(effects::add);
+        failWaiting();
+    }
+
+    /** Sends the callers of all waiting requests to look for the coordinator. Their outcome is unknown. */
+    public void failWaiting() {
         List.copyOf(replies.keySet()).forEach(token -> answer(token, Results.NOT_COORDINATOR));
     }
 

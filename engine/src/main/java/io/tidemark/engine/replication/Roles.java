@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.replication;
+
+import org.jspecify.annotations.Nullable;
+
+/** What follows from the role that a {@link PartitionReplica} has, or lacks. */
+final class Roles {
+    private Roles() {}
+
+    static ReplicaState.Role of(
+            boolean offline, @Nullable PartitionLeader leader, @Nullable PartitionFollower follower) {
+        if (offline) {
+            return ReplicaState.Role.OFFLINE;
+        }
+        if (leader != null) {
+            return ReplicaState.Role.LEADER;
+        }
+        return follower != null ? ReplicaState.Role.FOLLOWER : ReplicaState.Role.LEADERLESS;
+    }
+
+    /** The error for a request that the replica's role does not serve. */
+    static ReplicaError rejection(boolean offline, @Nullable PartitionAssignment assignment) {
+        if (offline) {
+            return ReplicaError.LOG_OFFLINE;
+        }
+        boolean isLeaderless = assignment != null && assignment.leader() < 0;
+        return isLeaderless ? ReplicaError.LEADER_NOT_AVAILABLE : ReplicaError.NOT_LEADER_OR_FOLLOWER;
+    }
+
+    /** Resigning only fails the waiting requests, so the role can continue afterwards. */
+    static void failWaiting(@Nullable PartitionLeader leader, @Nullable PartitionFollower follower, Effects out) {
+        if (leader != null) {
+            leader.resign(ReplicaError.NOT_LEADER_OR_FOLLOWER, out);
+        } else if (follower != null) {
+            follower.resign(ReplicaError.NOT_LEADER_OR_FOLLOWER, out);
+        }
+    }
+}

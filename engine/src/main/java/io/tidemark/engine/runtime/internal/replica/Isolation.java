@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.runtime.internal.replica;
+
+import io.tidemark.metadata.image.BrokerImage;
+import io.tidemark.metadata.image.ClusterImage;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks when a broker last replicated with each peer, and derives its {@link Withdrawal} while it has no lease. It reads no clock.
+ * One thread calls {@link #update}; any thread may call the other methods.
+ */
+public final class Isolation {
+    /** Twice the time for which an idle follower's fetch is parked. */
+    static final long SILENCE_MS = 4_000;
+
+    /** Lets a process that was paused read the fetches that have arrived meanwhile. */
+    static final long ALONE_GRACE_MS = 1_500;
+
+    /** A broker that still hears a peer may just be waiting for a new controller, which then fences the silent one. */
+    static final long GRACE_MS = 4_500;
+
+    private static final long LEASED = Long.MAX_VALUE;
+
+    // One entry per broker id.
+    private final Map<Integer, Long> fetchedMs = new ConcurrentHashMap<>();
+    private final Map<Integer, Long> servedMs = new ConcurrentHashMap<>();
+
+    private long leaseLostMs = LEASED;
+    private long decidedIndex;
+    private Withdrawal.@Nullable Silence decidedSilence;
+    private volatile Withdrawal withdrawal = Withdrawal.NONE;
+
+    /** A follower has sent a fetch. */
+    public void onFetchFrom(int follower, long nowMs) {
+        fetchedMs.put(follower, nowMs);
+    }
+
+    /** A leader has served a fetch. */
+    public void onServedBy(int leader, long nowMs) {
+        servedMs.put(leader, nowMs);
+    }
+
+    public Withdrawal withdrawal() {
+        return withdrawal;
+    }
+
+    /**
+     * Decides again, and returns whether the withdrawal has changed.
+     *
+     * @param hasExited whether a peer's process is known to have ended, so that it cannot have been elected
+     */
+    public boolean update(
+            ClusterImage image, int brokerId, boolean hasLease, Predicate<BrokerImage> hasExited, long nowMs) {
+        leaseLostMs = hasLease ? LEASED : Math.min(leaseLostMs, nowMs);
+        Withdrawal.Silence silence = hasLease ? null : silence(image, brokerId, hasExited, nowMs);
+        if (silence != null && silence.equals(decidedSilence) && image.index() == decidedIndex) {
+            return false;
+        }
+        decidedSilence = silence;
+        decidedIndex = image.index();
+        Withdrawal before = withdrawal;
+        withdrawal = silence == null ? Withdrawal.NONE : Withdrawal.of(image, brokerId, silence);
+        return !withdrawal.equals(before);
+    }
+
+    /** Null during the grace period. */
+    private Withdrawal.@Nullable Silence silence(
+            ClusterImage image, int brokerId, Predicate<BrokerImage> hasExited, long nowMs) {
+        Set<Integer> followers = new TreeSet<>();
+        Set<Integer> leaders = new TreeSet<>();
+        boolean hearsAny = false;
+        for (BrokerImage peer : image.brokers().values()) {
+            if (peer.brokerId() == brokerId || peer.fenced()) {
+                continue;
+            }
+            boolean fetches = isRecent(fetchedMs.get(peer.brokerId()), nowMs);
+            boolean serves = isRecent(servedMs.get(peer.brokerId()), nowMs);
+            hearsAny |= fetches || serves;
+            if ((fetches && serves) || hasExited.test(peer)) {
+                continue;
+            }
+            if (!fetches) {
+                followers.add(peer.brokerId());
+            }
+            if (!serves) {
+                leaders.add(peer.brokerId());
+            }
+        }
+        return nowMs - leaseLostMs < (hearsAny ? GRACE_MS : ALONE_GRACE_MS)
+                ? null
+                : new Withdrawal.Silence(followers, leaders);
+    }
+
+    private static boolean isRecent(@Nullable Long timeMs, long nowMs) {
+        return timeMs != null && nowMs - timeMs < SILENCE_MS;
+    }
+}
