@@ -42,6 +42,7 @@ public final class Diagnostics {
         DescribeClusterResponse cluster = admin.describeCluster();
         List<Finding> findings =
                 new ArrayList<>(ClusterHealth.problems(quorum, cluster, describe(quorum, cluster, List.of())));
+        findings.addAll(quorum.cutOff(cluster, admin::lacksController));
         findings.addAll(quorum.nonVoters(cluster, this::hasQuorumRole));
         return findings;
     }
@@ -83,6 +84,7 @@ public final class Diagnostics {
         List<Finding> findings = new ArrayList<>(QuorumCheckup.run(
                 quorum.voters().size(), quorum.voters().size() - quorum.live().size()));
         findings.addAll(ClusterHealth.problems(quorum, cluster, List.of()));
+        findings.addAll(quorum.cutOff(cluster, admin::lacksController));
         findings.addAll(quorum.nonVoters(cluster, this::hasQuorumRole));
         findings.addAll(BrokerCheckup.run(admin, cluster, topics));
         Map<Integer, String> racks = racks(cluster);

@@ -104,7 +104,9 @@ public enum FindingCode {
     /** A transaction has been unfinished for more than ten minutes. */
     TRANSACTION_OPEN_LONG(Severity.WARNING),
     /** The topic that stores the outcomes of transactions is less durable than a user topic. */
-    TRANSACTION_STATE_LESS_DURABLE(Severity.WARNING);
+    TRANSACTION_STATE_LESS_DURABLE(Severity.WARNING),
+    /** A node responds but knows no controller, while the other nodes have one. */
+    NODE_CUT_OFF(Severity.WARNING);
 
     private final Severity severity;
 

@@ -10,7 +10,9 @@ import io.tidemark.v1.DescribeQuorumResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.QuorumVoter;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -71,6 +73,32 @@ record QuorumHealth(boolean hasLeader, List<QuorumVoter> voters, Set<Integer> li
                 "has the quorum role but is not a voter",
                 "run 'tidemark quorum add " + NodeAddress.of(broker.getEndpoint())
                         + "', or restart the node with process.roles=broker");
+    }
+
+    /** The fenced brokers and lagging dedicated voters that run but cannot reach a working quorum. */
+    List<Finding> cutOff(DescribeClusterResponse cluster, Predicate<NodeAddress> lacksController) {
+        if (isDown()) {
+            return List.of();
+        }
+        Map<Resource, NodeAddress> suspects = new LinkedHashMap<>();
+        cluster.getBrokersList().stream()
+                .filter(broker -> broker.getFenced() && broker.getEndpoint().getPort() > 0)
+                .forEach(broker ->
+                        suspects.put(Resource.broker(broker.getBrokerId()), NodeAddress.of(broker.getEndpoint())));
+        voters.stream()
+                .filter(voter -> !live.contains(voter.getNodeId()))
+                .filter(voter -> cluster.getBrokersList().stream()
+                        .noneMatch(broker -> broker.getBrokerId() == voter.getNodeId()))
+                .forEach(voter ->
+                        suspects.put(Resource.voter(voter.getNodeId()), NodeAddress.parse(voter.getAddress())));
+        return Probes.matching(suspects.entrySet(), node -> lacksController.test(node.getValue())).stream()
+                .map(node -> new Finding(
+                        FindingCode.NODE_CUT_OFF,
+                        node.getKey(),
+                        "is cut off: it responds at " + node.getValue()
+                                + " but cannot reach the quorum, which has a leader",
+                        "check the network between this node and the others; do not restart the others"))
+                .toList();
     }
 
     int majority() {

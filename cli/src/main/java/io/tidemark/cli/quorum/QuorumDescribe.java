@@ -6,6 +6,7 @@ import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.v1.DescribeQuorumResponse;
 import java.util.List;
 import java.util.Map;
@@ -32,11 +33,14 @@ final class QuorumDescribe implements Callable<Integer> {
     @Override
     public Integer call() {
         DescribeQuorumResponse quorum;
+        List<String> cutOff;
         try (Admin admin = session.clients().admin(cluster.clientConfig(Map.of()))) {
             quorum = admin.describeQuorum();
+            cutOff = cutOffVoters(admin, quorum);
         }
         int leader = quorum.getController().getNodeId();
         if (output.isJson()) {
+            cutOff.forEach(session.terminal()::warn);
             session.terminal()
                     .json(new Report(
                             quorum.getClusterId(),
@@ -51,8 +55,19 @@ final class QuorumDescribe implements Callable<Integer> {
                             + "  Applied index: " + quorum.getAppliedIndex() + "  Feature level: "
                             + quorum.getFeatureLevel());
             quorum.getVotersList().forEach(voter -> session.terminal().line(QuorumText.line(voter)));
+            cutOff.forEach(session.terminal()::line);
         }
         return leader < 0 ? ExitCode.UNHEALTHY : ExitCode.OK;
+    }
+
+    private static List<String> cutOffVoters(Admin admin, DescribeQuorumResponse quorum) {
+        int leader = quorum.getController().getNodeId();
+        return quorum.getVotersList().stream()
+                .filter(voter -> leader >= 0 && voter.getNodeId() != leader)
+                .filter(voter -> admin.lacksController(NodeAddress.parse(voter.getAddress())))
+                .map(voter -> "Node " + voter.getNodeId() + " is cut off: it responds at " + voter.getAddress()
+                        + " but knows no leader; check the network between it and the others")
+                .toList();
     }
 
     record Report(

@@ -126,6 +126,11 @@ public interface Admin extends AutoCloseable {
         return false;
     }
 
+    /** Whether this node responds and knows no active controller. While other nodes know one, it is cut off from them. */
+    default boolean lacksController(NodeAddress node) {
+        return false;
+    }
+
     /** Sets configs of a topic; the empty name is the cluster-wide default. */
     void alterConfigs(String topic, Map<String, String> set, List<String> remove);
 
@@ -215,7 +220,10 @@ public interface Admin extends AutoCloseable {
         throw new UnsupportedOperationException("this Admin implementation does not manage transactions");
     }
 
-    /** The metadata quorum as one of its nodes sees it. */
+    /**
+     * The metadata quorum as one of its nodes sees it. If that node knows no leader, the others are asked, and later calls go
+     * to one that does.
+     */
     DescribeQuorumResponse describeQuorum();
 
     /**

@@ -151,6 +151,11 @@ final class GrpcAdmin implements Admin {
     }
 
     @Override
+    public boolean lacksController(NodeAddress node) {
+        return nodes.lacksController(node);
+    }
+
+    @Override
     public boolean hasQuorumRole(NodeAddress node) {
         return nodes.hasQuorumRole(node);
     }
@@ -324,12 +329,7 @@ final class GrpcAdmin implements Admin {
     }
 
     private DescribeQuorumResponse describeQuorum(DescribeQuorumRequest request) {
-        return ask(
-                        "describe the quorum",
-                        ControllerServiceGrpc.getDescribeQuorumMethod(),
-                        request,
-                        answer -> ErrorCode.ERROR_CODE_UNSPECIFIED)
-                .value();
+        return new QuorumSurvey(calls, metadata, connections, timeoutMs).describe(request);
     }
 
     @Override

@@ -11,6 +11,8 @@ import io.tidemark.client.metadata.Pause;
 import io.tidemark.v1.AdminServiceGrpc;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.ControllerServiceGrpc;
+import io.tidemark.v1.DescribeClusterRequest;
+import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeNodeSecurityRequest;
 import io.tidemark.v1.DescribeNodeSecurityResponse;
 import io.tidemark.v1.DescribeQuorumRequest;
@@ -58,6 +60,24 @@ final class NodeCalls {
     boolean hasQuorumRole(NodeAddress node) {
         return askIfServed("probe " + node, node, ControllerServiceGrpc.getDescribeQuorumMethod(), OWN_VIEW)
                 .isPresent();
+    }
+
+    boolean lacksController(NodeAddress node) {
+        String what = "probe " + node;
+        try {
+            return askIfServed(
+                            what,
+                            node,
+                            AdminServiceGrpc.getDescribeClusterMethod(),
+                            DescribeClusterRequest.getDefaultInstance())
+                    .map(DescribeClusterResponse::getControllerId)
+                    .or(() -> askIfServed(what, node, ControllerServiceGrpc.getDescribeQuorumMethod(), OWN_VIEW)
+                            .map(quorum -> quorum.getController().getNodeId()))
+                    .filter(controllerId -> controllerId < 0)
+                    .isPresent();
+        } catch (TidemarkException silent) {
+            return false;
+        }
     }
 
     private <Q, R> Optional<R> askIfServed(String what, NodeAddress node, MethodDescriptor<Q, R> method, Q request) {

@@ -20,6 +20,7 @@ public final class AnyNodeCalls {
     private final ClusterMetadata metadata;
     private final Connections connections;
     private volatile @Nullable NodeAddress lastGood;
+    private volatile @Nullable NodeAddress preferred;
 
     /** Calls to the nodes that {@code metadata} knows. */
     public AnyNodeCalls(ClusterMetadata metadata, Connections connections) {
@@ -100,10 +101,16 @@ public final class AnyNodeCalls {
         }
     }
 
+    /** Asks this node first from now on, even if it is not among the known ones. */
+    public void prefer(NodeAddress node) {
+        preferred = node;
+        lastGood = node;
+    }
+
     private List<NodeAddress> nodesLastGoodFirst() {
         List<NodeAddress> nodes = metadata.nodes();
         NodeAddress best = lastGood;
-        if (best != null && nodes.remove(best)) {
+        if (best != null && (nodes.remove(best) || best.equals(preferred))) {
             nodes.add(0, best);
         }
         return nodes;

@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.ratis;
 
+import java.io.IOException;
 import java.lang.reflect.Field;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpcWithProxy;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.util.PeerProxyMap;
 
 /**
@@ -36,6 +40,22 @@ final class PeerConnections {
             throw new LinkageError("this version of Apache Ratis is not supported", e);
         }
         proxies.resetProxy(peer.getId());
+    }
+
+    /** Drops the connections to a peer at once, so that Ratis makes new ones. Its own close would wait seconds for each. */
+    static void reconnect(RaftServer server, RaftPeerId peer) throws IOException {
+        PeerProxyMap<?> proxies = ((RaftServerRpcWithProxy<?, ?>) server.getServerRpc()).getProxies();
+        Object client = proxies.getProxy(peer);
+        try {
+            for (String name : List.of("channel", "hbChannel")) {
+                if (field(client.getClass(), name).get(client) instanceof ManagedChannel channel) {
+                    channel.shutdownNow();
+                }
+            }
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("this version of Apache Ratis is not supported", e);
+        }
+        proxies.resetProxy(peer);
     }
 
     private static Field field(Class<?> type, String name) throws NoSuchFieldException {

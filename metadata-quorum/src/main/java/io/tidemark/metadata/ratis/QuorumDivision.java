@@ -48,6 +48,7 @@ final class QuorumDivision {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumDivision.class);
 
     private static final long STEP_DOWN_MS = 1000;
+    private static final long SILENCE_MS = 3000;
 
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callIds = new AtomicLong();
@@ -66,6 +67,29 @@ final class QuorumDivision {
         if (server != null) {
             PeerConnections.route(server, QuorumIdentity.peer(voter));
         }
+    }
+
+    /** Replaces the connections to a voter. */
+    void reconnect(int nodeId) {
+        try {
+            for (RaftPeer peer : division().getGroup().getPeers()) {
+                if (QuorumIdentity.nodeId(peer.getId()) == nodeId) {
+                    PeerConnections.reconnect(server(), peer.getId());
+                }
+            }
+        } catch (IOException | IllegalStateException e) {
+            LOG.debug("Failed to reconnect to voter {}", nodeId, e);
+        }
+    }
+
+    /** Whether this node should be hearing from a voter and is not: as its leader, or because it knows no leader. */
+    boolean isSilent(int nodeId) {
+        return leader() == null
+                || followers().stream()
+                        .anyMatch(follower -> follower.getLastRpcElapsedTimeMs() > SILENCE_MS
+                                && QuorumIdentity.nodeId(RaftPeerId.valueOf(
+                                                follower.getId().getId()))
+                                        == nodeId);
     }
 
     /** The last log index that each voter has on disk, as far as this leader knows. */

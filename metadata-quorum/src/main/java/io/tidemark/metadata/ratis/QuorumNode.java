@@ -44,6 +44,7 @@ public final class QuorumNode implements AutoCloseable {
     private final QuorumOriginFile founders;
     private final QuorumReserve reserve;
     private final LeaderWatch leaderWatch;
+    private final PathWatch pathWatch;
     private final VoterReentry reentry;
     private final VoterDiscovery discovery;
     private final ControllerService service;
@@ -58,6 +59,7 @@ public final class QuorumNode implements AutoCloseable {
         this.discovery = new VoterDiscovery(config, division, this::view);
         this.controller = new ControllerLoop(config, division, feed, this::view, discovery);
         this.leaderWatch = new LeaderWatch(division, config.directory().nodeId(), this::raftEndpoints);
+        this.pathWatch = new PathWatch(this::otherVoters, division::isSilent, PathWatch::responds, division::reconnect);
         this.founders = new QuorumOriginFile(config.directory());
         this.reserve = new QuorumReserve(
                 config.directory().path(),
@@ -85,6 +87,7 @@ public final class QuorumNode implements AutoCloseable {
             node.reserve.take();
             node.controller.every(SPACE_LOOK_MS, node.reserve::check);
             node.leaderWatch.start();
+            node.pathWatch.start();
             node.begin(events);
             return node;
         } catch (IOException | RuntimeException e) {
@@ -233,6 +236,7 @@ public final class QuorumNode implements AutoCloseable {
         }
         discovery.close();
         leaderWatch.close();
+        pathWatch.close();
         reentry.close();
         controller.close();
         service.close();
@@ -362,6 +366,12 @@ public final class QuorumNode implements AutoCloseable {
     private SortedMap<Integer, Endpoint> raftEndpoints() {
         SortedMap<Integer, Endpoint> endpoints = new TreeMap<>();
         voters().forEach(voter -> endpoints.put(voter.nodeId(), voter.address().raft()));
+        return endpoints;
+    }
+
+    private SortedMap<Integer, Endpoint> otherVoters() {
+        SortedMap<Integer, Endpoint> endpoints = raftEndpoints();
+        endpoints.remove(config.directory().nodeId());
         return endpoints;
     }
 
