@@ -81,7 +81,7 @@ record Checklist(
                         FindingCode.TOPIC_MIN_ISR_ONE,
                         FindingCode.TOPIC_UNCLEAN_ELECTION_ENABLED,
                         FindingCode.TOPIC_WRITTEN_WITHOUT_ACKS_ALL)
-                .or(() -> found(Verdict.PARTLY, FindingCode.TOPIC_MIN_ISR_ALL))
+                .or(() -> found(Verdict.PARTLY, FindingCode.TOPIC_MIN_ISR_ALL, FindingCode.TOPIC_MIN_RACKS_ALL))
                 .or(() -> found(Verdict.YES, FindingCode.TOPIC_FAULT_TOLERANCE))
                 .orElse(NOT_RECORDED);
     }

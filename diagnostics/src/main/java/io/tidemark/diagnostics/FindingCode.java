@@ -27,7 +27,7 @@ public enum FindingCode {
     CLOCK_SKEW(Severity.WARNING),
     /** A partition has no leader. */
     PARTITION_OFFLINE(Severity.ERROR),
-    /** A partition has too few in-sync replicas to accept writes with acks=all. */
+    /** A partition has too few in-sync replicas, or has them in too few racks, to accept writes with acks=all. */
     PARTITION_UNDER_MIN_ISR(Severity.ERROR),
     /** A replica of a partition is out of sync. */
     PARTITION_UNDER_REPLICATED(Severity.WARNING),
@@ -71,7 +71,7 @@ public enum FindingCode {
     STOP_BLOCKS_RECOVERY(Severity.ERROR),
     /** The broker to stop is a partition's only in-sync replica. */
     STOP_TAKES_PARTITION_OFFLINE(Severity.ERROR),
-    /** Stopping the broker would take a partition below min.insync.replicas. */
+    /** Stopping the broker would take a partition below min.insync.replicas or min.insync.racks. */
     STOP_BREAKS_MIN_ISR(Severity.ERROR),
     /** The quorum would have no live majority after the broker stops. */
     STOP_LOSES_QUORUM(Severity.ERROR),
@@ -106,7 +106,9 @@ public enum FindingCode {
     /** The topic that stores the outcomes of transactions is less durable than a user topic. */
     TRANSACTION_STATE_LESS_DURABLE(Severity.WARNING),
     /** A node responds but knows no controller, while the other nodes have one. */
-    NODE_CUT_OFF(Severity.WARNING);
+    NODE_CUT_OFF(Severity.WARNING),
+    /** A topic's min.insync.racks needs every rack that a partition is in, so the loss of one stops writes with acks=all. */
+    TOPIC_MIN_RACKS_ALL(Severity.WARNING);
 
     private final Severity severity;
 

@@ -2,7 +2,9 @@
 package io.tidemark.diagnostics;
 
 import io.tidemark.v1.PartitionRecord;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * The replication state of a partition.
@@ -24,12 +26,34 @@ public record PartitionHealth(PartitionRecord partition) {
 
     /** Whether writes with acks=all are refused. */
     public boolean isUnderMinIsr() {
-        return partition.getIsrCount() < partition.getMinIsr();
+        return !meetsMinimum(partition.getIsrList());
     }
 
     /** Whether writes with acks=all would be refused after one more loss. */
     public boolean isAtMinIsr() {
-        return partition.getIsrCount() == partition.getMinIsr();
+        return !isUnderMinIsr()
+                && (partition.getIsrCount() == partition.getMinIsr()
+                        || !partition.getIsrList().stream().allMatch(this::keepsMinimumWithout));
+    }
+
+    /** Whether the other in-sync replicas meet min.insync.replicas and min.insync.racks. */
+    public boolean keepsMinimumWithout(int brokerId) {
+        return meetsMinimum(
+                partition.getIsrList().stream().filter(id -> id != brokerId).toList());
+    }
+
+    boolean meetsMinimum(List<Integer> inSync) {
+        return inSync.size() >= partition.getMinIsr() && racksOf(inSync) >= partition.getMinRacks();
+    }
+
+    /** The number of racks that these replicas are in. Only a partition with min.insync.racks records its racks. */
+    long racksOf(List<Integer> brokerIds) {
+        return IntStream.range(0, Math.min(partition.getReplicasCount(), partition.getReplicaRacksCount()))
+                .filter(place -> brokerIds.contains(partition.getReplicas(place)))
+                .mapToObj(partition::getReplicaRacks)
+                .filter(rack -> !rack.isEmpty())
+                .distinct()
+                .count();
     }
 
     /** The most severe problem, if there is any. */
@@ -40,6 +64,16 @@ public record PartitionHealth(PartitionRecord partition) {
         if (isOffline()) {
             return Optional.of(
                     new Finding(FindingCode.PARTITION_OFFLINE, resource, "is offline: it has no leader", remedy));
+        }
+        if (isUnderMinIsr() && partition.getIsrCount() >= partition.getMinIsr()) {
+            return Optional.of(new Finding(
+                    FindingCode.PARTITION_UNDER_MIN_ISR,
+                    resource,
+                    "is under min.insync.racks: it is in sync in " + racksOf(partition.getIsrList())
+                            + " rack(s) and needs " + partition.getMinRacks() + ", so writes with acks=all are refused",
+                    racksOf(partition.getReplicasList()) < partition.getMinRacks()
+                            ? "its replicas are in too few racks; check broker.rack, or run 'tidemark partition reassign --plan'"
+                            : remedy));
         }
         if (isUnderMinIsr()) {
             return Optional.of(new Finding(

@@ -25,7 +25,7 @@ record ReplicaSafety(Map<Integer, String> racks, QuorumHealth quorum) {
             return about(
                     partition, Verdict.PARTLY, "depends on a copy that is out of sync, whose disk may be lost already");
         }
-        return partition.getMinIsr() < 2
+        return Math.max(partition.getMinIsr(), partition.getMinRacks()) < 2
                 ? about(
                         partition,
                         Verdict.PARTLY,
@@ -38,7 +38,7 @@ record ReplicaSafety(Map<Integer, String> racks, QuorumHealth quorum) {
         if (records.verdict() != Verdict.YES) {
             return records;
         }
-        if (partition.getIsrCount() <= partition.getMinIsr()) {
+        if (hasNoSpare(partition)) {
             return about(partition, Verdict.PARTLY, "would keep its records but refuse writes with acks=all");
         }
         return losesQuorum(1)
@@ -59,11 +59,15 @@ record ReplicaSafety(Map<Integer, String> racks, QuorumHealth quorum) {
         if (mostInOneRack(complete) == complete.size()) {
             return about(partition, Verdict.NO, "has all its complete copies in one rack");
         }
-        if (partition.getIsrCount() - mostInOneRack(partition.getIsrList()) < partition.getMinIsr()) {
+        if (partition.getIsrCount() - mostInOneRack(partition.getIsrList()) < partition.getMinIsr()
+                || needsEveryRack(partition)) {
             return about(partition, Verdict.PARTLY, "would keep its records but refuse writes with acks=all");
         }
-        if (mostInOneRack(partition.getReplicasList()) >= partition.getMinIsr()) {
-            return about(partition, Verdict.PARTLY, "may acknowledge a record that is in one rack if its ISR shrinks");
+        if (partition.getMinRacks() < 2 && mostInOneRack(partition.getReplicasList()) >= partition.getMinIsr()) {
+            return about(
+                    partition,
+                    Verdict.PARTLY,
+                    "may acknowledge a record that is in one rack if its ISR shrinks; set min.insync.racks=2");
         }
         int together = mostInOneRack(quorum.live());
         if (losesQuorum(Math.max(1, together))) {
@@ -95,13 +99,24 @@ record ReplicaSafety(Map<Integer, String> racks, QuorumHealth quorum) {
     Answer margin(PartitionRecord partition) {
         PartitionHealth health = new PartitionHealth(partition);
         String state = "has " + partition.getIsrCount() + " of " + partition.getReplicasCount()
-                + " replicas in sync and needs " + partition.getMinIsr();
-        if (health.isOffline() || partition.getIsrCount() <= partition.getMinIsr()) {
+                + " replicas in sync and needs " + partition.getMinIsr()
+                + (partition.getMinRacks() > 1 ? " in " + partition.getMinRacks() + " racks" : "");
+        if (health.isOffline() || hasNoSpare(partition)) {
             return about(partition, Verdict.NO, health.isOffline() ? "is offline" : state);
         }
         return health.isUnderReplicated()
                 ? about(partition, Verdict.PARTLY, state)
                 : new Answer(Verdict.YES, "all replicas are in sync, with at least one to spare");
+    }
+
+    private static boolean hasNoSpare(PartitionRecord partition) {
+        PartitionHealth health = new PartitionHealth(partition);
+        return health.isUnderMinIsr() || health.isAtMinIsr();
+    }
+
+    private static boolean needsEveryRack(PartitionRecord partition) {
+        return partition.getMinRacks() > 1
+                && new PartitionHealth(partition).racksOf(partition.getIsrList()) <= partition.getMinRacks();
     }
 
     private boolean losesQuorum(int lostVoters) {

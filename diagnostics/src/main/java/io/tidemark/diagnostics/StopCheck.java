@@ -81,6 +81,14 @@ final class StopCheck {
                             + partition.getMinIsr(),
                     AWAIT_REPLICAS));
         }
+        if (!new PartitionHealth(partition).keepsMinimumWithout(brokerId)) {
+            return Optional.of(new Finding(
+                    FindingCode.STOP_BREAKS_MIN_ISR,
+                    resource,
+                    "would refuse writes with acks=all: the other in-sync replicas are in fewer than "
+                            + partition.getMinRacks() + " racks",
+                    "wait until a replica in another rack is in sync, or add one"));
+        }
         return Optional.empty();
     }
 }

@@ -44,6 +44,7 @@ final class TopicCheckup {
         int minIsr = Math.min(replicas, fewestMinIsr());
         checkReplicas(replicas, minIsr);
         checkRacks();
+        checkMinRacks();
         if (configs.getOrDefault(UNCLEAN_ELECTION, "false").equals("true")) {
             add(
                     FindingCode.TOPIC_UNCLEAN_ELECTION_ENABLED,
@@ -96,6 +97,22 @@ final class TopicCheckup {
         }
     }
 
+    private void checkMinRacks() {
+        List<Integer> withoutSpare = topic.getPartitionsList().stream()
+                .filter(partition -> partition.getMinRacks() > 1
+                        && new PartitionHealth(partition).racksOf(partition.getReplicasList())
+                                == partition.getMinRacks())
+                .map(PartitionRecord::getPartition)
+                .toList();
+        if (!withoutSpare.isEmpty()) {
+            add(
+                    FindingCode.TOPIC_MIN_RACKS_ALL,
+                    "has min.insync.racks equal to the racks of partition(s) " + withoutSpare
+                            + ": writes with acks=all fail if any of them is down",
+                    "place a replica in another rack");
+        }
+    }
+
     private Set<String> racksOf(PartitionRecord partition) {
         Set<String> used = new TreeSet<>();
         partition.getReplicasList().forEach(id -> used.add(racks.getOrDefault(id, "broker " + id)));
@@ -117,10 +134,15 @@ final class TopicCheckup {
     }
 
     private void survives(int replicas, int minIsr) {
+        int minRacks = topic.getPartitionsList().stream()
+                .mapToInt(PartitionRecord::getMinRacks)
+                .min()
+                .orElse(0);
         boolean isFlushed = configs.getOrDefault(DURABILITY, "replicated").equals("flushed");
         add(
                 FindingCode.TOPIC_FAULT_TOLERANCE,
-                "keeps acks=all records through the loss of " + (minIsr - 1) + " disk(s) and accepts them with "
+                "keeps acks=all records through the loss of " + (minIsr - 1) + " disk(s)"
+                        + (minRacks > 1 ? " or " + (minRacks - 1) + " rack(s)" : "") + " and accepts them with "
                         + (replicas - minIsr) + " replica(s) down in total; a power failure of all brokers "
                         + (isFlushed ? "loses none" : "can lose the newest, unless durability=flushed"),
                 "");
@@ -135,7 +157,7 @@ final class TopicCheckup {
 
     private int fewestMinIsr() {
         return topic.getPartitionsList().stream()
-                .mapToInt(PartitionRecord::getMinIsr)
+                .mapToInt(partition -> Math.max(partition.getMinIsr(), partition.getMinRacks()))
                 .min()
                 .orElse(1);
     }

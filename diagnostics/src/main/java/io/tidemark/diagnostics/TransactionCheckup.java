@@ -90,11 +90,12 @@ final class TransactionCheckup {
                 "if they are written in transactions, run 'tidemark topic alter " + ReservedNames.TRANSACTION_TOPIC
                         + "' to give it "
                         + needed.replicas + " replica(s), min.insync.replicas=" + needed.minIsr
+                        + (needed.minRacks > 1 ? ", min.insync.racks=" + needed.minRacks : "")
                         + (needed.isFlushed ? " and durability=flushed" : ""));
     }
 
     /** That of a topic's weakest partition. */
-    private record Durability(int replicas, int minIsr, boolean isFlushed) {
+    private record Durability(int replicas, int minIsr, int minRacks, boolean isFlushed) {
         static Durability of(TopicDescription topic, Map<String, String> configs) {
             List<PartitionRecord> partitions = topic.getPartitionsList();
             int replicas = partitions.stream()
@@ -105,12 +106,20 @@ final class TransactionCheckup {
                     .mapToInt(PartitionRecord::getMinIsr)
                     .min()
                     .orElse(1);
-            return new Durability(replicas, Math.min(replicas, minIsr), "flushed".equals(configs.get("durability")));
+            int minRacks = partitions.stream()
+                    .mapToInt(PartitionRecord::getMinRacks)
+                    .min()
+                    .orElse(0);
+            return new Durability(
+                    replicas, Math.min(replicas, minIsr), minRacks, "flushed".equals(configs.get("durability")));
         }
 
         Durability max(Durability other) {
             return new Durability(
-                    Math.max(replicas, other.replicas), Math.max(minIsr, other.minIsr), isFlushed || other.isFlushed);
+                    Math.max(replicas, other.replicas),
+                    Math.max(minIsr, other.minIsr),
+                    Math.max(minRacks, other.minRacks),
+                    isFlushed || other.isFlushed);
         }
     }
 }

@@ -46,6 +46,7 @@ import java.util.stream.Collectors;
 
 /** {@link RestoreTarget} on the client API. */
 final class ClusterTarget implements RestoreTarget {
+    private static final int MIN_RACKS_FEATURE_LEVEL = 11;
     private static final Duration POLL = Duration.ofSeconds(1);
     /** Bounds the responses in flight, whatever the number of brokers. */
     private static final int PARTITIONS_READ_AT_ONCE = 16;
@@ -75,7 +76,28 @@ final class ClusterTarget implements RestoreTarget {
                     .filter(group -> group.getMemberCount() > 0)
                     .forEach(group -> active.add(group.getGroupId()));
         }
-        return new TargetState(brokers.size(), usableBytes(brokers), defaults, admin.describeTopics(List.of()), active);
+        return new TargetState(
+                brokers.size(),
+                usableBytes(brokers),
+                defaults,
+                admin.describeTopics(List.of()),
+                active,
+                rackCount(brokers));
+    }
+
+    private int rackCount(List<BrokerDescription> brokers) {
+        long racks = brokers.stream()
+                .filter(broker -> !broker.getDecommissioned())
+                .map(BrokerDescription::getRack)
+                .filter(rack -> !rack.isEmpty())
+                .distinct()
+                .count();
+        try {
+            return racks > 1 && admin.describeQuorum().getFeatureLevel() >= MIN_RACKS_FEATURE_LEVEL ? (int) racks : 1;
+        } catch (TidemarkException unknownLevel) {
+            // If the level is too low, the creation of the topic reports it.
+            return (int) racks;
+        }
     }
 
     private OptionalLong usableBytes(List<BrokerDescription> brokers) {

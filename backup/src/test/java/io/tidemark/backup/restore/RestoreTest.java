@@ -348,6 +348,14 @@ class RestoreTest {
     }
 
     @Test
+    void aClusterWithoutRacksDoesNotGetTheSourcesMinimumOfRacks() {
+        orders.inherited.put("min.insync.racks", "2");
+        source.backUp();
+        restore(LATEST);
+        assertThat(restored().configs()).doesNotContainKey("min.insync.racks");
+    }
+
+    @Test
     void aDrillDeletesOnlyScratchDataAndReportsBothOutcomes() {
         orders.write(0, 1, 2);
         source.backUp();

@@ -24,6 +24,8 @@ record ConfigChoices(SortedMap<String, List<String>> values) {
             List.of("60000", "1000"),
             "message.timestamp.type",
             List.of("CreateTime", "LogAppendTime"),
+            "min.insync.racks",
+            List.of("1", "2"),
             "min.cleanable.dirty.ratio",
             List.of("0.01", "0.3")));
 

@@ -7,6 +7,7 @@ import io.tidemark.client.admin.Admin;
 import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.diagnostics.Diagnostics;
 import io.tidemark.diagnostics.Finding;
+import io.tidemark.diagnostics.PartitionHealth;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.PartitionRecord;
@@ -99,8 +100,8 @@ record DrillTarget(
     }
 
     private @Nullable CommandException objection(Admin admin, boolean acceptRisk) {
-        List<String> blockers =
-                topicsWhere(partition -> othersInSync(partition) < partition.getMinIsr(), "would refuse writes");
+        List<String> blockers = topicsWhere(
+                partition -> !new PartitionHealth(partition).keepsMinimumWithout(id()), "would refuse writes");
         if (!blockers.isEmpty()) {
             return unsafe(blockers, "add replicas with 'tidemark topic alter NAME --replication-factor N'");
         }

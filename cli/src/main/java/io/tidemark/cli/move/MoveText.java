@@ -52,6 +52,8 @@ public final class MoveText {
         return switch (error) {
             case ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION -> "there is no such partition";
             case ERROR_CODE_INVALID_REPLICATION_FACTOR -> "the replicas must be registered brokers, each named once";
+            case ERROR_CODE_INVALID_CONFIG ->
+                "the replicas span fewer racks than min.insync.racks; choose brokers in more racks, or lower it";
             case ERROR_CODE_NO_REASSIGNMENT_IN_PROGRESS -> "no reassignment is in progress";
             case ERROR_CODE_ELIGIBLE_LEADERS_NOT_AVAILABLE ->
                 "too few of the remaining replicas are in sync; wait for them to catch up";

@@ -14,10 +14,10 @@ final class PartitionFilter {
 
     @Option(
             names = "--under-min-isr",
-            description = "Partitions below min.insync.replicas, which reject acks=all writes.")
+            description = "Partitions below min.insync.replicas or min.insync.racks, which reject acks=all writes.")
     private boolean underMinIsr;
 
-    @Option(names = "--at-min-isr", description = "Partitions with exactly min.insync.replicas in sync.")
+    @Option(names = "--at-min-isr", description = "Partitions that one more failure can take below that.")
     private boolean atMinIsr;
 
     @Option(names = "--offline", description = "Partitions without a leader.")

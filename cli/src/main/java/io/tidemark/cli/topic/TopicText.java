@@ -54,6 +54,7 @@ public final class TopicText {
 
     private static String wide(PartitionRecord partition) {
         return "  MinIsr: " + partition.getMinIsr()
+                + (partition.getMinRacks() > 1 ? "  MinRacks: " + partition.getMinRacks() : "")
                 + "  LeaderEpoch: " + partition.getLeaderEpoch()
                 + "  PartitionEpoch: " + partition.getPartitionEpoch()
                 + "  LastKnownElr: " + commas(partition.getLastKnownElrList())

@@ -38,8 +38,8 @@ public final class ClusterSamples {
                         all,
                         each -> inSync(each)
                                 < each.replicas().size() - each.adding().size()));
-        out.add(Metric.CLUSTER_PARTITIONS_AT_MIN_ISR, count(all, each -> inSync(each) == each.minIsr()));
-        out.add(Metric.CLUSTER_PARTITIONS_UNDER_MIN_ISR, count(all, each -> inSync(each) < each.minIsr()));
+        out.add(Metric.CLUSTER_PARTITIONS_AT_MIN_ISR, count(all, ClusterSamples::isAtMinimum));
+        out.add(Metric.CLUSTER_PARTITIONS_UNDER_MIN_ISR, count(all, each -> !acceptsWrites(each)));
         out.add(
                 Metric.CLUSTER_PARTITIONS_REASSIGNING,
                 count(all, each -> !each.adding().isEmpty() || !each.removing().isEmpty()));
@@ -97,6 +97,18 @@ public final class ClusterSamples {
                         backup.status().getDrill().getPassed(),
                         backup.topic()));
         out.add(Metric.SCRAPE_OMITTED, Math.max(0, Math.max(ages.size(), drills.size()) - detailLimit), "backups");
+    }
+
+    private static boolean acceptsWrites(PartitionImage partition) {
+        return partition.hasLeader() && partition.meetsMinimum(partition.isr());
+    }
+
+    private static boolean isAtMinimum(PartitionImage partition) {
+        List<Integer> isr = partition.isr();
+        return acceptsWrites(partition)
+                && isr.stream()
+                        .anyMatch(lost -> !partition.meetsMinimum(
+                                isr.stream().filter(id -> !id.equals(lost)).toList()));
     }
 
     private static int inSync(PartitionImage partition) {

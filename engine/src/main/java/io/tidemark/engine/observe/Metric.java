@@ -26,7 +26,7 @@ public enum Metric {
     CLUSTER_PARTITIONS_AT_MIN_ISR(
             Section.CLUSTER,
             "tidemark_cluster_partitions_at_min_isr",
-            "Partitions with exactly min.insync.replicas in sync: one more failure stops acks=all writes"),
+            "Partitions at min.insync.replicas or min.insync.racks: one more failure can stop acks=all writes"),
     CLUSTER_PARTITIONS_UNDER_MIN_ISR(
             Section.CLUSTER,
             "tidemark_cluster_partitions_under_min_isr",

@@ -79,7 +79,7 @@ final class IsrChanges {
                 staying.add(replica);
             }
         }
-        if (staying.size() < leadership.assignment().minIsr()) {
+        if (!leadership.assignment().meetsMinimum(staying)) {
             staying = leadership.isr.committed().stream()
                     .filter(replica -> isInSync(replica, nowMs) || hasJustJoined(replica, nowMs))
                     .toList();

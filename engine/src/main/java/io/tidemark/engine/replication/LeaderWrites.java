@@ -174,7 +174,7 @@ final class LeaderWrites {
     }
 
     private boolean isHeldByTooFew() {
-        return leadership.isr.maximalSize() < leadership.assignment().minIsr();
+        return leadership.isBelowMinimum() && !leadership.assignment().meetsMinimum(leadership.isr.maximal());
     }
 
     private void complete(PendingProduce produce, int holders, boolean flushed, Effects out) {

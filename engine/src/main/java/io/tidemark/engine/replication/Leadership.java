@@ -44,9 +44,9 @@ final class Leadership {
         return leaseValid;
     }
 
-    /** Whether fewer replicas are in sync than the minimum (KIP-966). */
+    /** Whether the in-sync replicas are fewer than the minimum (KIP-966), or in too few racks. */
     boolean isBelowMinimum() {
-        return isr.committed().size() < assignment.minIsr();
+        return !assignment.meetsMinimum(isr.committed());
     }
 
     /**

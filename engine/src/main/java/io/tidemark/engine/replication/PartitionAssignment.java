@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.replication;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * The partition's metadata as the core sees it. Lists are immutable, and replicas are given by broker id.
@@ -25,6 +28,8 @@ import java.util.List;
  * @param access who may append
  * @param elr eligible leader replicas (KIP-966)
  * @param isCompacted whether the topic is compacted
+ * @param minRacks effective min.insync.racks
+ * @param racks the replicas' racks by broker id, without the brokers that have none; needed only if {@code minRacks} is above 1
  */
 public record PartitionAssignment(
         long metadataIndex,
@@ -42,7 +47,48 @@ public record PartitionAssignment(
         boolean acksNeedLease,
         WriteAccess access,
         List<Integer> elr,
-        boolean isCompacted) {
+        boolean isCompacted,
+        int minRacks,
+        Map<Integer, String> racks) {
+    /** An assignment without a minimum of racks. */
+    public PartitionAssignment(
+            long metadataIndex,
+            List<Integer> replicas,
+            List<Integer> isr,
+            int leader,
+            int leaderEpoch,
+            int partitionEpoch,
+            int minIsr,
+            boolean recovering,
+            int lastUncleanLeaderEpoch,
+            boolean predecessorServes,
+            List<ReplicaLife> eligible,
+            List<ReplicaLife> registered,
+            boolean acksNeedLease,
+            WriteAccess access,
+            List<Integer> elr,
+            boolean isCompacted) {
+        this(
+                metadataIndex,
+                replicas,
+                isr,
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                minIsr,
+                recovering,
+                lastUncleanLeaderEpoch,
+                predecessorServes,
+                eligible,
+                registered,
+                acksNeedLease,
+                access,
+                elr,
+                isCompacted,
+                1,
+                Collections.emptyMap());
+    }
+
     /** An assignment of an uncompacted topic, under which any replica may be an eligible leader. */
     public PartitionAssignment(
             long metadataIndex,
@@ -138,5 +184,27 @@ public record PartitionAssignment(
                 eligible,
                 registered,
                 true);
+    }
+
+    /** Whether records can be committed with these in-sync replicas: they are enough, and in enough racks. */
+    boolean meetsMinimum(List<Integer> inSync) {
+        return inSync.size() >= minIsr() && spansEnoughRacks(inSync);
+    }
+
+    /** Called for every write and fetch, so it allocates nothing (R63). */
+    private boolean spansEnoughRacks(List<Integer> inSync) {
+        if (minRacks <= 1) {
+            return true;
+        }
+        int count = 0;
+        for (int i = 0; i < inSync.size(); i++) {
+            String rack = racks.get(inSync.get(i));
+            boolean isNew = rack != null;
+            for (int earlier = 0; isNew && earlier < i; earlier++) {
+                isNew = !Objects.equals(rack, racks.get(inSync.get(earlier)));
+            }
+            count += isNew ? 1 : 0;
+        }
+        return count >= minRacks;
     }
 }

@@ -6,6 +6,7 @@ import io.tidemark.record.TransactionMarker;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
@@ -240,6 +241,10 @@ final class ReplicaFixture {
         return take(() -> replica.onLease(valid, nowMs, effects::add));
     }
 
+    List<Effect> withdraw() {
+        return take(() -> replica.onWithdrawn(effects::add));
+    }
+
     List<Effect> logFailed() {
         return take(() -> replica.onLogFailed("disk gone", nowMs, effects::add));
     }
@@ -296,6 +301,7 @@ final class ReplicaFixture {
         private int leaderEpoch = 1;
         private int partitionEpoch = 1;
         private int minIsr = 2;
+        private Map<Integer, String> racks = Map.of();
         private boolean recovering;
         private boolean isCompacted;
         private int lastUncleanLeaderEpoch = -1;
@@ -343,6 +349,11 @@ final class ReplicaFixture {
 
         AssignmentBuilder mode(WriteAccess.Mode mode) {
             access = new WriteAccess(mode, OWNER, true);
+            return this;
+        }
+
+        AssignmentBuilder inTwoOf(Map<Integer, String> racksByBroker) {
+            racks = racksByBroker;
             return this;
         }
 
@@ -396,7 +407,9 @@ final class ReplicaFixture {
                     true,
                     access,
                     elr,
-                    isCompacted);
+                    isCompacted,
+                    racks.isEmpty() ? 1 : 2,
+                    racks);
         }
     }
 

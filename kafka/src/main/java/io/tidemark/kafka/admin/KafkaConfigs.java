@@ -25,6 +25,7 @@ final class KafkaConfigs {
     private static final Set<String> TIDEMARK_ONLY = Set.of(
             TopicConfigs.DURABILITY.name(),
             TopicConfigs.DELETE_GRACE_MS.name(),
+            TopicConfigs.MIN_IN_SYNC_RACKS.name(),
             TopicConfigs.UNCLEAN_RECOVERY_STRATEGY.name());
 
     /** These have no default among a broker's configs. */

@@ -43,6 +43,9 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** ElectLeaders, AlterPartitionReassignments and ListPartitionReassignments. */
 final class ReplicaApis {
+    private static final String TOO_FEW_RACKS =
+            "the replicas span fewer racks than min.insync.racks; choose brokers in more racks, or lower it";
+
     private final AdminCalls calls;
     private final ClusterRequests cluster;
 
@@ -145,7 +148,8 @@ final class ReplicaApis {
                         submitted
                                 .get(i)
                                 .setErrorCode(
-                                        Result.of(error, "").ofAssignment(true).code());
+                                        Result.of(error, "").ofAssignment(true).code())
+                                .setErrorMessage(error == ErrorCode.ERROR_CODE_INVALID_CONFIG ? TOO_FEW_RACKS : null);
                     }
                     return response;
                 });

@@ -12,6 +12,8 @@ import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.TopicRecord;
 import io.tidemark.v1.TopicStatus;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePVector;
 
@@ -115,10 +117,21 @@ final class RecordCodec {
                 .setRecovery(write(partition.recovery()))
                 .setLastUncleanLeaderEpoch(partition.lastUncleanLeaderEpoch())
                 .setThrottleBytesPerS(partition.throttleBytesPerS())
+                .setMinRacks(partition.minRacks() > 1 ? partition.minRacks() : 0)
+                .addAllReplicaRacks(
+                        partition.minRacks() > 1
+                                ? partition.replicas().stream()
+                                        .map(id -> partition.racks().getOrDefault(id, ""))
+                                        .toList()
+                                : List.of())
                 .build();
     }
 
     static PartitionImage read(PartitionRecord message) {
+        SortedMap<Integer, String> racks = new TreeMap<>();
+        for (int i = 0; i < Math.min(message.getReplicasCount(), message.getReplicaRacksCount()); i++) {
+            racks.put(message.getReplicas(i), message.getReplicaRacks(i));
+        }
         return new PartitionImage(
                 List.copyOf(message.getReplicasList()),
                 List.copyOf(message.getAddingList()),
@@ -133,7 +146,9 @@ final class RecordCodec {
                 read(message.getRecovery()),
                 message.getLastUncleanLeaderEpoch(),
                 message.getThrottleBytesPerS(),
-                List.copyOf(message.getUnverifiedElrList()));
+                List.copyOf(message.getUnverifiedElrList()),
+                message.getMinRacks(),
+                racks);
     }
 
     static io.tidemark.v1.RecoveryState write(RecoveryState state) {

@@ -7,6 +7,7 @@ import io.tidemark.metadata.control.internal.draft.BrokerIds;
 import io.tidemark.metadata.control.internal.draft.ClusterDraft;
 import io.tidemark.metadata.control.internal.draft.PartitionDraft;
 import io.tidemark.metadata.control.internal.election.IsrDeparture;
+import io.tidemark.metadata.control.internal.placement.RackMinimum;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
@@ -131,8 +132,16 @@ final class BrokerRegistration {
         List<Integer> self = List.of(command.brokerId());
         boolean holdsPromise =
                 partition.isr().contains(command.brokerId()) || partition.elr().contains(command.brokerId());
-        if (holdsPromise) {
-            PartitionDraft draft = new PartitionDraft(partition);
+        boolean recordsRack = partition.minRacks() > 1 && partition.replicas().contains(command.brokerId());
+        if (!holdsPromise && !recordsRack) {
+            return;
+        }
+        // The broker may be in another rack now, which counts once it has joined the ISR again.
+        PartitionDraft draft = new PartitionDraft(partition);
+        RackMinimum.locate(cluster, draft);
+        if (!holdsPromise) {
+            cluster.put(key, draft);
+        } else {
             if (unverified) {
                 draft.unverifiedElr = BrokerIds.where(
                         draft.replicas,

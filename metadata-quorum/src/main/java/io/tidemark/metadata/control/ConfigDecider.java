@@ -7,6 +7,7 @@ import io.tidemark.metadata.control.internal.draft.ClusterDraft;
 import io.tidemark.metadata.control.internal.draft.PartitionDraft;
 import io.tidemark.metadata.control.internal.election.LeaderElection;
 import io.tidemark.metadata.control.internal.placement.InSyncMinimum;
+import io.tidemark.metadata.control.internal.placement.RackMinimum;
 import io.tidemark.metadata.control.internal.placement.Reassignment;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
@@ -19,7 +20,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes configs, all of a command or none. A new minimum of in-sync replicas is written into each partition's record
+ * Changes configs, all of a command or none. A new minimum of in-sync replicas or racks is written into each partition's record
  * together with forgetting the candidates for leadership, who were chosen by the old one; while a partition has no
  * in-sync replica these are all it has, so the change is refused (guard G33). A topic that becomes flushed is marked: what
  * its replicas counted before need not be on their disks. Partitions without a leader get one when
@@ -29,6 +30,9 @@ final class ConfigDecider {
     private final ClusterDraft cluster;
     private final SortedSet<UUID> topics = new TreeSet<>();
     private @Nullable PartitionKey offline;
+    private String offlineConfig = "";
+    private boolean changesRacks;
+    private @Nullable String rackProblem;
 
     private ConfigDecider(ClusterDraft cluster) {
         this.cluster = cluster;
@@ -55,12 +59,15 @@ final class ConfigDecider {
                 cluster.forEachPartition(topic, (key, partition) -> adapt(key, partition, configs));
             }
         }
+        if (rackProblem != null) {
+            return cluster.refused(ErrorCode.ERROR_CODE_INVALID_CONFIG, rackProblem);
+        }
         PartitionKey refused = offline;
         return refused == null
                 ? cluster.done()
                 : cluster.refused(
                         ErrorCode.ERROR_CODE_INVALID_REQUEST,
-                        TopicConfigs.MIN_IN_SYNC_REPLICAS.name() + " cannot change while partition "
+                        offlineConfig + " cannot change while partition "
                                 + name(refused.topicId()) + "-" + refused.partition()
                                 + " has no in-sync replica; restart a broker that hosts it first");
     }
@@ -79,12 +86,16 @@ final class ConfigDecider {
         if (problem == null && topic != null) {
             problem = InSyncMinimum.problem(topic, change.key(), value);
         }
+        if (problem == null && value != null && change.key().equals(RackMinimum.KEY)) {
+            problem = RackMinimum.valueProblem(cluster.before(), topic, TopicConfigs.MIN_IN_SYNC_RACKS.parse(value));
+        }
         return problem == null ? null : cluster.refused(ErrorCode.ERROR_CODE_INVALID_CONFIG, problem);
     }
 
     private void set(ConfigChange change) {
         UUID topicId = change.topicId();
         String name = KafkaTopicConfigs.storedName(change.key());
+        changesRacks |= name.equals(RackMinimum.KEY);
         if (topicId == null) {
             cluster.setClusterConfig(name, change.value());
             topics.addAll(cluster.before().topics().keySet());
@@ -104,21 +115,29 @@ final class ConfigDecider {
 
     private void adapt(PartitionKey key, PartitionImage partition, TopicConfigs configs) {
         PartitionDraft draft = new PartitionDraft(partition);
-        int minIsr = Math.min(
-                configs.minInSyncReplicas(), Reassignment.settled(draft).size());
-        if (minIsr != draft.minIsr && draft.isr.isEmpty()) {
-            offline = key;
-            return;
+        List<Integer> settled = Reassignment.settled(draft);
+        int minRacks = RackMinimum.of(configs, settled.size());
+        if (changesRacks && configs.get(TopicConfigs.MIN_IN_SYNC_RACKS) > partition.minRacks()) {
+            checkRacks(key, settled);
+            checkRacks(key, partition.target());
         }
-        if (minIsr != draft.minIsr) {
-            draft.minIsr = minIsr;
-            draft.elr = List.of();
-            draft.lastKnownElr = List.of();
+        if (!InSyncMinimum.adopt(cluster, draft, configs)) {
+            offline = key;
+            offlineConfig =
+                    minRacks == partition.minRacks() ? TopicConfigs.MIN_IN_SYNC_REPLICAS.name() : RackMinimum.KEY;
+            return;
         }
         if (!draft.hasLeader() && configs.uncleanLeaderElection()) {
             LeaderElection.elect(cluster, key, draft);
         }
         cluster.put(key, draft);
+    }
+
+    private void checkRacks(PartitionKey key, List<Integer> replicas) {
+        String problem = RackMinimum.problem(cluster.before(), cluster.configs(key.topicId()), false, replicas);
+        if (problem != null && rackProblem == null) {
+            rackProblem = "partition " + name(key.topicId()) + "-" + key.partition() + ": " + problem;
+        }
     }
 
     private String name(UUID topicId) {

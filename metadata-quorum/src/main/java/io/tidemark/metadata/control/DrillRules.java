@@ -5,9 +5,11 @@ import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.DrillCommands;
 import io.tidemark.metadata.command.DrillCommands.ChangeDrill;
+import io.tidemark.metadata.control.internal.draft.BrokerIds;
 import io.tidemark.metadata.control.internal.draft.ClusterDraft;
 import io.tidemark.metadata.control.internal.draft.PartitionDraft;
 import io.tidemark.metadata.control.internal.election.LeaderElection;
+import io.tidemark.metadata.control.internal.placement.RackMinimum;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
@@ -50,6 +52,11 @@ public final class DrillRules {
                 if (partition.replicas().contains(brokerId) && others < partition.minIsr()) {
                     return "partition " + topic.name() + "-" + number + " has " + others
                             + " in-sync replica(s) without broker " + brokerId + " and needs " + partition.minIsr();
+                }
+                int racks = partition.racksCovered(BrokerIds.without(partition.isr(), List.of(brokerId)));
+                if (partition.replicas().contains(brokerId) && racks < partition.minRacks()) {
+                    return "partition " + topic.name() + "-" + number + " is in sync in " + racks
+                            + " rack(s) without broker " + brokerId + " and needs " + partition.minRacks();
                 }
             }
         }
@@ -112,6 +119,10 @@ public final class DrillRules {
         }
         SortedMap<String, String> configs = new TreeMap<>();
         configs.put("min.insync.replicas", String.valueOf(assignment.size() - 1));
+        if (cluster.clusterConfigs().containsKey(RackMinimum.KEY)) {
+            // The canary's replicas are chosen without regard to racks.
+            configs.put(RackMinimum.KEY, "1");
+        }
         configs.put("cleanup.policy", "delete");
         configs.put("retention.ms", "-1");
         configs.put("retention.bytes", "-1");

@@ -5,6 +5,7 @@ import io.tidemark.metadata.command.ClusterCommand.BeginShutdown;
 import io.tidemark.metadata.command.ClusterCommand.BrokerLife;
 import io.tidemark.metadata.command.RequestStop;
 import io.tidemark.metadata.control.internal.broker.ControlledShutdown;
+import io.tidemark.metadata.control.internal.draft.BrokerIds;
 import io.tidemark.metadata.control.internal.draft.ClusterDraft;
 import io.tidemark.metadata.control.internal.draft.Incarnations;
 import io.tidemark.metadata.image.BrokerImage;
@@ -13,6 +14,7 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.StopGrantRecord;
+import java.util.List;
 
 /**
  * Grants a stop if every partition keeps its minimum ISR and the quorum keeps its majority. A grant takes the broker out of
@@ -72,18 +74,23 @@ public final class SafeStops {
         if (partition.awaitsLogComparison() && partition.elr().contains(brokerId)) {
             return "needs this replica to elect a leader";
         }
-        int remaining = partition.isr().size() - 1;
-        if (remaining >= partition.minIsr() || !partition.isr().contains(brokerId)) {
+        List<Integer> remaining = BrokerIds.without(partition.isr(), List.of(brokerId));
+        if (partition.meetsMinimum(remaining) || !partition.isr().contains(brokerId)) {
             return "";
         }
         // A replica that is still being added may take hours, and an unregistered one never returns.
-        long attainable = partition.replicas().stream()
+        List<Integer> attainable = partition.replicas().stream()
                 .filter(id -> id != brokerId && image.brokers().containsKey(id))
                 .filter(id ->
                         partition.isr().contains(id) || !partition.adding().contains(id))
-                .count();
-        long needed = Math.min(partition.minIsr(), attainable);
-        return remaining >= needed ? "" : "would have " + remaining + " in-sync replica(s) and needs " + needed;
+                .toList();
+        int needed = Math.min(partition.minIsr(), attainable.size());
+        if (remaining.size() < needed) {
+            return "would have " + remaining.size() + " in-sync replica(s) and needs " + needed;
+        }
+        int racks = partition.racksCovered(remaining);
+        int neededRacks = partition.racksCovered(attainable);
+        return racks >= neededRacks ? "" : "would be in sync in " + racks + " rack(s) and needs " + neededRacks;
     }
 
     private static String quorumBlocker(ClusterImage image, RequestStop request, long timeMs) {

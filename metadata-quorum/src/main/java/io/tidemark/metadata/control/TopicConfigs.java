@@ -45,6 +45,15 @@ public final class TopicConfigs {
             "Minimum number of in-sync replicas for a write with acks=all. A cluster default is capped at"
                     + " each topic's replication factor; a higher value on a topic is rejected.");
 
+    /** The number of racks that an acknowledged record is in. The value that counts stands in each partition's record. */
+    public static final TopicConfigKey<Integer> MIN_IN_SYNC_RACKS = define(
+            "min.insync.racks",
+            "1",
+            number(1, 32_767).map(Long::intValue),
+            "Minimum number of racks (broker.rack) that the in-sync replicas must span for a write with acks=all. A"
+                    + " cluster default is capped at each topic's replication factor. A value that a partition's"
+                    + " replicas cannot meet is rejected.");
+
     /** See {@link #retentionMs}. */
     public static final TopicConfigKey<Long> RETENTION_MS = define(
             "retention.ms",
@@ -209,6 +218,10 @@ public final class TopicConfigs {
                 .contains(name);
         if (needsKafkaLevel && featureLevel < FeatureLevel.KAFKA_PROTOCOL) {
             return name + " needs feature level " + FeatureLevel.KAFKA_PROTOCOL
+                    + "; upgrade all nodes and run `tidemark features upgrade`";
+        }
+        if (name.equals(MIN_IN_SYNC_RACKS.name()) && featureLevel < FeatureLevel.MIN_INSYNC_RACKS) {
+            return name + " needs feature level " + FeatureLevel.MIN_INSYNC_RACKS
                     + "; upgrade all nodes and run `tidemark features upgrade`";
         }
         return value == null ? problem(name) : problem(name, value);

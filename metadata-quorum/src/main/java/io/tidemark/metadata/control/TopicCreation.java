@@ -9,6 +9,7 @@ import io.tidemark.metadata.control.internal.mirror.LinkChanges;
 import io.tidemark.metadata.control.internal.mirror.StatusRules;
 import io.tidemark.metadata.control.internal.placement.InSyncMinimum;
 import io.tidemark.metadata.control.internal.placement.NewPartitions;
+import io.tidemark.metadata.control.internal.placement.RackMinimum;
 import io.tidemark.metadata.control.internal.placement.ReplicaPlacement;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.MirrorLinks;
@@ -83,16 +84,28 @@ final class TopicCreation {
         if (refusal != null) {
             return refusal;
         }
+        return create();
+    }
+
+    private Decision create() {
+        SortedMap<String, String> configs = KafkaTopicConfigs.stored(command.configs());
+        TopicConfigs effective = TopicConfigs.of(configs, cluster.clusterConfigs());
         List<List<Integer>> assignment = command.assignment().isEmpty()
                 ? ReplicaPlacement.place(
-                        cluster.before(), cluster.entropy(), command.partitionCount(), command.replicationFactor())
+                        cluster.before(),
+                        cluster.entropy(),
+                        command.partitionCount(),
+                        command.replicationFactor(),
+                        RackMinimum.of(effective, command.replicationFactor()))
                 : command.assignment();
-        SortedMap<String, String> configs = KafkaTopicConfigs.stored(command.configs());
-        int configuredMinIsr =
-                TopicConfigs.of(configs, cluster.clusterConfigs()).minInSyncReplicas();
         List<PartitionImage> partitions = new ArrayList<>();
         for (List<Integer> replicas : assignment) {
-            PartitionImage partition = NewPartitions.of(cluster, replicas, configuredMinIsr);
+            String tooFewRacks =
+                    RackMinimum.problem(cluster.before(), effective, configs.containsKey(RackMinimum.KEY), replicas);
+            if (tooFewRacks != null) {
+                return refuse(ErrorCode.ERROR_CODE_INVALID_CONFIG, tooFewRacks);
+            }
+            PartitionImage partition = NewPartitions.of(cluster, replicas, effective);
             if (!partition.hasLeader()) {
                 return refuse(
                         ErrorCode.ERROR_CODE_INVALID_REPLICATION_FACTOR,

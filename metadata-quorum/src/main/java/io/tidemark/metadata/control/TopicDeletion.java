@@ -8,7 +8,7 @@ import io.tidemark.metadata.control.internal.draft.ClusterDraft;
 import io.tidemark.metadata.control.internal.draft.PartitionDraft;
 import io.tidemark.metadata.control.internal.election.ElrRules;
 import io.tidemark.metadata.control.internal.election.LeaderElection;
-import io.tidemark.metadata.control.internal.placement.Reassignment;
+import io.tidemark.metadata.control.internal.placement.InSyncMinimum;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ErrorCode;
@@ -66,15 +66,16 @@ final class TopicDeletion {
             return cluster.refused(
                     ErrorCode.ERROR_CODE_TOPIC_ALREADY_EXISTS, clash + "; delete that topic before restoring this one");
         }
-        int minIsr = cluster.configs(topic.topicId()).minInSyncReplicas();
+
         List<PartitionImage> restarted = new ArrayList<>();
         for (PartitionImage partition : topic.partitions()) {
-            PartitionImage again = restarted(cluster, topic.topicId(), partition, minIsr);
+            PartitionImage again = restarted(cluster, topic.topicId(), partition);
             if (again == null) {
                 return cluster.refused(
                         ErrorCode.ERROR_CODE_INVALID_REQUEST,
-                        "min.insync.replicas changed since topic " + topic.name() + " was deleted, and partition "
-                                + restarted.size() + " has no live replica; restart a broker that hosts it first");
+                        "min.insync.replicas or min.insync.racks changed since topic " + topic.name()
+                                + " was deleted, and partition " + restarted.size()
+                                + " has no live replica; restart a broker that hosts it first");
             }
             restarted.add(again);
         }
@@ -83,20 +84,10 @@ final class TopicDeletion {
     }
 
     /** With a leader if there can be one; null when a changed minimum cannot be taken up (guard G33). */
-    private static @Nullable PartitionImage restarted(
-            ClusterDraft cluster, UUID topicId, PartitionImage partition, int configuredMinIsr) {
+    private static @Nullable PartitionImage restarted(ClusterDraft cluster, UUID topicId, PartitionImage partition) {
         PartitionDraft draft = new PartitionDraft(partition);
         LeaderElection.electAgain(cluster, topicId, draft);
-        int minIsr = Math.min(configuredMinIsr, Reassignment.settled(draft).size());
-        if (minIsr != draft.minIsr) {
-            if (draft.isr.isEmpty()) {
-                return null;
-            }
-            draft.minIsr = minIsr;
-            draft.elr = List.of();
-            draft.lastKnownElr = List.of();
-        }
-        return draft.result();
+        return InSyncMinimum.adopt(cluster, draft, cluster.configs(topicId)) ? draft.result() : null;
     }
 
     static Decision purge(ClusterDraft cluster, PurgeTopics command) {

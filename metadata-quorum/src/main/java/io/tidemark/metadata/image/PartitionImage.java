@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.image;
 
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * A partition's assignment and state. Lists are immutable and hold broker ids.
@@ -22,6 +27,8 @@ import java.util.List;
  *     #NO_THROTTLE} for no limit, and always when none is being added
  * @param unverifiedElr members of {@code elr} that restarted without a clean shutdown since they left the ISR; their
  *     volume may have rolled back unnoticed
+ * @param minRacks effective min.insync.racks: the configured value, at most the number of replicas
+ * @param racks the replicas' racks by broker id, without the brokers that have none; empty unless {@code minRacks} is above 1
  */
 public record PartitionImage(
         List<Integer> replicas,
@@ -37,7 +44,9 @@ public record PartitionImage(
         RecoveryState recovery,
         int lastUncleanLeaderEpoch,
         long throttleBytesPerS,
-        List<Integer> unverifiedElr) {
+        List<Integer> unverifiedElr,
+        int minRacks,
+        SortedMap<Integer, String> racks) {
 
     /** The leader of a partition that has none. */
     public static final int NO_LEADER = -1;
@@ -48,6 +57,50 @@ public record PartitionImage(
     /** A limit is part of the move: it ends when nothing is being added any more, whatever ended that. */
     public PartitionImage {
         throttleBytesPerS = adding.isEmpty() ? NO_THROTTLE : throttleBytesPerS;
+        minRacks = Math.max(1, minRacks);
+        racks = minRacks == 1 ? Collections.emptySortedMap() : racksOf(replicas, racks);
+    }
+
+    private static SortedMap<Integer, String> racksOf(List<Integer> replicas, SortedMap<Integer, String> known) {
+        SortedMap<Integer, String> racks = new TreeMap<>(known);
+        racks.keySet().retainAll(replicas);
+        racks.values().removeIf(String::isEmpty);
+        return Collections.unmodifiableSortedMap(racks);
+    }
+
+    /** A partition without a minimum of racks. */
+    public PartitionImage(
+            List<Integer> replicas,
+            List<Integer> adding,
+            List<Integer> removing,
+            List<Integer> isr,
+            List<Integer> elr,
+            List<Integer> lastKnownElr,
+            int leader,
+            int leaderEpoch,
+            int partitionEpoch,
+            int minIsr,
+            RecoveryState recovery,
+            int lastUncleanLeaderEpoch,
+            long throttleBytesPerS,
+            List<Integer> unverifiedElr) {
+        this(
+                replicas,
+                adding,
+                removing,
+                isr,
+                elr,
+                lastKnownElr,
+                leader,
+                leaderEpoch,
+                partitionEpoch,
+                minIsr,
+                recovery,
+                lastUncleanLeaderEpoch,
+                throttleBytesPerS,
+                unverifiedElr,
+                1,
+                Collections.emptySortedMap());
     }
 
     /** A partition without unverified replicas. */
@@ -80,6 +133,24 @@ public record PartitionImage(
                 lastUncleanLeaderEpoch,
                 throttleBytesPerS,
                 List.of());
+    }
+
+    /** How many of the required racks these replicas cover: at most {@link #minRacks}, and at least 1. */
+    public int racksCovered(Collection<Integer> brokerIds) {
+        if (minRacks == 1) {
+            return 1;
+        }
+        long count = brokerIds.stream()
+                .map(racks::get)
+                .filter(Objects::nonNull)
+                .distinct()
+                .count();
+        return (int) Math.max(1, Math.min(minRacks, count));
+    }
+
+    /** Whether records can be committed with these in-sync replicas: they are enough, and in enough racks. */
+    public boolean meetsMinimum(Collection<Integer> inSync) {
+        return inSync.size() >= minIsr && racksCovered(inSync) == minRacks;
     }
 
     /** Whether the controller compares the logs of the eligible leader replicas before it elects an unverified one. */

@@ -104,6 +104,9 @@ public record RecoveredImage(ClusterImage image, List<String> offline) {
                 partition.minIsr(),
                 partition.recovery(),
                 partition.lastUncleanLeaderEpoch(),
-                partition.throttleBytesPerS());
+                partition.throttleBytesPerS(),
+                List.of(),
+                partition.minRacks(),
+                partition.racks());
     }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TopicConfigsTest {
     @Test
     void everyConfigIsDocumentedAndItsDefaultIsLegal() {
-        assertThat(TopicConfigs.keys()).hasSize(16).allSatisfy(key -> {
+        assertThat(TopicConfigs.keys()).hasSize(17).allSatisfy(key -> {
             assertThat(key.documentation()).isNotBlank().endsWith(".");
             assertThat(key.problem(key.defaultText())).isNull();
         });
@@ -32,7 +32,7 @@ class TopicConfigsTest {
                 .containsEntry("retention.ms", "1")
                 .containsEntry("segment.ms", "3")
                 .containsEntry("durability", "replicated")
-                .hasSize(16);
+                .hasSize(17);
     }
 
     @Test

@@ -25,6 +25,7 @@ public record ConfigSync(SortedMap<String, String> accepted, List<String> reject
     /** These describe the source's brokers. */
     private static final List<String> NOT_COPIED = List.of(
             TopicConfigs.MIN_IN_SYNC_REPLICAS.name(),
+            TopicConfigs.MIN_IN_SYNC_RACKS.name(),
             ReplicationThrottles.LEADER_REPLICAS,
             ReplicationThrottles.FOLLOWER_REPLICAS,
             "remote.storage.enable");

@@ -4,6 +4,7 @@ package io.tidemark.mirror.sync;
 import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_NAME_CLASH;
 import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_RECREATED;
 
+import io.tidemark.metadata.command.MetadataCodec;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
@@ -35,7 +36,7 @@ public final class SwitchoverCheck {
         for (TopicImage topic : Links.topicsOf(image, mirror.getLink())) {
             for (int number = 0; number < topic.partitions().size() && !ignored.contains(topic.name()); number++) {
                 PartitionImage partition = topic.partitions().get(number);
-                if (!partition.hasLeader() || partition.isr().size() < partition.minIsr()) {
+                if (!partition.hasLeader() || !partition.meetsMinimum(partition.isr())) {
                     return "partition " + topic.name() + "-" + number
                             + " of this cluster lacks a leader or min.insync.replicas";
                 }
@@ -61,7 +62,8 @@ public final class SwitchoverCheck {
     public static String ofSource(List<TopicDescription> topics) {
         for (TopicDescription topic : topics) {
             for (PartitionRecord partition : topic.getPartitionsList()) {
-                if (partition.getLeader() < 0 || partition.getIsrCount() < partition.getMinIsr()) {
+                if (partition.getLeader() < 0
+                        || !MetadataCodec.fromProto(partition).meetsMinimum(partition.getIsrList())) {
                     return "partition " + topic.getName() + "-" + partition.getPartition()
                             + " of the source lacks a leader or min.insync.replicas";
                 }

@@ -72,6 +72,8 @@ public final class Mutants {
                 "G13",
                 core("InSyncReplicas", "isProposed", no()),
                 core("PartitionLeader", "isAboutToJoin", no()));
+        add("r63-one-rack-commits-alone", "R63", core("PartitionAssignment", "spansEnoughRacks", yes()));
+        add("r63-other-rack-loses-eligibility", "R63", control("internal.election.ElrRules", "lacksRacks", no()));
         add("g14-watermark-falls", "G14", core("HighWatermark", "wouldFall", no()));
         add("g17-fetches-of-any-epoch", "G17", core("LeaderReads", "fence", nothing()));
         add(
@@ -165,11 +167,14 @@ public final class Mutants {
                 "g32-dead-replicas-elected",
                 "G32",
                 control("internal.election.LeaderElection", "firstLive", calls("isEligible", true)));
-        add("g33-candidates-outlive-the-minimum", "G33", control("ConfigDecider", "adapt", calls("isEmpty", false)));
+        add(
+                "g33-candidates-outlive-the-minimum",
+                "G33",
+                control("internal.placement.InSyncMinimum", "adopt", calls("isEmpty", false)));
         add(
                 "g33-candidates-of-the-old-minimum",
                 "G33",
-                control("ConfigDecider", "adapt", new Change.KeepsField("elr")));
+                control("internal.placement.InSyncMinimum", "adopt", new Change.KeepsField("elr")));
         add(
                 "g30-candidates-outlive-their-replica",
                 "G30",

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Fits topics into the target cluster: their names, earlier attempts, replication factors and configs. */
 final class Placement {
     private static final String MIN_ISR = "min.insync.replicas";
+    private static final String MIN_RACKS = "min.insync.racks";
 
     private final TargetState target;
     private final RestoreOptions options;
@@ -189,6 +190,7 @@ final class Placement {
             findings.warning(
                     "Topic " + source.name() + " gets " + MIN_ISR + "=" + factor + " instead of " + minIsr + ".");
         }
+        capRacks(source, configs, factor);
         SortedMap<String, String> adopted = new TreeMap<>(target.defaults());
         adopted.keySet().removeIf(config -> source.effective(config).isPresent());
         if (!adopted.isEmpty()) {
@@ -196,5 +198,20 @@ final class Placement {
                     "Topic " + source.name() + " had built-in defaults where it now inherits " + adopted + ".");
         }
         return Collections.unmodifiableSortedMap(configs);
+    }
+
+    /** A restore after a disaster must not fail because fewer racks are left. */
+    private void capRacks(TopicSettings source, Map<String, String> configs, int factor) {
+        int wanted = Integer.parseInt(configs.getOrDefault(MIN_RACKS, "1").strip());
+        int possible = Math.min(wanted, Math.min(factor, target.rackCount()));
+        if (possible < wanted) {
+            configs.put(MIN_RACKS, String.valueOf(possible));
+            findings.warning("Topic " + source.name() + " gets " + MIN_RACKS + "=" + possible + " instead of " + wanted
+                    + ", because its replicas cannot be required in more racks here.");
+        }
+        if (target.rackCount() == 1 && !target.defaults().containsKey(MIN_RACKS)) {
+            // The cluster may not know the config, and 1 is its default.
+            configs.remove(MIN_RACKS);
+        }
     }
 }

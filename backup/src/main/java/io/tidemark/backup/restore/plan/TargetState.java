@@ -14,10 +14,22 @@ import java.util.Set;
  * @param usableBytes disk space for records on all brokers together; empty if one did not report it
  * @param defaults the cluster-wide and broker defaults that replace built-in topic configs
  * @param activeGroups the groups that have members
+ * @param rackCount the highest min.insync.racks that it can meet; 1 if it does not support that config
  */
 public record TargetState(
         int brokerCount,
         OptionalLong usableBytes,
         Map<String, String> defaults,
         List<TopicDescription> topics,
-        Set<String> activeGroups) {}
+        Set<String> activeGroups,
+        int rackCount) {
+    /** A cluster without racks. */
+    public TargetState(
+            int brokerCount,
+            OptionalLong usableBytes,
+            Map<String, String> defaults,
+            List<TopicDescription> topics,
+            Set<String> activeGroups) {
+        this(brokerCount, usableBytes, defaults, topics, activeGroups, 1);
+    }
+}

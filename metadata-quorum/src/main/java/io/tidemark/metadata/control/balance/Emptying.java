@@ -123,6 +123,9 @@ final class Emptying {
             explainNoSuccessor(partition, goal);
         } else if (plan.isAccepted(partition, target)) {
             plan.start(partition, goal, target);
+        } else if (partition.state().minRacks() > plan.rackCount(target)) {
+            plan.block(
+                    goal, "the partition would fall below min.insync.racks; start or add a broker in another rack", 1);
         } else {
             plan.block(goal, "too few live brokers can hold the partition; start or add brokers", 1);
         }

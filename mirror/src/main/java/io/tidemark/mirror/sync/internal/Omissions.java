@@ -66,16 +66,20 @@ public final class Omissions {
 
     /** The names of a source topic's effective configs that its copy does not get, although they make a difference. */
     public static List<String> configs(Map<String, String> effective, ClusterImage image, UUID copyId) {
-        int minimum = TopicConfigs.of(image, copyId).minInSyncReplicas();
+        TopicConfigs copy = TopicConfigs.of(image, copyId);
         return effective.entrySet().stream()
                 .filter(config -> switch (config.getKey()) {
-                    case "min.insync.replicas" ->
-                        !config.getValue().matches("\\d{1,10}") || Long.parseLong(config.getValue()) > minimum;
+                    case "min.insync.replicas" -> exceeds(config.getValue(), copy.minInSyncReplicas());
+                    case "min.insync.racks" -> exceeds(config.getValue(), copy.get(TopicConfigs.MIN_IN_SYNC_RACKS));
                     case "remote.storage.enable" -> Boolean.parseBoolean(config.getValue());
                     default -> !KafkaTopicConfigs.isKnown(config.getKey());
                 })
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    private static boolean exceeds(String value, int minimum) {
+        return !value.matches("\\d{1,10}") || Long.parseLong(value) > minimum;
     }
 
     /** One omission. */

@@ -47,7 +47,9 @@ final class ConfigChanges {
             "min.compaction.lag.ms=1000",
             "max.compaction.lag.ms=500",
             // The oracle identifies a write by its timestamp and CRC, which LogAppendTime replaces.
-            "message.timestamp.type=CreateTime");
+            "message.timestamp.type=CreateTime",
+            "min.insync.racks=2",
+            "min.insync.racks=");
 
     /** The first so many settings make compaction and tombstone expiry happen within seconds. */
     private static final int EAGER_COMPACTION = 4;
@@ -86,6 +88,24 @@ final class ConfigChanges {
                     prng.between(50, 2_000)));
         }
         return changes;
+    }
+
+    /** One run in five requires two racks from the start, and has racks lose their power. */
+    static List<Fault> planRacks(long seed, SimulationConfig config) {
+        Prng prng = new Prng(seed).fork("racks");
+        List<Fault> faults = new ArrayList<>();
+        if (prng.chance(0.2)) {
+            faults.add(new Fault(FIRST_MS, Fault.Kind.CONFIG, CLUSTER, SETTINGS.indexOf("min.insync.racks=2"), 0));
+            for (long left = prng.between(1, 2); left > 0; left--) {
+                faults.add(new Fault(
+                        prng.between(2_000, config.faultsMs()),
+                        Fault.Kind.POWER_RACK,
+                        prng.below(config.brokers()),
+                        0,
+                        prng.between(50, 3_000)));
+            }
+        }
+        return faults;
     }
 
     /** The change at a position of the list, for a topic or, with null, for the cluster. */

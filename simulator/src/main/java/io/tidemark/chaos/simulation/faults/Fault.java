@@ -104,7 +104,9 @@ public record Fault(long atMs, Kind kind, int a, int b, long forMs) {
         /** Preferred leaders are elected. */
         PREFERRED,
         /** An operator accepts losses for topic a. */
-        UNCLEAN
+        UNCLEAN,
+        /** All brokers in the rack of broker a lose their power. */
+        POWER_RACK
     }
 
     String line() {

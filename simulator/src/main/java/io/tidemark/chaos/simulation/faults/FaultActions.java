@@ -53,6 +53,10 @@ public final class FaultActions {
                 stage.machines()
                         .forEach(machine -> machine.crash(
                                 fault.kind() == Fault.Kind.POWER_ALL, fault.forMs() + prng.between(0, 1_500)));
+            case POWER_RACK ->
+                stage.machines().stream()
+                        .filter(machine -> SimBroker.rackOf(machine.node()).equals(SimBroker.rackOf(fault.a())))
+                        .forEach(machine -> machine.crash(true, fault.forMs() + prng.between(0, 1_500)));
             case QUORUM_DOWN -> stage.quorum().voters().forEach(voter -> pauseVoter(voter, fault.forMs()));
             case CONFIG -> operator.configure(fault);
             case MAINTENANCE -> operator.act(fault);

@@ -5,6 +5,7 @@ import io.tidemark.chaos.simulation.cluster.Prng;
 import io.tidemark.chaos.simulation.cluster.SimNetwork;
 import io.tidemark.chaos.simulation.cluster.SimulationConfig;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
@@ -12,7 +13,10 @@ import java.util.Map;
 
 /** What goes wrong in a run, in order of time: plain data, so that a failing one can be cut down and kept. */
 public record FaultPlan(List<Fault> faults) {
-    private static final Fault.Kind[] KINDS = Fault.Kind.values();
+    /** The kinds that are drawn by weight. */
+    private static final List<Fault.Kind> KINDS = Arrays.stream(Fault.Kind.values())
+            .filter(kind -> kind != Fault.Kind.POWER_RACK)
+            .toList();
 
     /** What a fault strikes. */
     private enum Plane {
@@ -57,6 +61,7 @@ public record FaultPlan(List<Fault> faults) {
             faults.add(draw(prng, config, Fault.Kind.FORGET, atMs, prng.below(config.brokers())));
         }
         faults.addAll(ConfigChanges.plan(seed, config));
+        faults.addAll(ConfigChanges.planRacks(seed, config));
         faults.sort(Comparator.comparingLong(Fault::atMs));
         return new FaultPlan(List.copyOf(faults));
     }
@@ -87,7 +92,7 @@ public record FaultPlan(List<Fault> faults) {
             case QUORUM_DOWN -> 2;
             case FORGE, DURABILITY -> 1;
             // Planned by ConfigChanges.
-            case CONFIG, MAINTENANCE -> 0;
+            case CONFIG, MAINTENANCE, POWER_RACK -> 0;
             // Only where the run is one of those that lose more than is promised against.
             case FORGET -> 0;
         };

@@ -34,6 +34,7 @@ final class DemotionKeepsAvailability implements Invariant {
     private static boolean isWorse(PartitionImage before, PartitionImage after) {
         return (before.hasLeader() && !after.hasLeader())
                 || after.isr().size() < Math.min(before.isr().size(), before.minIsr())
+                || CommittedInEnoughRacks.lostRack(before, after)
                 || after.lastUncleanLeaderEpoch() != before.lastUncleanLeaderEpoch();
     }
 }

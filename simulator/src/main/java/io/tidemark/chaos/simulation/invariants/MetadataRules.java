@@ -40,7 +40,9 @@ final class MetadataRules implements Invariant {
         if (!partition.replicas().containsAll(all)) {
             return "a candidate is no replica";
         }
-        if (partition.isr().size() >= partition.minIsr() && !partition.elr().isEmpty()) {
+        if (partition.isr().size() >= partition.minIsr()
+                && CommittedInEnoughRacks.spansEnough(partition)
+                && !partition.elr().isEmpty()) {
             return "eligible leader replicas although enough are in sync";
         }
         if (all.isEmpty()) {

@@ -68,6 +68,7 @@ public final class Oracle implements Witness {
                 new NoFaultOfTheCore(),
                 highWatermarks,
                 new FrozenBelowMinimum(),
+                new CommittedInEnoughRacks(),
                 new NothingTakenBelowMinimum(),
                 new LeaderCompleteness(),
                 new ReadStability(),

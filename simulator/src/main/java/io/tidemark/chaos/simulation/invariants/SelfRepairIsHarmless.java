@@ -58,7 +58,7 @@ final class SelfRepairIsHarmless implements Invariant {
         if (now.target().size() != settled(old)) {
             return "the balancer changed the number of replicas";
         }
-        return lostMinimum ? "the balancer cost the minimum" : null;
+        return lostMinimum || CommittedInEnoughRacks.lostRack(old, now) ? "the balancer cost the minimum" : null;
     }
 
     private static int settled(PartitionImage partition) {

@@ -131,6 +131,7 @@ final class KafkaProperties {
                 "compaction is a topic config: see `tidemark config describe`", "log.cleanup.policy", "log.cleaner.");
         settings.hint(
                 "this is a topic config: set its default with `tidemark config set`",
+                "min.insync.racks",
                 "unclean.",
                 "durability",
                 "cleanup.policy");

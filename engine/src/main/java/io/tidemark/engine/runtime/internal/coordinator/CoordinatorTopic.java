@@ -6,6 +6,7 @@ import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.ClusterCommand.ConfigChange;
 import io.tidemark.metadata.command.ClusterCommand.ReplicaChange;
+import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -95,7 +97,8 @@ public final class CoordinatorTopic {
         List<ReplicaChange> changes = new ArrayList<>();
         for (int number = 0; number < topic.partitions().size(); number++) {
             PartitionImage partition = topic.partitions().get(number);
-            List<Integer> target = mayGrow(partition) ? grown(image, partition, number) : partition.replicas();
+            List<Integer> target =
+                    mayGrow(partition) ? grown(image, topic.topicId(), partition, number) : partition.replicas();
             if (target.size() > partition.replicas().size()) {
                 changes.add(new ReplicaChange(new PartitionKey(topic.topicId(), number), target));
             }
@@ -124,7 +127,7 @@ public final class CoordinatorTopic {
     }
 
     /** Prefers racks that the partition does not use yet; the partition number spreads ties over the brokers. */
-    private List<Integer> grown(ClusterImage image, PartitionImage partition, int number) {
+    private List<Integer> grown(ClusterImage image, UUID topicId, PartitionImage partition, int number) {
         List<Integer> target = new ArrayList<>(partition.replicas());
         List<String> usedRacks = new ArrayList<>();
         List<BrokerImage> candidates = new ArrayList<>();
@@ -143,6 +146,10 @@ public final class CoordinatorTopic {
             usedRacks.add(next.rack());
             target.add(next.brokerId());
         }
-        return target;
+        // The controller would refuse a target in too few racks.
+        int minRacks = Math.min(TopicConfigs.of(image, topicId).get(TopicConfigs.MIN_IN_SYNC_RACKS), target.size());
+        long racks =
+                usedRacks.stream().filter(rack -> !rack.isEmpty()).distinct().count();
+        return minRacks > 1 && racks < minRacks ? partition.replicas() : target;
     }
 }

@@ -53,7 +53,9 @@ public final class Assignments {
                 mayElectOutsideIsr(image, topicId, partition),
                 access,
                 partition.elr(),
-                TopicConfigs.of(image, topicId).get(TopicConfigs.CLEANUP_POLICY).contains("compact"));
+                TopicConfigs.of(image, topicId).get(TopicConfigs.CLEANUP_POLICY).contains("compact"),
+                partition.minRacks(),
+                partition.racks());
     }
 
     public static WriteAccess access(ClusterImage image, TopicImage topic, int partition) {
@@ -111,7 +113,14 @@ public final class Assignments {
         return broker.isEligible()
                 && (demotion == null
                         || demotion.canReplicate()
-                        || partition.isr().size() < partition.minIsr());
+                        || partition.isr().size() < partition.minIsr()
+                        || addsRack(partition, broker.brokerId()));
+    }
+
+    private static boolean addsRack(PartitionImage partition, int brokerId) {
+        List<Integer> joined = new ArrayList<>(partition.isr());
+        joined.add(brokerId);
+        return partition.racksCovered(joined) > partition.racksCovered(partition.isr());
     }
 
     private static boolean servesUnheard(ClusterImage image, PartitionImage partition, int brokerId) {

@@ -24,6 +24,7 @@ public final class Isolation {
     /** A broker that still hears a peer may just be waiting for a new controller, which then fences the silent one. */
     static final long GRACE_MS = 4_500;
 
+    private static final long RESOLUTION_MS = 50;
     private static final long LEASED = Long.MAX_VALUE;
 
     // One entry per broker id.
@@ -37,12 +38,20 @@ public final class Isolation {
 
     /** A follower has sent a fetch. */
     public void onFetchFrom(int follower, long nowMs) {
-        fetchedMs.put(follower, nowMs);
+        note(fetchedMs, follower, nowMs);
     }
 
     /** A leader has served a fetch. */
     public void onServedBy(int leader, long nowMs) {
-        servedMs.put(leader, nowMs);
+        note(servedMs, leader, nowMs);
+    }
+
+    /** Every shard calls this for every fetch, so it rarely writes. */
+    private static void note(Map<Integer, Long> timesMs, int peer, long nowMs) {
+        Long lastMs = timesMs.get(peer);
+        if (lastMs == null || nowMs - lastMs >= RESOLUTION_MS) {
+            timesMs.put(peer, nowMs);
+        }
     }
 
     public Withdrawal withdrawal() {

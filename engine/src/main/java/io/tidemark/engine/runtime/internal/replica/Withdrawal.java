@@ -17,7 +17,7 @@ import java.util.Set;
  * Pure and immutable.
  *
  * @param led the partitions that it no longer claims to lead, each with the replica that the controller would elect
- * @param followed the partitions whose leader it does not hear, so that their consumers would wait here in vain
+ * @param followed the partitions that it is in sync for without hearing their leader, so that consumers would wait here in vain
  * @param leadsNothing whether it has withdrawn from something, and from every partition that it leads
  */
 public record Withdrawal(Map<PartitionKey, Integer> led, Set<PartitionKey> followed, boolean leadsNothing) {
@@ -48,7 +48,7 @@ public record Withdrawal(Map<PartitionKey, Integer> led, Set<PartitionKey> follo
                     } else {
                         led.put(key, successor);
                     }
-                } else if (partition.replicas().contains(brokerId)
+                } else if (partition.isr().contains(brokerId)
                         && silence.leaders().contains(partition.leader())) {
                     followed.add(key);
                 }

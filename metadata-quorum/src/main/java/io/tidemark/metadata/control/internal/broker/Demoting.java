@@ -18,7 +18,7 @@ import java.util.List;
 
 /**
  * Applies a demotion to the broker's partitions without making any of them less available: leadership moves only to a
- * working replica that holds every committed record, and the ISR never drops below its minimum.
+ * working replica that holds every committed record, and the ISR never drops below its minimum of replicas or racks.
  */
 public final class Demoting {
     /** A full replica can still take over, so it leaves an ISR only if one more failure is survived without it. */
@@ -67,8 +67,11 @@ public final class Demoting {
                     ? handOver(cluster, partition, isFull)
                     : new PartitionDraft(partition);
             int keptCopies = isFull ? Math.max(draft.minIsr, COPIES_WITHOUT_FULL) : draft.minIsr;
-            if (!demotion.canReplicate() && draft.leader != brokerId && draft.isr.size() > keptCopies) {
-                ElrRules.changeIsr(draft, BrokerIds.without(draft.isr, List.of(brokerId)), List.of());
+            List<Integer> others = BrokerIds.without(draft.isr, List.of(brokerId));
+            boolean isSpare =
+                    draft.isr.size() > keptCopies && draft.racksCovered(others) == draft.racksCovered(draft.isr);
+            if (!demotion.canReplicate() && draft.leader != brokerId && isSpare) {
+                ElrRules.changeIsr(draft, others, List.of());
             }
             cluster.put(key, draft);
         });

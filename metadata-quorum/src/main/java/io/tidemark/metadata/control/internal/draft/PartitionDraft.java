@@ -4,7 +4,9 @@ package io.tidemark.metadata.control.internal.draft;
 import io.tidemark.metadata.control.internal.election.ElrRules;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.RecoveryState;
+import java.util.Collection;
 import java.util.List;
+import java.util.SortedMap;
 
 /**
  * A partition while one command is decided. However many steps the command takes, the result is one change: the
@@ -23,6 +25,8 @@ public final class PartitionDraft {
 
     public int leader;
     public int minIsr;
+    public int minRacks;
+    public SortedMap<Integer, String> racks;
     public RecoveryState recovery;
     public long throttleBytesPerS;
     /** A replica that must not be elected by this command; {@link PartitionImage#NO_LEADER} for none. */
@@ -43,12 +47,19 @@ public final class PartitionDraft {
         this.unverifiedElr = before.unverifiedElr();
         this.leader = before.leader();
         this.minIsr = before.minIsr();
+        this.minRacks = before.minRacks();
+        this.racks = before.racks();
         this.recovery = before.recovery();
         this.throttleBytesPerS = before.throttleBytesPerS();
     }
 
     public boolean hasLeader() {
         return leader != PartitionImage.NO_LEADER;
+    }
+
+    /** See {@link PartitionImage#racksCovered}. */
+    public int racksCovered(Collection<Integer> brokerIds) {
+        return minRacks == 1 ? 1 : image(0, 0).racksCovered(brokerIds);
     }
 
     /** Makes the result differ even if nothing else does. */
@@ -104,6 +115,8 @@ public final class PartitionDraft {
                 recovery,
                 uncleanElection ? leaderEpoch : before.lastUncleanLeaderEpoch(),
                 throttleBytesPerS,
-                BrokerIds.within(elr, unverifiedElr));
+                BrokerIds.within(elr, unverifiedElr),
+                minRacks,
+                racks);
     }
 }

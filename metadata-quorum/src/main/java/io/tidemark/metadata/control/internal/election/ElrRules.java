@@ -41,11 +41,16 @@ public final class ElrRules {
 
     /** Forgets all candidates when the in-sync replicas reach the minimum: from then on they alone hold what is committed. */
     public static boolean clearIfEnough(PartitionDraft partition) {
-        if (partition.isr.size() < partition.minIsr) {
+        if (partition.isr.size() < partition.minIsr || lacksRacks(partition)) {
             return false;
         }
         partition.elr = List.of();
         partition.lastKnownElr = List.of();
         return true;
+    }
+
+    /** Nothing is committed in too few racks, so a replica of another rack that leaves stays eligible (R63). */
+    private static boolean lacksRacks(PartitionDraft partition) {
+        return partition.racksCovered(partition.isr) < partition.minRacks;
     }
 }

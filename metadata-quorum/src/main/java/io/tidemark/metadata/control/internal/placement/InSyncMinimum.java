@@ -2,6 +2,7 @@
 package io.tidemark.metadata.control.internal.placement;
 
 import io.tidemark.metadata.control.TopicConfigs;
+import io.tidemark.metadata.control.internal.draft.ClusterDraft;
 import io.tidemark.metadata.control.internal.draft.PartitionDraft;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
@@ -40,6 +41,30 @@ public final class InSyncMinimum {
         SortedMap<String, String> change = new TreeMap<>();
         change.put(key, value);
         return problem(change, replicaCount(topic.partitions()));
+    }
+
+    /**
+     * Writes the configured minimums into a partition's record. If they change, the candidates for leadership that were chosen by
+     * the old ones are forgotten.
+     *
+     * @return false, without a change, if those candidates are all that the partition has (guard G33)
+     */
+    public static boolean adopt(ClusterDraft cluster, PartitionDraft partition, TopicConfigs configs) {
+        int replicaCount = Reassignment.settled(partition).size();
+        int minIsr = Math.min(configs.minInSyncReplicas(), replicaCount);
+        int minRacks = RackMinimum.of(configs, replicaCount);
+        if (minIsr == partition.minIsr && minRacks == partition.minRacks) {
+            return true;
+        }
+        if (partition.isr.isEmpty()) {
+            return false;
+        }
+        partition.minIsr = minIsr;
+        partition.minRacks = minRacks;
+        RackMinimum.locate(cluster, partition);
+        partition.elr = List.of();
+        partition.lastKnownElr = List.of();
+        return true;
     }
 
     /** Replicas of the partition that has the fewest once its moves have ended. */

@@ -2,6 +2,7 @@
 package io.tidemark.metadata.control.internal.placement;
 
 import io.tidemark.metadata.command.BalancerCommands;
+import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.control.internal.draft.BrokerIds;
 import io.tidemark.metadata.control.internal.draft.ClusterDraft;
 import io.tidemark.metadata.image.PartitionImage;
@@ -64,7 +65,7 @@ public final class NewPartitions {
     }
 
     /** A partition whose replicas are in sync if they are alive, since there is nothing to catch up with. */
-    public static PartitionImage of(ClusterDraft cluster, List<Integer> replicas, int configuredMinIsr) {
+    public static PartitionImage of(ClusterDraft cluster, List<Integer> replicas, TopicConfigs configs) {
         List<Integer> isr = BrokerIds.where(replicas, cluster::isEligible);
         List<Integer> leaders = BrokerIds.where(isr, cluster::takesLeaders);
         return new PartitionImage(
@@ -77,9 +78,12 @@ public final class NewPartitions {
                 isr.isEmpty() ? PartitionImage.NO_LEADER : (leaders.isEmpty() ? isr : leaders).get(0),
                 0,
                 0,
-                Math.min(configuredMinIsr, replicas.size()),
+                Math.min(configs.minInSyncReplicas(), replicas.size()),
                 RecoveryState.RECOVERED,
                 -1,
-                PartitionImage.NO_THROTTLE);
+                PartitionImage.NO_THROTTLE,
+                List.of(),
+                RackMinimum.of(configs, replicas.size()),
+                RackMinimum.racksOf(cluster, replicas));
     }
 }

@@ -76,9 +76,12 @@ public final class PartitionAddition {
 
     private Decision add(TopicImage topic, List<List<Integer>> assignment) {
         List<PartitionImage> partitions = new ArrayList<>(topic.partitions());
-        int minIsr = cluster.configs(topic.topicId()).minInSyncReplicas();
         for (List<Integer> replicas : assignment) {
-            PartitionImage partition = NewPartitions.of(cluster, replicas, minIsr);
+            String tooFewRacks = RackMinimum.problem(cluster, topic.topicId(), replicas);
+            if (tooFewRacks != null) {
+                return cluster.refused(ErrorCode.ERROR_CODE_INVALID_REPLICATION_FACTOR, tooFewRacks);
+            }
+            PartitionImage partition = NewPartitions.of(cluster, replicas, cluster.configs(topic.topicId()));
             if (!partition.hasLeader()) {
                 return cluster.refused(
                         ErrorCode.ERROR_CODE_INVALID_REPLICATION_FACTOR,

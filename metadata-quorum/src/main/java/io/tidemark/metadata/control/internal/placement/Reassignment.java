@@ -7,6 +7,7 @@ import io.tidemark.metadata.command.ClusterCommand.ReplicaChange;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.CommandAnswer.PartitionOutcome;
 import io.tidemark.metadata.control.Decision;
+import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.control.internal.draft.BrokerIds;
 import io.tidemark.metadata.control.internal.draft.ClusterDraft;
 import io.tidemark.metadata.control.internal.draft.PartitionDraft;
@@ -78,6 +79,9 @@ public final class Reassignment {
                 || NewPartitions.decommissioned(cluster, BrokerIds.without(target, partition.replicas)) != null) {
             return ErrorCode.ERROR_CODE_INVALID_REPLICATION_FACTOR;
         }
+        if (RackMinimum.problem(cluster, key.topicId(), target) != null) {
+            return ErrorCode.ERROR_CODE_INVALID_CONFIG;
+        }
         List<Integer> settled = settled(partition);
         List<Integer> removing = BrokerIds.without(settled, target);
         List<Integer> replicas = new ArrayList<>(target);
@@ -86,6 +90,7 @@ public final class Reassignment {
             return ErrorCode.ERROR_CODE_ELIGIBLE_LEADERS_NOT_AVAILABLE;
         }
         partition.replicas = List.copyOf(replicas);
+        RackMinimum.locate(cluster, partition);
         partition.adding = BrokerIds.without(target, settled);
         partition.removing = removing;
         partition.throttleBytesPerS = change.throttleBytesPerS();
@@ -99,7 +104,9 @@ public final class Reassignment {
         }
         List<Integer> settled = settled(partition);
         List<Integer> staying = BrokerIds.within(partition.isr, settled);
-        if (staying.isEmpty() || staying.size() < Math.min(partition.minIsr, settled.size())) {
+        if (staying.isEmpty()
+                || staying.size() < Math.min(partition.minIsr, settled.size())
+                || losesRack(partition, staying)) {
             return ErrorCode.ERROR_CODE_ELIGIBLE_LEADERS_NOT_AVAILABLE;
         }
         partition.removing = List.of();
@@ -125,7 +132,9 @@ public final class Reassignment {
                 !partition.unverifiedElr.containsAll(elr) || (!elr.isEmpty() && elr.size() == partition.elr.size());
         boolean holdersStay = !isr.isEmpty() || (partition.isr.isEmpty() && elrHolds);
         // Fewer in sync than the minimum would let those that leave have been needed for what is committed.
-        if (!holdersStay || isr.size() < Math.min(partition.isr.size(), partition.minIsr)) {
+        if (!holdersStay
+                || isr.size() < Math.min(partition.isr.size(), partition.minIsr)
+                || losesRack(partition, isr)) {
             return false;
         }
         partition.replicas = BrokerIds.within(partition.replicas, staying);
@@ -135,6 +144,10 @@ public final class Reassignment {
         partition.bumpLeaderEpoch();
         LeaderElection.elect(cluster, key, partition);
         return true;
+    }
+
+    private static boolean losesRack(PartitionDraft partition, List<Integer> staying) {
+        return partition.racksCovered(staying) < partition.racksCovered(partition.isr);
     }
 
     /** Ends the partition's reassignment if it may; whether it did. */
@@ -148,11 +161,18 @@ public final class Reassignment {
         if (!staying.containsAll(target)) {
             return false;
         }
+        // A broker may have registered in another rack since the move began.
+        TopicConfigs configs = cluster.configs(key.topicId());
+        if (RackMinimum.problem(cluster.before(), configs, false, target) != null) {
+            return false;
+        }
         partition.replicas = target;
         partition.adding = List.of();
         partition.removing = List.of();
         // One record carries the replicas and the minimum that goes with them (guard G1).
-        partition.minIsr = Math.min(cluster.configs(key.topicId()).minInSyncReplicas(), target.size());
+        partition.minIsr = Math.min(configs.minInSyncReplicas(), target.size());
+        partition.minRacks = RackMinimum.of(configs, target.size());
+        RackMinimum.locate(cluster, partition);
         ElrRules.changeIsr(partition, staying, List.of());
         if (!target.contains(partition.leader)) {
             partition.leader = PartitionImage.NO_LEADER;

@@ -2,6 +2,7 @@
 package io.tidemark.metadata.control.internal.placement;
 
 import io.tidemark.metadata.command.BalancerCommands;
+import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
@@ -12,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Chooses the replicas of a new topic's partitions. The replicas of a partition lie in as many racks as there are;
@@ -80,27 +82,45 @@ public final class ReplicaPlacement {
      */
     public static List<List<Integer>> place(
             ClusterImage image, long entropy, int partitionCount, int replicationFactor) {
-        ReplicaPlacement placement = new ReplicaPlacement(image, usable(image, replicationFactor), entropy);
+        return place(image, entropy, partitionCount, replicationFactor, 1);
+    }
+
+    /** The same for a topic with this effective min.insync.racks. */
+    public static List<List<Integer>> place(
+            ClusterImage image, long entropy, int partitionCount, int replicationFactor, int minRacks) {
+        ReplicaPlacement placement = new ReplicaPlacement(image, usable(image, replicationFactor, minRacks), entropy);
         return placement.place(partitionCount, replicationFactor);
     }
 
-    /** The candidates that serve best, as long as they are enough. */
-    private static List<BrokerImage> usable(ClusterImage image, int replicationFactor) {
+    /** The candidates that serve best, as long as they are enough and in enough racks. */
+    private static List<BrokerImage> usable(ClusterImage image, int replicationFactor, int minRacks) {
         List<BrokerImage> candidates = candidates(image);
+        if (minRacks > 1) {
+            // A broker without a rack would pass for a rack of its own.
+            List<BrokerImage> placed = candidates.stream()
+                    .filter(broker -> !broker.rack().isEmpty())
+                    .toList();
+            if (placed.size() >= replicationFactor && placed.stream().anyMatch(BrokerImage::isEligible)) {
+                candidates = placed;
+            }
+        }
+        Predicate<List<BrokerImage>> suffice = brokers ->
+                brokers.size() >= replicationFactor && (minRacks == 1 || RackMinimum.span(brokers) >= minRacks);
         List<BrokerImage> willing =
                 candidates.stream().filter(BrokerImage::takesLeaders).toList();
-        if (willing.size() >= replicationFactor) {
+        if (suffice.test(willing)) {
             return willing;
         }
         List<BrokerImage> live =
                 candidates.stream().filter(BrokerImage::isEligible).toList();
-        return live.size() >= replicationFactor ? live : candidates;
+        return suffice.test(live) ? live : candidates;
     }
 
     /** The same for partitions that are added to a topic, evening it out as a whole. */
     static List<List<Integer>> placeMore(
             ClusterImage image, long entropy, TopicImage topic, int partitionCount, int replicationFactor) {
-        ReplicaPlacement placement = new ReplicaPlacement(image, usable(image, replicationFactor), entropy);
+        int minRacks = RackMinimum.of(TopicConfigs.of(image, topic.topicId()), replicationFactor);
+        ReplicaPlacement placement = new ReplicaPlacement(image, usable(image, replicationFactor, minRacks), entropy);
         topic.partitions().forEach(placement::countOfTopic);
         return placement.place(partitionCount, replicationFactor);
     }
