@@ -36,7 +36,7 @@ record ClusterSettings(
                 .clusterId(clusterId)
                 .settings());
         values.putAll(node.listeners(setup));
-        values.put("broker.rack", node.rack());
+        values.put("broker.rack", setup.rackOf(node));
         if (credentials != null) {
             values.putAll(credentials.nodeSettings(node.nodeId()));
         }

@@ -93,6 +93,16 @@ public record ClusterSetup(
         return new ClusterSetup(home, directory, nodeCount + extraBrokers, storage, jvmOptions, seams, config);
     }
 
+    /** With these racks, in the order of the node ids. Otherwise each node has a rack of its own. */
+    public ClusterSetup inRacks(String... racks) {
+        return withDefault("broker.rack", String.join(",", racks));
+    }
+
+    String rackOf(NodePlan node) {
+        String racks = config.get("broker.rack");
+        return racks == null ? node.rack() : racks.split(",", -1)[node.nodeId() - 1];
+    }
+
     /** Whether a node votes in the metadata quorum. */
     public boolean isVoter(int nodeId) {
         return nodeId <= VOTERS;
