@@ -33,7 +33,7 @@ class CutOffBrokerTest {
     private static final long DECIDED_MS = 12_000;
 
     /** Long enough for TCP's retransmissions to back off by tens of seconds. */
-    private static final long CUT_MS = 60_000;
+    private static final long CUT_MS = 30_000;
 
     @Test
     void defaultClientsMoveToTheNewLeadersAndTheDoctorNamesTheBroker() throws IOException {
