@@ -101,6 +101,9 @@ public final class FeatureLevel {
     /** Links copy passwords, quotas and ACLs of every type, and the quorum records prunes. */
     public static final int STANDBY_ACCESS = 11;
 
+    /** Topics can require that their in-sync replicas span several racks. */
+    public static final int MIN_INSYNC_RACKS = 11;
+
     /** The highest level that this software supports. */
     public static final int LATEST = OWNED_NAMES;
 
