@@ -7,7 +7,7 @@ public final class ArrivalStamp {
     public static final long NONE = Long.MIN_VALUE;
     /** The time is the one that the batch's first leader assigned. */
     public static final int EXACT = 1;
-    /** The batch was imported, so its producer id means nothing in this cluster. */
+    /** The batch was imported, and creates no producer state. A mirror leaves this off its idempotent batches. */
     public static final int IMPORTED = 2;
 
     private static final int FLAG_BITS = 2;

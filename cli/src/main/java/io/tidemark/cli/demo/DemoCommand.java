@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
             "Examples:",
             "  tidemark demo",
             "  tidemark demo --scenario backup      undo bad writes and a deletion",
-            "  tidemark demo --scenario mirror      lose a whole cluster and fail over",
+            "  tidemark demo --scenario mirror      keep Kafka clients running through a lost site",
             "  tidemark demo --scenario bank        keep transactions whole through disasters",
             "  tidemark demo --input /var/log/syslog --records 100000",
             "  tidemark demo --victim controller -o json",

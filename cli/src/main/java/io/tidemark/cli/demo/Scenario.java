@@ -7,7 +7,7 @@ enum Scenario {
     replication,
     /** A topic is corrupted and deleted, then restored to the millisecond before. */
     backup,
-    /** A whole cluster is killed under load, and its mirror takes over. */
+    /** Kafka clients keep running through a switchover, the loss of a site and a failback. */
     mirror,
     /** Transactions stay whole through a killed broker, a lost site and a restore. */
     bank

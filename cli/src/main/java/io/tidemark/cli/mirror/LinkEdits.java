@@ -65,6 +65,15 @@ final class LinkEdits {
         @Option(names = "--exclude-group", paramLabel = "REGEX", description = "Groups to leave out; may be repeated.")
         private List<String> excludeGroups = new ArrayList<>();
 
+        @Option(
+                names = "--redirect-clients",
+                arity = "0..1",
+                fallbackValue = "true",
+                paramLabel = "true|false",
+                description =
+                        "Whether the old source sends its running producers and consumers to the cluster that takes the writes.")
+        private @Nullable Boolean redirectClients;
+
         Alter(Session session) {
             super(session);
         }
@@ -74,6 +83,7 @@ final class LinkEdits {
             var request = AlterMirrorRequest.newBuilder();
             Optional.ofNullable(throttle).ifPresent(request::setThrottleBytesPerS);
             Optional.ofNullable(source).ifPresent(request::setSource);
+            Optional.ofNullable(redirectClients).ifPresent(request::setRedirectClients);
             patterns(topics).ifPresent(request::setTopics);
             patterns(excludeTopics).ifPresent(request::setExcludeTopics);
             patterns(groups).ifPresent(request::setGroups);

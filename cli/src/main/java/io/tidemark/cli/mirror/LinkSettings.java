@@ -21,7 +21,8 @@ record LinkSettings(
         String prefix,
         long throttleBytesPerSecond,
         List<String> excludedTopicPatterns,
-        List<String> excludedGroupPatterns) {
+        List<String> excludedGroupPatterns,
+        boolean redirectsClients) {
     static LinkSettings of(MirrorDescription mirror) {
         MirrorLink link = mirror.getLink();
         MirrorSpec spec = link.getSpec();
@@ -39,6 +40,7 @@ record LinkSettings(
                 spec.getPrefix(),
                 spec.getThrottleBytesPerS(),
                 List.copyOf(spec.getExcludeTopicsList()),
-                List.copyOf(spec.getExcludeGroupsList()));
+                List.copyOf(spec.getExcludeGroupsList()),
+                spec.getRedirectClients());
     }
 }

@@ -62,6 +62,12 @@ final class MirrorCreate extends LinkCommand {
     private boolean syncAcls;
 
     @Option(
+            names = "--redirect-clients",
+            description =
+                    "After a switch, have the old source send its running producers and consumers to the cluster that takes the writes.")
+    private boolean redirectClients;
+
+    @Option(
             names = "--prefix",
             paramLabel = "TEXT",
             description =
@@ -110,8 +116,11 @@ final class MirrorCreate extends LinkCommand {
         if (syncIntervalMs != (int) syncIntervalMs) {
             throw CommandException.usage("--sync-interval must be 50ms to 1h");
         }
-        MirrorDescription mirror = mirrors.create(MirrorSpec.newBuilder()
-                .setName(name)
+        MirrorSpec.Builder spec = MirrorSpec.newBuilder();
+        if (redirectClients) {
+            spec.setRedirectClients(true);
+        }
+        MirrorDescription mirror = mirrors.create(spec.setName(name)
                 .setSource(source)
                 .addAllTopics(topics)
                 .addAllGroups(groups)

@@ -40,6 +40,9 @@ final class MirrorText {
                         ? patterns(settings.groupPatterns(), settings.excludedGroupPatterns())
                         : "none");
         field(terminal, "Prefix", settings.prefix());
+        if (settings.redirectsClients()) {
+            field(terminal, "Clients", "redirected after a switch");
+        }
         if (settings.throttleBytesPerSecond() > 0) {
             field(terminal, "Throttle", settings.throttleBytesPerSecond() + " bytes/s per broker");
         }

@@ -2,8 +2,10 @@
 package io.tidemark.cli.mirror;
 
 import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.terminal.Printable;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.MirrorProblemKind;
 import io.tidemark.v1.MirrorSwitch;
 import io.tidemark.v1.MirrorSwitchOptions;
 import io.tidemark.v1.SwitchMirrorRequest;
@@ -19,6 +21,17 @@ final class Switches {
             "This cluster's nodes, as the other cluster reaches them. Default: their advertised addresses.";
 
     private Switches() {}
+
+    /** What the operator must do about applications, with any reason why some are not redirected. */
+    private static String clientsStep(MirrorDescription after, String redirected) {
+        List<String> obstacles = after.getReport().getProblemsList().stream()
+                .filter(problem -> problem.getKind() == MirrorProblemKind.MIRROR_PROBLEM_KIND_REDIRECT)
+                .map(problem -> "\n" + Printable.inline(problem.getSubject() + ": " + problem.getMessage()))
+                .toList();
+        return after.getLink().getSpec().getRedirectClients() && obstacles.isEmpty()
+                ? redirected
+                : "Restart producers and consumers with this cluster's addresses." + String.join("", obstacles);
+    }
 
     @Command(
             name = "switchover",
@@ -48,7 +61,7 @@ final class Switches {
 
         @Override
         String nextStep(MirrorDescription after) {
-            return "Restart producers and consumers with this cluster's addresses.";
+            return clientsStep(after, "The old source sends running producers and consumers here.");
         }
     }
 
@@ -96,7 +109,9 @@ final class Switches {
 
         @Override
         String nextStep(MirrorDescription after) {
-            return "Restart producers and consumers with this cluster's addresses."
+            return clientsStep(
+                            after,
+                            "Move the bootstrap name to this cluster. Running producers and consumers follow it.")
                     + (after.getLink().getSourceFenced()
                             ? ""
                             : "\nThe old source is not fenced: keep producers away from it.");

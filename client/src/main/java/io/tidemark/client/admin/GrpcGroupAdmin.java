@@ -150,7 +150,8 @@ final class GrpcGroupAdmin implements GroupAdmin {
             }
         }
         Map<TopicPartition, GroupLag> lags = new LinkedHashMap<>();
-        try (Consumer consumer = Consumer.create(config.with("max.partition.fetch.bytes", "1"))) {
+        try (Consumer consumer =
+                Consumer.create(config.with("max.partition.fetch.bytes", "1").with("follow.redirects", "false"))) {
             Map<TopicPartition, Long> starts = consumer.beginningOffsets(committed.keySet());
             Map<TopicPartition, Long> ends = new LinkedHashMap<>(consumer.endOffsets(committed.keySet()));
             Map<TopicPartition, Long> unread = new LinkedHashMap<>();

@@ -37,7 +37,11 @@ public final class CoordinatorCalls {
     private final boolean isTransaction;
     private final AnyNodeCalls anyNode;
     private final Connections connections;
+    private final ClusterMetadata metadata;
     private volatile @Nullable Coordinator coordinator;
+
+    /** The cluster in which the coordinator was found; empty if that is not known yet. */
+    private volatile String clusterId = "";
 
     /** Calls to the coordinator of this group. */
     public CoordinatorCalls(String groupId, ClusterMetadata metadata, Connections connections) {
@@ -61,6 +65,7 @@ public final class CoordinatorCalls {
         this.search = new AnyNodeCalls.Question<>(
                 "find the coordinator of " + subject, method, request, FindCoordinatorResponse::getError);
         this.isTransaction = isTransaction;
+        this.metadata = metadata;
         this.anyNode = new AnyNodeCalls(metadata, connections);
         this.connections = connections;
     }
@@ -205,7 +210,29 @@ public final class CoordinatorCalls {
         return CallFault.isAccessFailure(error) || (isTransaction && isRefused);
     }
 
+    /** The cluster that the client belongs to; empty before its first metadata. */
+    String clusterId() {
+        return metadata.clusterId();
+    }
+
+    /** The coordinator's address; null if it is not known. */
+    @Nullable
+    NodeAddress address() {
+        Coordinator known = coordinator;
+        return known == null ? null : known.node();
+    }
+
+    /** One attempt at a coordinator in a cluster that the client has left. Its outcome is ignored. */
+    <Q, R> void notifyFormer(NodeAddress node, MethodDescriptor<Q, R> method, Q request) {
+        var unused = UnaryCall.start(connections.channel(node, Lane.CONTROL), method, request, ATTEMPT_TIMEOUT_MS);
+    }
+
     private Coordinator find(long timeoutMs) {
+        String current = metadata.clusterId();
+        if (!clusterId.isEmpty() && !clusterId.equals(current)) {
+            coordinator = null;
+        }
+        clusterId = current;
         Coordinator known = coordinator;
         long deadlineMs = MonotonicClock.nowMs() + timeoutMs;
         while (known == null) {

@@ -12,7 +12,10 @@ import io.tidemark.client.metadata.TopicView;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchedPartition;
 import io.tidemark.v1.LeaderHint;
+import io.tidemark.v1.LogFork;
 import io.tidemark.wire.FieldBytes;
+import io.tidemark.wire.internal.LogForks;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,6 +49,11 @@ final class FetchDecisions {
         /** The leader of a partition; null when the partition is not known. */
         @Nullable
         LeaderView leader(TopicPartition partition);
+
+        /** The promotions of a topic's log, oldest first. */
+        default List<LogFork> forks(String topic) {
+            return List.of();
+        }
 
         /** Whether brokers agree that there is no such topic. */
         boolean isGone(String topic);
@@ -89,7 +97,7 @@ final class FetchDecisions {
         if (readId == null) {
             state.onTopicId(topic.topicId());
         } else if (!readId.equals(topic.topicId())) {
-            state.fail(otherTopic(partition));
+            onOtherTopic(state, readId);
             return null;
         }
         LeaderView leader = leaders.leader(partition);
@@ -99,6 +107,42 @@ final class FetchDecisions {
             state.onLeaderEpoch(leader.leaderEpoch());
         }
         return leader;
+    }
+
+    /** A promoted copy continues the topic that was being read, but only up to its fork. */
+    private void onOtherTopic(FetchState state, ByteString readId) {
+        TopicPartition partition = state.partition;
+        List<LogFork> forks = leaders.forks(partition.topic());
+        int promotedEpoch = forks.stream()
+                .filter(fork -> fork.getSourceTopicId().equals(readId))
+                .mapToInt(LogFork::getLeaderEpoch)
+                .max()
+                .orElse(-1);
+        int readEpoch = state.lastFetchedEpoch() < 0
+                ? promotedEpoch - 1
+                : Math.min(state.lastFetchedEpoch(), promotedEpoch - 1);
+        long sharedEnd = LogForks.sharedEnd(forks, partition.partition(), readEpoch);
+        if (promotedEpoch < 0 || sharedEnd == LogForks.NONE) {
+            state.fail(otherTopic(partition));
+        } else if (sharedEnd == LogForks.PENDING) {
+            leaders.requestUpdate(partition.topic());
+        } else if (state.position() <= sharedEnd) {
+            state.seek(state.position());
+        } else if (reset == OffsetReset.NONE) {
+            state.dropBuffered();
+            state.fail(new TidemarkException(
+                    ErrorCode.ERROR_CODE_OFFSET_OUT_OF_RANGE,
+                    "a failover has replaced the records of " + partition + " from offset " + sharedEnd
+                            + " on, and the position is " + state.position() + ": seek, or set auto.offset.reset",
+                    Outcome.NOT_WRITTEN));
+        } else {
+            LOG.warn(
+                    "A failover has replaced the records of {} from offset {} on; continuing there instead of at {}",
+                    partition,
+                    sharedEnd,
+                    state.position());
+            state.seek(sharedEnd);
+        }
     }
 
     private void onMissingTopic(FetchState state) {

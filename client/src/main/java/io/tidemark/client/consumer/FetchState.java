@@ -106,6 +106,13 @@ final class FetchState {
         near = null;
     }
 
+    /** Forgets the records that were fetched but not returned. */
+    void dropBuffered() {
+        chunks.clear();
+        fetchOffset = position;
+        seekCount++;
+    }
+
     /** Pauses or resumes the partition. Buffered records are returned after it is resumed. */
     void hold(boolean held) {
         isHeld = held;

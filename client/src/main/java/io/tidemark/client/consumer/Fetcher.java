@@ -19,6 +19,7 @@ import io.tidemark.client.metadata.UnaryCall;
 import io.tidemark.v1.FetchResponse;
 import io.tidemark.v1.Isolation;
 import io.tidemark.v1.LeaderHint;
+import io.tidemark.v1.LogFork;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -235,6 +236,11 @@ final class Fetcher {
         @Override
         public @Nullable LeaderView leader(TopicPartition partition) {
             return metadata.view().leader(partition);
+        }
+
+        @Override
+        public List<LogFork> forks(String topic) {
+            return metadata.forks(topic);
         }
 
         @Override

@@ -7,6 +7,7 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.metadata.CallFault;
 import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.v1.ConsumerHeartbeatRequest;
 import io.tidemark.v1.ConsumerHeartbeatResponse;
 import io.tidemark.v1.ErrorCode;
@@ -56,6 +57,11 @@ final class GroupMembership implements AutoCloseable {
     private int intervalMs = DEFAULT_INTERVAL_MS;
     private int sessionTimeoutMs = Integer.MAX_VALUE;
     private long lastGoodMs;
+
+    /** The cluster and the coordinator of the last heartbeat. Only for the heartbeat thread. */
+    private String joinedClusterId = "";
+
+    private @Nullable NodeAddress joinedAt;
     private long lastPollMs = MonotonicClock.nowMs();
     private @Nullable CompletableFuture<ConsumerHeartbeatResponse> underWay;
     private @Nullable TidemarkException failure;
@@ -206,7 +212,7 @@ final class GroupMembership implements AutoCloseable {
 
     private void step() {
         long nowMs = MonotonicClock.nowMs();
-        if (endLifeIfDue(nowMs)) {
+        if (endLifeIfMoved() || endLifeIfDue(nowMs)) {
             return;
         }
         Supplier<SortedSet<String>> topics;
@@ -219,8 +225,11 @@ final class GroupMembership implements AutoCloseable {
         }
         SortedSet<String> names = topics.get();
         int waitMs = isApplied() ? intervalMs : 0;
+        String clusterId = calls.clusterId();
         ConsumerHeartbeatResponse answer = heartbeat(names, waitMs);
         if (answer != null) {
+            joinedClusterId = clusterId;
+            joinedAt = calls.address();
             onAnswer(answer);
         }
         if (!isApplied()) {
@@ -237,6 +246,23 @@ final class GroupMembership implements AutoCloseable {
         if (!isApplied()) {
             pause(durationMs);
         }
+    }
+
+    /** A member that stayed in the old cluster's group would keep a reversed mirror from copying the group's offsets. */
+    private boolean endLifeIfMoved() {
+        NodeAddress former = joinedAt;
+        if (joinedClusterId.isEmpty() || joinedClusterId.equals(calls.clusterId())) {
+            return false;
+        }
+        joinedClusterId = "";
+        LeaveGroupRequest leave = LeaveGroupRequest.newBuilder()
+                .setGroupId(settings.groupId())
+                .setMemberId(startIncarnation())
+                .build();
+        if (former != null) {
+            calls.notifyFormer(former, GroupServiceGrpc.getLeaveGroupMethod(), leave);
+        }
+        return true;
     }
 
     /** Ends the membership if the session or the poll interval has expired. The member's partitions are then lost. */

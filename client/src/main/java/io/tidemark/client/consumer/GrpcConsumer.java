@@ -56,7 +56,7 @@ final class GrpcConsumer implements Consumer {
         this.recordsMax = config.get(ClientKeys.MAX_POLL_RECORDS);
         this.timeoutMs = config.get(ClientKeys.DEFAULT_API_TIMEOUT_MS);
         this.connections = Connections.of(config);
-        this.metadata = new ClusterMetadata(config, connections);
+        this.metadata = ClusterMetadata.following(config, connections);
         this.fetcher = new Fetcher(config, metadata, connections, inbox, metrics);
         this.lookup = new OffsetLookup(metadata, connections, FetchSettings.isolationOf(config));
         metadata.onChange(inbox::wake);

@@ -144,6 +144,13 @@ public final class ClientKeys {
             millis(100, Integer.MAX_VALUE).map(Long::intValue),
             "Age at which metadata is refreshed even if no request has failed.");
 
+    /** Whether producers and consumers follow a mirror's switch to another cluster. */
+    public static final ConfigKey<Boolean> FOLLOW_REDIRECTS = define(
+            "follow.redirects",
+            "true",
+            ValueType.BOOLEAN,
+            "Whether a producer or consumer continues in another cluster when a mirror redirects all its topics there.");
+
     /** Amount of data that a fetch waits for. */
     public static final ConfigKey<Integer> FETCH_MIN_BYTES = define(
             "fetch.min.bytes",

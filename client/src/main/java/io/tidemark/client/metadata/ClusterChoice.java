@@ -23,6 +23,17 @@ final class ClusterChoice {
         return clusterId;
     }
 
+    /** The own cluster has sent the client to another one. */
+    void moveTo(String redirectedId) {
+        clusterId = redirectedId;
+        contested = false;
+    }
+
+    /** The other cluster is a standby, or would only send the client back. */
+    void onUnwilling() {
+        contested = false;
+    }
+
     /** Returns whether to use a node's response. This may change {@link #clusterId}. */
     boolean accepts(String reportedId, boolean isBootstrapNode, long nowMs) {
         if (!clusterId.isEmpty() && !clusterId.equals(reportedId)) {

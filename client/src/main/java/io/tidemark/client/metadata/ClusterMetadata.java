@@ -9,7 +9,9 @@ import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeTopicsResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.LeaderHint;
+import io.tidemark.v1.LogFork;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicMove;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,6 +36,9 @@ public final class ClusterMetadata implements AutoCloseable {
 
     private static final int CONFIRM_TIMEOUT_MS = 2_000;
 
+    /** How often to ask while a switch affects one of the topics. */
+    private static final int MOVING_POLL_MS = 500;
+
     private static final Logger LOG = LoggerFactory.getLogger(ClusterMetadata.class);
 
     private final ClusterChoice choice = new ClusterChoice();
@@ -44,6 +50,12 @@ public final class ClusterMetadata implements AutoCloseable {
     private final Set<String> watched = new TreeSet<>();
     private final Set<String> demanded = new LinkedHashSet<>();
     private final TopicIdentities identities = new TopicIdentities();
+    private final TopicMoves moves = new TopicMoves();
+
+    /** The bootstrap addresses at which another cluster has responded. */
+    private final Set<NodeAddress> foreign = ConcurrentHashMap.newKeySet();
+
+    private final boolean followsRedirects;
     private final TopicAbsences absences = new TopicAbsences();
     private final MetadataAccess access = new MetadataAccess();
     private final RefreshBackoff backoff = new RefreshBackoff(MonotonicClock.nowMs());
@@ -61,13 +73,24 @@ public final class ClusterMetadata implements AutoCloseable {
 
     /** Tracks the configured cluster. Sends no request until metadata is needed. */
     public ClusterMetadata(ClientConfig config, Connections connections) {
+        this(config, connections, false);
+    }
+
+    /** For a producer or consumer, which follows its topics to another cluster unless {@code follow.redirects} is off. */
+    public static ClusterMetadata following(ClientConfig config, Connections connections) {
+        return new ClusterMetadata(config, connections, config.get(ClientKeys.FOLLOW_REDIRECTS));
+    }
+
+    private ClusterMetadata(ClientConfig config, Connections connections, boolean followsRedirects) {
+        this.followsRedirects = followsRedirects;
         this.bootstrap = config.get(ClientKeys.BOOTSTRAP_SERVERS);
         this.maxAgeMs = config.get(ClientKeys.METADATA_MAX_AGE_MS);
         this.queries = new MetadataQueries(
                 connections,
                 this::onTopics,
                 this::onCluster,
-                (node, fault) -> access.onFailure(node, fault, nodes(), MonotonicClock.nowMs()));
+                (node, fault) -> access.onFailure(node, fault, nodes(), MonotonicClock.nowMs()),
+                this::onOtherTopics);
         this.refresher = new Thread(this::refreshLoop, "tidemark-metadata");
         refresher.setDaemon(true);
         refresher.start();
@@ -81,6 +104,13 @@ public final class ClusterMetadata implements AutoCloseable {
     /** The id of the cluster that the view describes; empty before the first response. It can change after a failover. */
     public String clusterId() {
         return clusterId;
+    }
+
+    /** The promotions of a topic's log, oldest first, as of its latest description. */
+    public List<LogFork> forks(String topic) {
+        synchronized (lock) {
+            return moves.forks(topic);
+        }
     }
 
     /** Runs after every change of the view. */
@@ -169,8 +199,25 @@ public final class ClusterMetadata implements AutoCloseable {
     /** Every address worth asking, best first: brokers, then the bootstrap list; never empty. */
     public List<NodeAddress> nodes() {
         Set<NodeAddress> nodes = new LinkedHashSet<>(view.addresses());
+        bootstrap.stream().filter(node -> !foreign.contains(node)).forEach(nodes::add);
+        return nodes.isEmpty() ? new ArrayList<>(bootstrap) : new ArrayList<>(nodes);
+    }
+
+    /** The addresses to ask for metadata. Another cluster at a bootstrap address may have to take over. */
+    private List<NodeAddress> candidates() {
+        Set<NodeAddress> nodes = new LinkedHashSet<>(view.addresses());
         nodes.addAll(bootstrap);
+        synchronized (lock) {
+            TopicMove move = destination();
+            if (move != null) {
+                move.getAddressesList().forEach(address -> nodes.add(NodeAddress.parse(address)));
+            }
+        }
         return new ArrayList<>(nodes);
+    }
+
+    private @Nullable TopicMove destination() {
+        return followsRedirects ? moves.destination(watched) : null;
     }
 
     /** Why the last query failed, for error messages; a placeholder if none has failed. */
@@ -237,7 +284,7 @@ public final class ClusterMetadata implements AutoCloseable {
     private void refreshLoop() {
         Set<String> topics = nextTopics();
         while (topics != null) {
-            queries.ask(nodes(), topics);
+            queries.ask(candidates(), topics);
             topics = nextTopics();
         }
     }
@@ -247,6 +294,9 @@ public final class ClusterMetadata implements AutoCloseable {
         synchronized (lock) {
             while (!closed) {
                 long nowMs = MonotonicClock.nowMs();
+                if (followsRedirects && moves.isAnyMoving()) {
+                    nextPeriodicMs = Math.min(nextPeriodicMs, nowMs + MOVING_POLL_MS);
+                }
                 if (nowMs >= nextPeriodicMs && !watched.isEmpty()) {
                     nextPeriodicMs = nowMs + maxAgeMs;
                     return take(watched, nowMs);
@@ -254,7 +304,7 @@ public final class ClusterMetadata implements AutoCloseable {
                 if (nowMs >= backoff.nextMs() && !demanded.isEmpty()) {
                     return take(demanded, nowMs);
                 }
-                long wakeMs = demanded.isEmpty() ? nextPeriodicMs : backoff.nextMs();
+                long wakeMs = demanded.isEmpty() ? nextPeriodicMs : Math.min(nextPeriodicMs, backoff.nextMs());
                 waitMs(watched.isEmpty() ? maxAgeMs : wakeMs - nowMs);
             }
             return null;
@@ -295,6 +345,9 @@ public final class ClusterMetadata implements AutoCloseable {
     private void onTopic(TopicDescription topic, long index, long round) {
         long nowMs = MonotonicClock.nowMs();
         access.onTopic(topic.getName(), topic.getError(), nowMs);
+        if (!moves.accepts(topic, index, nowMs) || (topic.getTopicId().isEmpty() && destination() != null)) {
+            return;
+        }
         if (topic.getError() == ErrorCode.ERROR_CODE_UNSPECIFIED) {
             TopicView known = view.topic(topic.getName());
             boolean isLate = round <= describedInRound.getOrDefault(topic.getName(), 0L);
@@ -322,22 +375,42 @@ public final class ClusterMetadata implements AutoCloseable {
     /** Returns whether the node belongs to this client's cluster. */
     private boolean onCluster(NodeAddress node, DescribeClusterResponse answer) {
         change(() -> {
+            TopicMove move = destination();
+            boolean isRedirected = move != null && move.getClusterId().equals(answer.getClusterId());
+            if (isRedirected) {
+                choice.moveTo(answer.getClusterId());
+            }
             if (choice.accepts(answer.getClusterId(), bootstrap.contains(node), MonotonicClock.nowMs())) {
+                foreign.remove(node);
                 if (!clusterId.isEmpty() && !clusterId.equals(choice.clusterId())) {
                     LOG.warn(
-                            "Cluster {} does not respond; continuing with cluster {} at {}",
+                            "Cluster {} {}; continuing with cluster {} at {}",
                             clusterId,
+                            isRedirected ? "has handed over the topics" : "does not respond",
                             choice.clusterId(),
                             node);
+                    moves.onArrival(isRedirected, MonotonicClock.nowMs());
+                    bootstrap.stream().filter(other -> !other.equals(node)).forEach(foreign::add);
+                    endBackoff();
                     view = ClusterView.empty();
                     identities.clear();
                     demanded.addAll(watched);
                 }
                 clusterId = choice.clusterId();
                 view = view.with(answer);
+            } else if (bootstrap.contains(node) && !answer.getClusterId().isEmpty()) {
+                foreign.add(node);
             }
         });
         return clusterId.equals(answer.getClusterId());
+    }
+
+    private void onOtherTopics(DescribeTopicsResponse answer) {
+        if (followsRedirects && answer.getTopicsList().stream().anyMatch(TopicDescription::hasMove)) {
+            synchronized (lock) {
+                choice.onUnwilling();
+            }
+        }
     }
 
     private void change(Runnable change) {

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,7 @@ final class MetadataQueries {
     private final ObjLongConsumer<DescribeTopicsResponse> onTopics;
     private final BiPredicate<NodeAddress, DescribeClusterResponse> onCluster;
     private final BiConsumer<NodeAddress, CallFault> onFailure;
+    private final Consumer<DescribeTopicsResponse> onOtherTopics;
     private final Set<NodeAddress> open = ConcurrentHashMap.newKeySet();
     private volatile String lastFault = "no response yet";
     private int cursor;
@@ -43,6 +45,17 @@ final class MetadataQueries {
             ObjLongConsumer<DescribeTopicsResponse> onTopics,
             BiPredicate<NodeAddress, DescribeClusterResponse> onCluster,
             BiConsumer<NodeAddress, CallFault> onFailure) {
+        this(connections, onTopics, onCluster, onFailure, other -> {});
+    }
+
+    /** {@code onOtherTopics} gets the responses of other clusters. */
+    MetadataQueries(
+            Connections connections,
+            ObjLongConsumer<DescribeTopicsResponse> onTopics,
+            BiPredicate<NodeAddress, DescribeClusterResponse> onCluster,
+            BiConsumer<NodeAddress, CallFault> onFailure,
+            Consumer<DescribeTopicsResponse> onOtherTopics) {
+        this.onOtherTopics = onOtherTopics;
         this.onFailure = onFailure;
         this.connections = connections;
         this.onTopics = onTopics;
@@ -112,10 +125,12 @@ final class MetadataQueries {
         CompletableFuture<Void> described = UnaryCall.start(
                         channel, AdminServiceGrpc.getDescribeTopicsMethod(), request, QUERY_TIMEOUT_MS)
                 .thenAcceptBoth(cluster, (response, isOwnCluster) -> {
-                    if (isOwnCluster) {
+                    // The client may have moved between the two responses.
+                    if (isOwnCluster && onCluster.test(node, brokers.join())) {
                         onTopics.accept(withIndex(response, brokers.join()), round);
                     } else {
                         lastFault = node + " belongs to another cluster";
+                        onOtherTopics.accept(response);
                     }
                 });
         return CompletableFuture.allOf(cluster, described)

@@ -58,13 +58,14 @@ final class GrpcProducer implements Producer {
         this.batchSizeBytes = config.get(ClientKeys.BATCH_SIZE);
         this.maxRequestBytes = config.get(ClientKeys.MAX_REQUEST_SIZE);
         this.connections = Connections.of(config);
-        this.metadata = new ClusterMetadata(config, connections);
+        this.metadata = ClusterMetadata.following(config, connections);
         this.partitioner = new Partitioner(batchSizeBytes);
         this.bufferMemoryBytes = config.get(ClientKeys.BUFFER_MEMORY);
         this.memory = new BufferMemory(bufferMemoryBytes, inbox::wake);
         this.arrays = new BatchArrays(
                 config.get(ClientKeys.COMPRESSION_TYPE), Math.min(batchSizeBytes, maxRequestBytes), bufferMemoryBytes);
-        this.sender = new Sender(inbox, laneContext(), ProducerLimits.of(config), connections);
+        this.sender = new Sender(
+                inbox, laneContext(), ProducerLimits.of(config), connections, config.get(ClientKeys.FOLLOW_REDIRECTS));
         this.senderThread = new Thread(sender, threadName(config));
         metadata.onChange(inbox::wake);
         senderThread.setDaemon(true);

@@ -36,6 +36,11 @@ final class PartitionLane implements ProducerEffect.Handler {
     private int leaderId = -1;
     private @Nullable ProduceStream stream;
 
+    /** The cluster and the topic of the last route; empty before the first. */
+    private String routedClusterId = "";
+
+    private ByteString routedTopicId = ByteString.EMPTY;
+
     PartitionLane(PartitionQueue queue, ProducerPartition core, LaneContext context) {
         this.queue = queue;
         this.core = core;
@@ -138,6 +143,7 @@ final class PartitionLane implements ProducerEffect.Handler {
     }
 
     private void route(ProduceStreams streams, long nowMs) {
+        String clusterId = context.metadata().clusterId();
         ClusterView view = context.metadata().view();
         TopicView topic = view.topic(partition().topic());
         LeaderView leader = view.leader(partition());
@@ -145,6 +151,12 @@ final class PartitionLane implements ProducerEffect.Handler {
             onUnknownPartition();
             return;
         }
+        if (!clusterId.equals(context.metadata().clusterId())) {
+            // The view may be that of either cluster.
+            stream = null;
+            return;
+        }
+        followCluster(clusterId, topic);
         leaderId = leader.brokerId();
         stream = leader.address() == null ? null : streams.open(leaderId, leader.address(), nowMs);
         if (leaderId < 0) {
@@ -157,8 +169,25 @@ final class PartitionLane implements ProducerEffect.Handler {
         core.onRoute(new ProducerRoute(topic.topicId(), leader.leaderEpoch(), streamId), this::carryOut);
     }
 
+    /** What becomes of the batches that were sent depends on the other cluster's topic, so they wait for its description. */
     void onOtherCluster() {
-        core.onOtherCluster(this::carryOut);
+        if (!core.hasOpenBatches()) {
+            core.onOtherCluster(this::carryOut);
+            routedClusterId = "";
+        }
+    }
+
+    private void followCluster(String clusterId, TopicView topic) {
+        if (!routedClusterId.isEmpty() && !routedClusterId.equals(clusterId)) {
+            if (context.metadata().forks(topic.name()).stream()
+                    .anyMatch(fork -> fork.getSourceTopicId().equals(routedTopicId))) {
+                core.onSuccessor(this::carryOut);
+            } else {
+                core.onOtherCluster(this::carryOut);
+            }
+        }
+        routedClusterId = clusterId;
+        routedTopicId = topic.topicId();
     }
 
     private void onUnknownPartition() {

@@ -26,6 +26,9 @@ final class PendingBatch {
     /** Whether an earlier attempt may have written it. */
     private boolean isDoubtful;
 
+    /** Whether such an attempt went to a cluster that the client has left. It cannot arrive here any more. */
+    private boolean isDoubtfulElsewhere;
+
     PendingBatch(long batchId, int recordCount, long deadlineMs) {
         this.batchId = batchId;
         this.recordCount = recordCount;
@@ -54,8 +57,20 @@ final class PendingBatch {
         isDoubtful = true;
     }
 
+    /** The client has moved to a promoted copy of the topic, which has the batch by now if it ever will. */
+    void onSuccessor() {
+        isDoubtfulElsewhere |= mayBeWrittenHere();
+        isDoubtful = false;
+        attemptId = NONE;
+    }
+
+    /** Whether an attempt in the current cluster may have written the batch, or still may. */
+    boolean mayBeWrittenHere() {
+        return isInFlight() || isDoubtful;
+    }
+
     /** The outcome to report if the batch is abandoned now. */
     Outcome outcome() {
-        return isInFlight() || isDoubtful ? Outcome.UNKNOWN : Outcome.NOT_WRITTEN;
+        return mayBeWrittenHere() || isDoubtfulElsewhere ? Outcome.UNKNOWN : Outcome.NOT_WRITTEN;
     }
 }

@@ -94,6 +94,28 @@ final class ProducerPartition {
         route = ProducerRoute.NONE;
     }
 
+    /**
+     * The client has moved to a promoted copy of the topic. That recognizes the retries of copied batches, so the open ones keep their
+     * identity. Later batches get a producer id of the new cluster.
+     */
+    void onSuccessor(Consumer<ProducerEffect> out) {
+        if (open.isEmpty() || transaction != null) {
+            onOtherCluster(out);
+            return;
+        }
+        open.forEach(PendingBatch::onSuccessor);
+        sequences.markStale();
+        sequences.markFenced();
+        staleReason = "the client moved to another cluster";
+        backoff.reset();
+        route = ProducerRoute.NONE;
+    }
+
+    /** Whether a batch has been sent, and has no outcome yet. */
+    boolean hasOpenBatches() {
+        return !open.isEmpty();
+    }
+
     /** A stream has broken, so its batches in flight will get no response. */
     void onStreamLost(long streamId, String problem, long nowMs, Consumer<ProducerEffect> out) {
         boolean isAffected = route.streamId() == streamId;
@@ -288,7 +310,7 @@ final class ProducerPartition {
         // That this log lacks the batch does not resolve an earlier attempt with an unknown outcome. That attempt may
         // still arrive, and a replica that has the batch from an older leader epoch may be elected while this leader
         // has committed nothing.
-        if (batch.outcome() == Outcome.NOT_WRITTEN) {
+        if (!batch.mayBeWrittenHere()) {
             returnToUnsent(batch);
             backoff.onFailure(nowMs);
         } else {

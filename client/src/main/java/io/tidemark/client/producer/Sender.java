@@ -47,6 +47,7 @@ final class Sender implements Runnable, ProduceStream.Listener, ProducerIdSource
     private final ThreadInbox inbox;
     private final LaneContext context;
     private final ProducerLimits limits;
+    private final boolean followsRedirects;
     private final ProduceStreams streams;
     private final ProducerIdSource producerIds;
     private final ConcurrentLinkedQueue<PartitionQueue> awakened = new ConcurrentLinkedQueue<>();
@@ -60,7 +61,13 @@ final class Sender implements Runnable, ProduceStream.Listener, ProducerIdSource
     private volatile boolean isStopping;
     private volatile @Nullable BatchIdentity transaction;
 
-    Sender(ThreadInbox inbox, LaneContext context, ProducerLimits limits, Connections connections) {
+    Sender(
+            ThreadInbox inbox,
+            LaneContext context,
+            ProducerLimits limits,
+            Connections connections,
+            boolean followsRedirects) {
+        this.followsRedirects = followsRedirects;
         this.inbox = inbox;
         this.context = context;
         this.limits = limits;
@@ -246,7 +253,12 @@ final class Sender implements Runnable, ProduceStream.Listener, ProducerIdSource
         if (response.hasCurrentLeader()) {
             context.metadata().onHint(attempt.lane().partition(), response.getCurrentLeader());
         }
-        attempt.lane().onReply(attempt.attemptId(), WriteReply.of(response), MonotonicClock.nowMs());
+        ProduceResponse result = followsRedirects && response.getMoving()
+                ? response.toBuilder()
+                        .setError(ErrorCode.ERROR_CODE_LEADER_NOT_AVAILABLE)
+                        .build()
+                : response;
+        attempt.lane().onReply(attempt.attemptId(), WriteReply.of(result), MonotonicClock.nowMs());
     }
 
     @Override

@@ -73,7 +73,10 @@ public final class ClusterSource implements AutoCloseable {
 
     /** Like {@link #offsets}, up to the high watermarks. */
     public Map<TopicPartition, OffsetRange> uncommittedOffsets(Stream<TopicPartition> partitions) {
-        return offsets(partitions, () -> Consumer.create(currentConfig().with("isolation.level", "read_uncommitted")));
+        return offsets(
+                partitions,
+                () -> Consumer.create(
+                        currentConfig().with("follow.redirects", "false").with("isolation.level", "read_uncommitted")));
     }
 
     private Map<TopicPartition, OffsetRange> offsets(Stream<TopicPartition> partitions, Supplier<Consumer> consumers) {
@@ -89,6 +92,7 @@ public final class ClusterSource implements AutoCloseable {
     /** A consumer outside any group that decodes one record at a time. The caller closes it. */
     public Consumer newConsumer() {
         return Consumer.create(currentConfig()
+                .with("follow.redirects", "false")
                 .with("isolation.level", "read_committed")
                 .with("max.poll.records", "1")
                 .with("max.partition.fetch.bytes", "262144")

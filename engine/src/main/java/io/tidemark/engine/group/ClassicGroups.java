@@ -111,6 +111,19 @@ final class ClassicGroups {
         }
     }
 
+    /** Removes all members of a group, as if each had left. */
+    void endSessions(String groupId, GroupTime time, Consumer<GroupEffect> out) {
+        ClassicGroup group = writes.decided().group(groupId).classic();
+        if (!group.members().isEmpty()) {
+            ClassicRebalance rebalance = open(groupId, time, out);
+            group.members()
+                    .forEach((id, member) ->
+                            rebalance.leave(new KafkaGroupRequest.Identity(id, member.instanceId(), -1)));
+            rebalance.advance();
+            closeIfEmpty(groupId);
+        }
+    }
+
     /** Passes the request on to the rebalance, or returns the reply that refuses it. */
     private @Nullable GroupReply join(
             long token, KafkaGroupRequest.Join request, ClassicRebalance rebalance, long nowMs) {

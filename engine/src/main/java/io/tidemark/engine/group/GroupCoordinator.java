@@ -43,6 +43,7 @@ public final class GroupCoordinator {
     /** KIP-848 members whose regex has been matched against the current topics. */
     private final Set<Sessions.MemberKey> matched = new TreeSet<>();
 
+    private final MovedGroups moved = new MovedGroups();
     private final WaitingHeartbeats waiting = new WaitingHeartbeats();
     private final SortedMap<Long, GroupRequest> questions = new TreeMap<>();
     private GroupTopics topics;
@@ -114,6 +115,7 @@ public final class GroupCoordinator {
         matched.clear();
         hasDeferredAssignments = false;
         if (isWritable) {
+            moved.onTopics(writes.decided(), topics, time.nowMs());
             for (Group group : new ArrayList<>(writes.decided().byId().values())) {
                 GroupDraft draft = writes.draft(group.groupId());
                 draft.reassignIfStale(topics, time.wallMs());
@@ -149,6 +151,8 @@ public final class GroupCoordinator {
             out.accept(new Confirm(token));
         } else if (!isWritable && (!isHeartbeat(request) || inDoubt.contains(request.groupId()))) {
             fail(token, GroupError.COORDINATOR_NOT_AVAILABLE, out);
+        } else if (moved.refuses(request, writes.decided().group(request.groupId()), topics, time.nowMs())) {
+            fail(token, GroupError.NOT_COORDINATOR, out);
         } else if (request instanceof Heartbeat heartbeat) {
             onHeartbeat(token, heartbeat, time, out);
         } else if (request instanceof KafkaGroupRequest.ConsumerHeartbeat heartbeat) {
@@ -265,7 +269,7 @@ public final class GroupCoordinator {
         } else if (request instanceof GroupRequest.Delete) {
             return OffsetChanges.deleteGroup(draft);
         } else if (request instanceof KafkaGroupRequest.CommitOffsets commit) {
-            return KafkaConsumers.commit(draft, commit, sessions);
+            return KafkaConsumers.commit(draft, commit, sessions, topics);
         } else if (request instanceof KafkaGroupRequest.RemoveMembers remove) {
             return KafkaConsumers.remove(draft, remove, topics, wallMs);
         }
@@ -421,6 +425,11 @@ public final class GroupCoordinator {
         }
         if (!isWritable) {
             return;
+        }
+        for (Group group : moved.takeDue(writes.decided(), topics, time.nowMs())) {
+            out.accept(new Announce("removes the members of group " + group.groupId() + ": its topics have moved"));
+            sessions.end(group);
+            classic.endSessions(group.groupId(), time, out);
         }
         for (Sessions.MemberKey gone : sessions.expired(time.nowMs())) {
             GroupDraft draft = writes.draft(gone.groupId());

@@ -16,13 +16,26 @@ import java.util.UUID;
  * @param held ids of the topics whose offsets must not expire, because their mirror cannot refresh them
  * @param forks the fork offsets of promoted partitions, which no mirrored offset may exceed
  * @param truncations the partitions that a failback has truncated
+ * @param moved names of the topics whose clients are redirected to another cluster
  */
 public record GroupTopics(
         SortedMap<String, GroupTopic> byName,
         SortedSet<UUID> known,
         SortedSet<UUID> held,
         SortedMap<PartitionKey, Long> forks,
-        SortedMap<PartitionKey, Truncation> truncations) {
+        SortedMap<PartitionKey, Truncation> truncations,
+        SortedSet<String> moved) {
+
+    /** Topics of which none has moved. */
+    public GroupTopics(
+            SortedMap<String, GroupTopic> byName,
+            SortedSet<UUID> known,
+            SortedSet<UUID> held,
+            SortedMap<PartitionKey, Long> forks,
+            SortedMap<PartitionKey, Truncation> truncations) {
+        this(byName, known, held, forks, truncations, new TreeSet<>());
+    }
+
     /** A commit above the offset that is no later than the time refers to records that are gone. */
     public record Truncation(long offset, long timeMs) {}
 

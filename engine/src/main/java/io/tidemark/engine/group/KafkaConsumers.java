@@ -32,7 +32,7 @@ final class KafkaConsumers {
         Identity caller = request.caller();
         String memberId = caller.memberId();
         Group group = draft.group();
-        GroupError error = check(group, request);
+        GroupError error = check(group, request, topics);
         if (error != GroupError.NONE) {
             return Membership.failed(error);
         }
@@ -98,12 +98,12 @@ final class KafkaConsumers {
         return new Member("", old.rack(), "", NEW.topics(), 0, old.assignor(), "", ByteString.EMPTY);
     }
 
-    private static GroupError check(Group group, ConsumerHeartbeat request) {
+    private static GroupError check(Group group, ConsumerHeartbeat request, GroupTopics topics) {
         Identity caller = request.caller();
         if (caller.epoch() == 0 && !group.members().containsKey(caller.memberId())) {
             return GroupError.NONE;
         } else if (!group.usesConsumerProtocol()) {
-            return GroupError.GROUP_NOT_FOUND;
+            return missingGroup(topics);
         }
         GroupError error = identify(group, caller.memberId(), caller.instanceId());
         if (error != GroupError.NONE || caller.epoch() <= 0) {
@@ -117,6 +117,13 @@ final class KafkaConsumers {
         return caller.epoch() == current.memberEpoch() || missedResponse
                 ? GroupError.NONE
                 : GroupError.FENCED_MEMBER_EPOCH;
+    }
+
+    /** Clients give up on Kafka's error. After a promotion, the caller may be a member from the other cluster, which must join again. */
+    private static GroupError missingGroup(GroupTopics topics) {
+        return topics.forks().isEmpty() && topics.held().isEmpty()
+                ? GroupError.GROUP_NOT_FOUND
+                : GroupError.UNKNOWN_MEMBER;
     }
 
     static GroupError identify(Group group, String memberId, String instanceId) {
@@ -157,11 +164,12 @@ final class KafkaConsumers {
         return names;
     }
 
-    static GroupReply commit(GroupDraft draft, KafkaGroupRequest.CommitOffsets request, Sessions sessions) {
+    static GroupReply commit(
+            GroupDraft draft, KafkaGroupRequest.CommitOffsets request, Sessions sessions, GroupTopics topics) {
         Group group = draft.group();
         Identity caller = request.caller();
         if (caller.epoch() >= 0 && group.isNothing()) {
-            return Membership.failed(GroupError.GROUP_NOT_FOUND);
+            return Membership.failed(missingGroup(topics));
         } else if (caller.epoch() >= 0 || group.hasMembers()) {
             Member member = group.members().get(caller.memberId());
             if (member == null) {

@@ -67,6 +67,14 @@ final class Sessions {
         follow(group, memberId, nowMs);
     }
 
+    /** Lets the sessions of all the group's members expire. */
+    void end(Group group) {
+        for (String memberId : group.members().keySet()) {
+            sessions.computeIfAbsent(new MemberKey(group.groupId(), memberId), absent -> new Session()).endMs =
+                    Long.MIN_VALUE;
+        }
+    }
+
     /** A classic member has called, and the response requires it to rejoin. */
     void awaitRejoin(Group group, String memberId, long nowMs) {
         heard(group, memberId, nowMs);

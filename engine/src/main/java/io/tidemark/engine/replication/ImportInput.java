@@ -28,6 +28,7 @@ public sealed interface ImportInput {
      * @param logStartOffset the log start to reach after the commit; at most the end of the batches
      * @param completeUntilMs the source's later batches all have later arrival times; 0 if unknown
      * @param reorderUntilMs until then the request waits for the log to reach the expected end
+     * @param keepsProducers whether idempotent batches create producer state, so that a promoted log recognizes their retries
      */
     record Append(
             long replyToken,
@@ -38,8 +39,34 @@ public sealed interface ImportInput {
             long logStartOffset,
             long completeUntilMs,
             long reorderUntilMs,
-            long deadlineMs)
-            implements ImportInput {}
+            long deadlineMs,
+            boolean keepsProducers)
+            implements ImportInput {
+
+        /** An import that creates no producer state. */
+        public Append(
+                long replyToken,
+                String owner,
+                OptionalInt leaderEpoch,
+                OptionalLong expectedEndOffset,
+                List<StampedBatch> batches,
+                long logStartOffset,
+                long completeUntilMs,
+                long reorderUntilMs,
+                long deadlineMs) {
+            this(
+                    replyToken,
+                    owner,
+                    leaderEpoch,
+                    expectedEndOffset,
+                    batches,
+                    logStartOffset,
+                    completeUntilMs,
+                    reorderUntilMs,
+                    deadlineMs,
+                    false);
+        }
+    }
 
     /** Waits until the end of a log that accepts no writes is final. */
     record SealedEnd(long replyToken, OptionalInt leaderEpoch, long deadlineMs) implements ImportInput {}

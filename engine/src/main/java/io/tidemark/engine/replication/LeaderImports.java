@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.replication;
 
+import io.tidemark.record.ArrivalStamp;
+import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.StampedBatch;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -126,10 +129,19 @@ final class LeaderImports {
             for (StampedBatch source : input.batches()) {
                 // The source's epochs mean nothing in this log's history (guard G23).
                 RecordBatch.setLeaderEpoch(source.batch(), leadership.leaderEpoch);
-                log.append(source.batch(), log.arrivals().stampImported(source), nowMs, out);
+                long stamp = log.arrivals().stampImported(source);
+                boolean isKept = input.keepsProducers() && mayBeRetried(source.batch());
+                log.append(source.batch(), isKept ? stamp & ~ArrivalStamp.IMPORTED : stamp, nowMs, out);
             }
             waiting.add(new Waiting(input, log.nextOffset()));
         }
+    }
+
+    /** Only a batch that still has all its records can be compared with a retry. */
+    private static boolean mayBeRetried(ByteBuffer batch) {
+        return ProducerStates.isSequenced(batch)
+                && RecordBatch.count(batch) == RecordBatch.lastOffsetDelta(batch) + 1
+                && !CompactedBatches.hasExpiredTombstones(batch);
     }
 
     private boolean isConfirmed(ImportInput input) {

@@ -131,6 +131,12 @@ public final class ProducerStates {
         return isSequenced(batch) && !windows.containsKey(RecordBatch.producerId(batch));
     }
 
+    /** Whether the batch's producer has written here, but nothing from this offset on. */
+    boolean isOfIdleSince(ByteBuffer batch, long offset) {
+        ProducerWindow window = offset > 0 ? windows.get(RecordBatch.producerId(batch)) : null;
+        return window != null && window.endsBy(offset);
+    }
+
     /** Number of producers. */
     public int size() {
         return windows.size();
@@ -220,6 +226,19 @@ public final class ProducerStates {
             return beginsAt0OrElse(firstSequence, ReplicaError.OUT_OF_ORDER_SEQUENCE);
         }
         return window.check(firstSequence, sequenceAfter(firstSequence, RecordBatch.lastOffsetDelta(batch)));
+    }
+
+    /**
+     * As {@link #check(ByteBuffer)}, in a promoted log. State from below the fork only recognizes retries. The producer's later
+     * batches may have been lost with the other cluster, so any other sequence counts as that of an unknown producer.
+     */
+    SequenceCheck check(ByteBuffer batch, long forkOffset) {
+        SequenceCheck check = check(batch);
+        return check.error() == ReplicaError.OUT_OF_ORDER_SEQUENCE
+                        && isSequenced(batch)
+                        && isOfIdleSince(batch, forkOffset)
+                ? beginsAt0OrElse(RecordBatch.baseSequence(batch), ReplicaError.UNKNOWN_PRODUCER_ID)
+                : check;
     }
 
     /**

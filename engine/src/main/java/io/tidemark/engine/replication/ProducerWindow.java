@@ -142,6 +142,11 @@ final class ProducerWindow {
         return SequenceCheck.rejected(ReplicaError.OUT_OF_ORDER_SEQUENCE);
     }
 
+    /** Whether the last batch and the last marker lie below the offset. */
+    boolean endsBy(long offset) {
+        return transaction.markerOffset() < offset && (size() == 0 || baseOffsetOf(size() - 1) < offset);
+    }
+
     boolean holds(long baseOffset) {
         for (int i = 0; i < size(); i++) {
             if (baseOffsetOf(i) == baseOffset) {

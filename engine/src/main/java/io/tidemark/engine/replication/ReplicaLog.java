@@ -159,7 +159,7 @@ final class ReplicaLog {
         if (beginsEpoch) {
             epochs.assign(leaderEpoch, baseOffset);
         }
-        // Another cluster's producer id could equal a local one, whose writes would then pass for duplicates.
+        // The leader leaves this flag off the copied batches whose producers may continue here.
         boolean isTracked = !ArrivalStamp.isImported(stamp);
         boolean isMarker = isTracked && RecordBatch.isControl(batch);
         boolean hasProducer = isMarker || (isTracked && ProducerStates.isSequenced(batch));

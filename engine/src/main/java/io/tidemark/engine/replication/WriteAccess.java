@@ -7,8 +7,14 @@ package io.tidemark.engine.replication;
  * @param owner the only importer that is accepted
  * @param exactArrivals whether every broker replicates arrival times
  * @param truncation the records that a failback has voided
+ * @param forkOffset the batches below it were copied, or written before another cluster took the writes; 0 if there are none
  */
-public record WriteAccess(Mode mode, String owner, boolean exactArrivals, Truncation truncation) {
+public record WriteAccess(Mode mode, String owner, boolean exactArrivals, Truncation truncation, long forkOffset) {
+    /** For a partition that has not been promoted. */
+    public WriteAccess(Mode mode, String owner, boolean exactArrivals, Truncation truncation) {
+        this(mode, owner, exactArrivals, truncation, 0);
+    }
+
     /** For a partition that no failback has truncated. */
     public WriteAccess(Mode mode, String owner, boolean exactArrivals) {
         this(mode, owner, exactArrivals, Truncation.NONE);

@@ -6,14 +6,19 @@ import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.ImportInput;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.runtime.HostInput;
+import io.tidemark.engine.runtime.PartitionHost;
 import io.tidemark.engine.runtime.ProduceReply;
 import io.tidemark.engine.runtime.Rejection;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.StampedBatch;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ImportRequest;
 import io.tidemark.v1.ImportResponse;
+import io.tidemark.v1.TopicState;
 import io.tidemark.wire.BatchErrors;
 import io.tidemark.wire.FieldBytes;
 import java.nio.ByteBuffer;
@@ -111,7 +116,8 @@ final class ImportCall implements ProduceReply {
             submit((host, nowMs) -> {
                 Refusal denied = deletion.authorize(host);
                 if (denied == null) {
-                    host.importBatches(this, token -> toInput(token, request, run, nowMs), nowMs);
+                    boolean keepsProducers = keepsProducers(host, run, nowMs);
+                    host.importBatches(this, token -> toInput(token, request, run, keepsProducers, nowMs), nowMs);
                 } else {
                     refuse(denied);
                 }
@@ -125,7 +131,25 @@ final class ImportCall implements ProduceReply {
         }
     }
 
-    private static ImportInput toInput(long token, ImportRequest request, List<StampedBatch> run, long nowMs) {
+    /** The producers of a mirror's source may continue here. Those of a backup do not. */
+    private boolean keepsProducers(PartitionHost host, List<StampedBatch> run, long nowMs) {
+        ClusterImage image = path.image().get();
+        TopicImage topic = image.topics().get(key.topicId());
+        return topic != null
+                && topic.state() == TopicState.TOPIC_STATE_MIRROR
+                && image.featureLevel() >= FeatureLevel.FOLLOWING_CLIENTS
+                && path.directory()
+                        .shardFor(key)
+                        .producerQuota()
+                        .admitsCopies(
+                                host,
+                                run.stream().map(StampedBatch::batch),
+                                path.memory().limits(),
+                                nowMs);
+    }
+
+    private static ImportInput toInput(
+            long token, ImportRequest request, List<StampedBatch> run, boolean keepsProducers, long nowMs) {
         int timeoutMs = request.getTimeoutMs() == 0 ? ProduceRequests.DEFAULT_TIMEOUT_MS : request.getTimeoutMs();
         return new ImportInput.Append(
                 token,
@@ -136,7 +160,8 @@ final class ImportCall implements ProduceReply {
                 request.getLogStartOffset(),
                 request.getCompleteUntilMs(),
                 request.getPipelined() ? nowMs + Math.min(REORDER_MS, timeoutMs) : nowMs,
-                nowMs + timeoutMs);
+                nowMs + timeoutMs,
+                keepsProducers);
     }
 
     private void submit(HostInput input) {

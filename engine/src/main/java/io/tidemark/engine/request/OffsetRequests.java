@@ -25,6 +25,7 @@ import io.tidemark.v1.ListOffsetsPartition;
 import io.tidemark.v1.ListOffsetsRequest;
 import io.tidemark.v1.ListOffsetsResponse;
 import io.tidemark.v1.ListedOffset;
+import io.tidemark.v1.LogFork;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
@@ -151,6 +152,9 @@ public final class OffsetRequests {
         private @Nullable PartitionKey key;
         private TopicAccess hints = topics;
 
+        /** The promotions of the topic; none while it is a copy. */
+        List<LogFork> forks = List.of();
+
         Part(Permission permission, PartitionRef partition) {
             this.permission = permission;
             this.partition = partition;
@@ -167,6 +171,7 @@ public final class OffsetRequests {
             TopicAccess.Resolved target = topics.resolve(context, permission, partition);
             key = target.key();
             hints = topics.seenBy(context);
+            forks = ForkedEpochs.forksOf(target.topic());
             if (key == null) {
                 failed(new Refusal(target.error(), target.message()), -1, null);
             } else if (!path.directory().shardFor(key).submit(key, this, this)) {
@@ -190,6 +195,7 @@ public final class OffsetRequests {
         private final ListedOffset.Builder answer;
         private final boolean wantsRecordEpoch;
         private @Nullable EpochHistory epochs;
+        private @Nullable ForkedEpochs forked;
 
         Lookup(OffsetQuery wanted, boolean asKafka, Consumer<ListedOffset> done) {
             super(Permission.TOPIC_DESCRIBE, wanted.partition());
@@ -211,15 +217,26 @@ public final class OffsetRequests {
         @Override
         public void apply(PartitionHost host, long nowMs) {
             epochs = wantsRecordEpoch ? host.replica().epochs() : null;
+            forked = wanted.spec() == OffsetInput.Spec.EPOCH_END
+                    ? ForkedEpochs.of(forks, wanted.partition().partition(), (int) wanted.argument(), host.replica())
+                    : null;
+            long argument = forked == null ? wanted.argument() : forked.epochToLookUp();
             host.offsets(
                     this,
                     token -> new OffsetInput(
-                            token, wanted.spec(), wanted.argument(), wanted.leaderEpoch(), wanted.readsCommitted()),
+                            token, wanted.spec(), argument, wanted.leaderEpoch(), wanted.readsCommitted()),
                     nowMs);
         }
 
         @Override
         public void found(long offset, long timestampMs, int leaderEpoch) {
+            if (forked != null && offset >= 0) {
+                done.accept(answer.setOffset(forked.end(offset))
+                        .setTimestampMs(timestampMs)
+                        .setLeaderEpoch(forked.readerEpoch())
+                        .build());
+                return;
+            }
             done.accept(answer.setOffset(offset)
                     .setTimestampMs(timestampMs)
                     .setLeaderEpoch(epochs == null ? leaderEpoch : epochs.leaderEpochAt(offset))

@@ -105,6 +105,8 @@ final class ProduceCall implements ProduceReply {
         finish(ProduceResponse.newBuilder()
                 .setError(error)
                 .setErrorMessage(ErrorCodes.describe(error, rejection.appended()))
+                .setMoving(error == ErrorCode.ERROR_CODE_TOPIC_NOT_WRITABLE
+                        && topics.isMoving(key, RecordBatch.isTransactional(batch)))
                 .setBaseOffset(-1)
                 .setLogStartOffset(rejection.logStartOffset())
                 .setAppended(rejection.appended())

@@ -346,7 +346,7 @@ public final class ProduceRequests {
                 if (stamps) {
                     call.stamp(clock.wallMs());
                 }
-                boolean resumes = host.replica().startsProducer(batch)
+                boolean resumes = host.replica().resumesProducer(batch)
                         && mayResume.test(host.replica().leaderEpoch());
                 host.produce(
                         call,

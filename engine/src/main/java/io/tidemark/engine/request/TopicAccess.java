@@ -12,8 +12,10 @@ import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.SiteMoves;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.LeaderHint;
+import io.tidemark.v1.TopicState;
 import io.tidemark.wire.ReservedNames;
 import java.util.List;
 import java.util.Map;
@@ -163,6 +165,22 @@ public final class TopicAccess {
             }
         }
         return hint.build();
+    }
+
+    /**
+     * Whether a write that the partition has refused may soon succeed, here or in another cluster. A switchover waits for open
+     * transactions, so their writes must fail until it has ended.
+     */
+    boolean isMoving(PartitionKey key, boolean isTransactional) {
+        ClusterImage current = image.get();
+        TopicImage topic = current.topics().get(key.topicId());
+        if (topic == null || SiteMoves.destination(current, topic.name()) != null) {
+            return topic != null;
+        }
+        // The replica may have decided on an older image.
+        boolean opens =
+                topic.state() == TopicState.TOPIC_STATE_WRITABLE || topic.state() == TopicState.TOPIC_STATE_PROMOTING;
+        return !isTransactional && (opens || SiteMoves.awaitsSwitch(current, topic));
     }
 
     /** Whether the partition may get batches of transactions. */

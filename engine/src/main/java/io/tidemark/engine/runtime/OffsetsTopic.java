@@ -11,6 +11,7 @@ import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.SiteMoves;
 import io.tidemark.wire.ReservedNames;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -92,7 +93,8 @@ public final class OffsetsTopic {
                 new TreeSet<>(image.topics().keySet()),
                 MirrorLinks.interruptedTopics(image),
                 MirrorLinks.promotedForks(image),
-                truncations);
+                truncations,
+                SiteMoves.movedTopics(image));
     }
 
     private static List<SortedSet<String>> racks(ClusterImage image, TopicImage topic) {

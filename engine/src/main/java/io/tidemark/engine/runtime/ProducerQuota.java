@@ -5,12 +5,14 @@ import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.internal.Account;
 import io.tidemark.engine.memory.internal.Budget;
 import io.tidemark.engine.memory.internal.Ledger;
+import io.tidemark.record.RecordBatch;
 import io.tidemark.security.FairShare;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Bounds the producer state of one shard by refusing new producers. Evicting old ones instead could turn a retry into a
@@ -75,6 +77,20 @@ public final class ProducerQuota {
             return false;
         }
         producers.add(FairShare.EXEMPT, 1);
+        return true;
+    }
+
+    /** Returns false if there is no room for the producers of copied batches. Like markers, they get only the first half of the quota. */
+    public boolean admitsCopies(PartitionHost host, Stream<ByteBuffer> batches, MemoryLimits limits, long nowMs) {
+        long added = batches.filter(host.replica()::startsProducer)
+                .mapToLong(RecordBatch::producerId)
+                .distinct()
+                .count();
+        recountIfDue(nowMs);
+        if (added > 0 && producers.used() + added > ceiling(limits) / 2) {
+            return false;
+        }
+        producers.add(FairShare.EXEMPT, added);
         return true;
     }
 

@@ -73,7 +73,7 @@ final class TransactionRules {
                     request instanceof TransactionRequest.Abort
                             ? ERROR_CODE_TRANSACTIONAL_ID_NOT_FOUND
                             : ERROR_CODE_INVALID_PRODUCER_ID_MAPPING,
-                    "the transactional id has expired or was never initialized");
+                    "the transactional id has expired or was never initialized in this cluster; initialize a new producer");
         } else if (request instanceof TransactionRequest.Add add) {
             return add(record, add, wallMs);
         } else if (request instanceof TransactionRequest.Verify verify) {
@@ -330,7 +330,9 @@ final class TransactionRules {
                         || (record.hasMarker()
                                 && caller.getProducerId() == record.getMarker().getProducerId())
                 ? fenced()
-                : Step.refuse(ERROR_CODE_INVALID_PRODUCER_ID_MAPPING, "the transactional id has another producer id");
+                : Step.refuse(
+                        ERROR_CODE_INVALID_PRODUCER_ID_MAPPING,
+                        "the transactional id has another producer id; initialize a new producer");
     }
 
     private static Step fenced() {

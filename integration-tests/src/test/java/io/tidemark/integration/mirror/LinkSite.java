@@ -52,7 +52,11 @@ final class LinkSite implements AutoCloseable {
     }
 
     LinkSite(int nodes, Map<String, String> settings) {
-        cluster = EmbeddedCluster.of(nodes, settings);
+        this(EmbeddedCluster.of(nodes, settings));
+    }
+
+    LinkSite(EmbeddedCluster started) {
+        cluster = started;
         admin = Admin.create(cluster.clientConfig());
         mirrors = admin.mirrors();
         groups = GroupAdmin.create(cluster.clientConfig());

@@ -21,6 +21,7 @@ import io.tidemark.kafka.api.LentRecords;
 import io.tidemark.kafka.api.StoredBatches;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.FormerIds;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchPartition;
 import io.tidemark.v1.FetchRequest;
@@ -28,6 +29,7 @@ import io.tidemark.v1.FetchResponse;
 import io.tidemark.v1.FetchedPartition;
 import io.tidemark.v1.Isolation;
 import io.tidemark.v1.LeaderHint;
+import io.tidemark.v1.TopicState;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -62,6 +64,7 @@ final class FetchApi {
     private final Clock clock;
     private final int brokerId;
     private final long leaseMs;
+    private final FormerIds formerIds = new FormerIds();
     private final AtomicLong refusals = new AtomicLong();
 
     FetchApi(BrokerContext broker, KafkaSettings settings, KafkaEndpoints endpoints) {
@@ -90,7 +93,7 @@ final class FetchApi {
         KafkaEndpoints reachable = endpoints.of(call);
         return (topic, topicId, wanted, rack, ended) -> fetches.watch(
                 caller,
-                toEngine(Calls.boundedName(topic), KafkaIds.toWire(topicId), wanted),
+                toEngine(Calls.boundedName(topic), localId(topicId, wanted), wanted),
                 usableRack(reachable, rack),
                 // Only readers at the high watermark are watched, and they need to learn of every move of it.
                 Isolation.ISOLATION_READ_UNCOMMITTED,
@@ -236,10 +239,25 @@ final class FetchApi {
         fetch.setRack(usableRack(endpoints.of(call), request.rackId()));
         for (var topic : request.topics()) {
             String name = Calls.boundedName(topic.topic());
-            ByteString topicId = KafkaIds.toWire(topic.topicId());
-            topic.partitions().forEach(wanted -> fetch.addPartitions(toEngine(name, topicId, wanted)));
+            topic.partitions()
+                    .forEach(wanted -> fetch.addPartitions(toEngine(name, localId(topic.topicId(), wanted), wanted)));
         }
         return fetch.build();
+    }
+
+    /** A promoted topic also serves the ids of its predecessors. Its leader epochs fence a reader that has not checked the fork. */
+    private ByteString localId(Uuid topicId, FetchRequestData.FetchPartition wanted) {
+        TopicImage successor = topicId.equals(Uuid.ZERO_UUID)
+                ? null
+                : formerIds.successor(
+                        path.image().get(),
+                        KafkaIds.fromKafka(topicId),
+                        wanted.partition(),
+                        wanted.currentLeaderEpoch());
+        return KafkaIds.toWire(
+                successor == null || successor.state() == TopicState.TOPIC_STATE_MIRROR
+                        ? topicId
+                        : KafkaIds.toKafka(successor.topicId()));
     }
 
     /** A client must not be sent to a broker that has no Kafka listener. */

@@ -15,6 +15,8 @@ import io.tidemark.kafka.api.ClientConnection;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.kafka.api.KafkaEndpoints;
 import io.tidemark.kafka.api.TransactionCalls;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.record.BatchFault;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.Acks;
@@ -128,6 +130,13 @@ final class ProduceApi {
 
     private @Nullable UUID topicId(String name) {
         return path.image().get().topicIds().get(name);
+    }
+
+    /** Those of another cluster count for a promoted topic. */
+    private boolean hasOtherBrokers(String name) {
+        ClusterImage image = path.image().get();
+        TopicImage topic = image.topic(name);
+        return image.brokers().size() > 1 || (topic != null && topic.status().getForksCount() > 0);
     }
 
     private static boolean isTransactional(ByteBuffer batch) {
@@ -261,11 +270,7 @@ final class ProduceApi {
             IntPredicate mayResume = leaderEpoch -> sequence != null
                     && !startsAtZero
                     && refused.mayResume(
-                            partition,
-                            sequence,
-                            mayReorder
-                                    && leaderEpoch > 0
-                                    && path.image().get().brokers().size() > 1);
+                            partition, sequence, mayReorder && leaderEpoch > 0 && hasOtherBrokers(partition.topic()));
             if (leftMs <= Math.max(0, timeoutMs - OPENING_WAIT_MS)) {
                 writes.produceUnpaced(call.context(), submitted, mayResume, outcome::complete);
             } else if (!writes.produceUnlessOpening(
@@ -285,6 +290,8 @@ final class ProduceApi {
                                 ? DataErrors.transactional(
                                         answer.getError(), call.version(), partition.topic(), startsAtZero)
                                 : DataErrors.produce(answer.getError(), call.version(), partition.topic());
+                // Clients retry this error in order, with fresh metadata.
+                error = answer.getMoving() ? Errors.NOT_LEADER_OR_FOLLOWER : error;
                 onOutcome(
                         sequence == null || startsAtZero ? error : refused.onOutcome(partition, sequence, error),
                         answer,

@@ -64,6 +64,7 @@ final class ApiTable {
 
     private CompletableFuture<ApiVersionsResponseData> versions(KafkaCall call, ApiVersionsRequestData request) {
         ClientConnection.of(call).onApiVersions(call.version());
+        Follower.of(call).onSoftware(request.clientSoftwareName());
         boolean isValid = new ApiVersionsRequest(request, call.version()).isValid();
         return CompletableFuture.completedFuture(versions(isValid ? Errors.NONE : Errors.INVALID_REQUEST));
     }

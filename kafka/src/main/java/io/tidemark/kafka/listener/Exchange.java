@@ -210,6 +210,11 @@ final class Exchange implements KafkaCall {
         }
     }
 
+    /** Closes the connection once the response has been sent. Any thread. */
+    void closeAfterResponse() {
+        onEnd(connection::closeLater);
+    }
+
     @Override
     public void omitResponse() {
         silent = true;

@@ -213,6 +213,10 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         });
     }
 
+    void closeLater() {
+        channel.eventLoop().execute(channel::close);
+    }
+
     void onOverlap() {
         frames.releaseFrame();
         resume();

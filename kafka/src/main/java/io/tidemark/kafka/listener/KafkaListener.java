@@ -76,6 +76,6 @@ public final class KafkaListener implements KafkaProtocol {
         if (broker.loops().logins() != null) {
             apis.addAll(KafkaLogin.apis());
         }
-        return apis;
+        return new Redirection(broker).wrap(apis);
     }
 }

@@ -6,6 +6,7 @@ import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.internal.Lifetimes;
 import io.tidemark.metadata.image.internal.OwnedNames;
+import io.tidemark.metadata.image.internal.SiteMoves;
 import io.tidemark.v1.AlterTopics;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.CommandRecord;
@@ -67,6 +68,7 @@ public final class TopicStateCommands {
                     MirrorLinks.PARTITIONS,
                     MirrorCuts.TABLE,
                     MirrorCuts.VOIDS,
+                    SiteMoves.REDIRECTS,
                     OwnedNames.KEPT,
                     OwnedNames.FENCES,
                     Lifetimes.LIVE,

@@ -98,6 +98,9 @@ public final class FeatureLevel {
     /** A link's cut has the log ends that it needs. */
     public static final int CUT_ENDS = 11;
 
+    /** Clients follow a switch: promotions are recorded and raise the leader epochs, and an old source stores a redirect. */
+    public static final int FOLLOWING_CLIENTS = 11;
+
     /** The highest level that this software supports. */
     public static final int LATEST = OWNED_NAMES;
 

@@ -81,6 +81,9 @@ final class LinkOperations {
         if (Links.excludes(spec)) {
             Links.requireOperations(image, "an exclude filter");
         }
+        if (spec.getRedirectClients()) {
+            requireRedirects(image);
+        }
         MirrorLink present = image.rows(MirrorLinks.TABLE).get(spec.getName());
         if (present != null) {
             Links.require(
@@ -123,6 +126,15 @@ final class LinkOperations {
         return summary(spec.getName());
     }
 
+    static void requireRedirects(ClusterImage image) {
+        if (image.featureLevel() < FeatureLevel.FOLLOWING_CLIENTS) {
+            throw new LinkException(
+                    ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
+                    "redirecting clients requires feature level " + FeatureLevel.FOLLOWING_CLIENTS
+                            + "; run `tidemark features upgrade` first");
+        }
+    }
+
     List<MirrorDescription> list() {
         ClusterImage image = target.image();
         return image.rows(MirrorLinks.TABLE).values().stream()
@@ -151,6 +163,11 @@ final class LinkOperations {
         if (request.hasNameFence()) {
             fences.accept(request.getNameFence());
             return MirrorDescription.getDefaultInstance();
+        } else if (request.hasRedirect()) {
+            return MirrorDescription.newBuilder()
+                    .setReport(MirrorReport.newBuilder()
+                            .addAllProblems(new Redirects(target).accept(request.getRedirect())))
+                    .build();
         } else if (request.getLiftNameFences()) {
             fences.lift(request.getName(), request.getLiftClusterId());
             return MirrorDescription.getDefaultInstance();
@@ -162,6 +179,9 @@ final class LinkOperations {
                     request.toBuilder().clearName().clearSplit().build().getSerializedSize() == 0,
                     "a split cannot be combined with other changes");
             return split(image, link, request.getSplit());
+        }
+        if (request.hasRedirectClients()) {
+            requireRedirects(image);
         }
         ChangeMirror.Builder change = new LinkEdit(image, link).alter(request);
         if (request.hasSource()) {

@@ -28,6 +28,7 @@ import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorPhase;
+import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorReport;
 import io.tidemark.v1.ReverseMirrorRequest;
 import io.tidemark.v1.TopicAlteration;
@@ -76,6 +77,7 @@ final class LinkSession implements AutoCloseable {
     private final AclFollower acls;
     private final OmissionSurvey omissions;
     private final Receipts receipts;
+    private final RedirectSender redirects;
     private final FormerChains chains = new FormerChains();
     private @Nullable SourceControl control;
 
@@ -85,6 +87,7 @@ final class LinkSession implements AutoCloseable {
         this.opened = link;
         this.receipts = new Receipts(target.image().clusterId(), link.getSpec().getName());
         this.search = search;
+        this.redirects = new RedirectSender(target);
         this.source = MirrorSource.open(search.address());
         this.acls = new AclFollower(target, source);
         this.omissions = new OmissionSurvey(target, source);
@@ -109,6 +112,10 @@ final class LinkSession implements AutoCloseable {
     /** Runs one step, and adds its findings to the report. */
     void run(LinkStep step, MirrorLink link, MirrorReport.Builder report) {
         omissions.addTo(report, link);
+        // Before the step, so that no topic is fenced before its clients know whether to wait.
+        List<MirrorProblem> unredirected = link.getSpec().hasRedirectClients() && Links.controlsSource(link)
+                ? redirects.update(control(), link)
+                : List.of();
         switch (step) {
             case FOLLOW -> follow(link, report);
             case DRAIN -> report.setWaitingFor(drain(link, report));
@@ -119,6 +126,7 @@ final class LinkSession implements AutoCloseable {
             case FINISH -> target.submit(Links.replace(link, link.toBuilder().setPhase(MIRROR_PHASE_SWITCHED_OVER)));
             case IDLE, AWAIT_PROMOTION -> {}
         }
+        report.addAllProblems(unredirected);
     }
 
     private void follow(MirrorLink link, MirrorReport.Builder report) {

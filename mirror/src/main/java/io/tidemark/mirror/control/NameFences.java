@@ -6,6 +6,7 @@ import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_MIRRORING;
 
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.internal.OwnedNames;
 import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
@@ -37,23 +38,30 @@ final class NameFences {
                     "fencing names requires feature level " + FeatureLevel.OWNED_NAMES
                             + "; run `tidemark features upgrade` first");
         }
-        Links.require(
-                !fence.getClusterId().isBlank()
-                        && fence.getClusterId().length() <= ID_MAX_CHARS
-                        && !fence.getClusterId().equals(target.image().clusterId())
-                        && fence.getCreatedVersion() > 0,
-                "the request does not describe a mirror of another cluster");
-        Links.validate(MirrorSpec.newBuilder()
-                .setName(fence.getLink())
-                .setSource(fence.getClusterId())
-                .setPrefix(fence.getPrefix())
-                .addAllTopics(fence.getTopicsList())
-                .addAllExcludeTopics(fence.getExcludeTopicsList())
-                .build());
+        requireForeignLink(
+                target.image(),
+                fence.getClusterId(),
+                fence.getCreatedVersion(),
+                MirrorSpec.newBuilder()
+                        .setName(fence.getLink())
+                        .setPrefix(fence.getPrefix())
+                        .addAllTopics(fence.getTopicsList())
+                        .addAllExcludeTopics(fence.getExcludeTopicsList()));
         // A switch repeats its request with every step.
         if (!fence.equals(target.image().rows(OwnedNames.FENCES).get(OwnedNames.holder(fence)))) {
             submit(fence);
         }
+    }
+
+    /** Checks the identity, name and filters with which another cluster's link presents itself. */
+    static void requireForeignLink(ClusterImage image, String clusterId, long createdVersion, MirrorSpec.Builder spec) {
+        Links.require(
+                !clusterId.isBlank()
+                        && clusterId.length() <= ID_MAX_CHARS
+                        && !clusterId.equals(image.clusterId())
+                        && createdVersion > 0,
+                "the request does not describe a mirror of another cluster");
+        Links.validate(spec.setSource(clusterId).build());
     }
 
     /** Lifts the fence of one link. Repeating that is no error. */
@@ -93,6 +101,13 @@ final class NameFences {
             Links.require(search.found(), "it does not respond");
             try (SourceControl control = new SourceControl(search.address())) {
                 control.liftNameFence(target, link);
+                if (link.getSpec().getRedirectClients() && MirrorLinks.isFollowing(link)) {
+                    // The producers of a drained source must not keep waiting.
+                    MirrorLink ended = link.toBuilder()
+                            .setSpec(link.getSpec().toBuilder().setRedirectClients(false))
+                            .build();
+                    new RedirectSender(target).update(control, ended);
+                }
             }
         } catch (RuntimeException failure) {
             LOG.warn(

@@ -76,6 +76,7 @@ final class SourceControl implements AutoCloseable {
         settings.put(ClientKeys.BOOTSTRAP_SERVERS.name(), address.servers());
         settings.putIfAbsent(ClientKeys.DEFAULT_API_TIMEOUT_MS.name(), "5000");
         settings.putIfAbsent(ClientKeys.REQUEST_TIMEOUT_MS.name(), "5000");
+        settings.put(ClientKeys.FOLLOW_REDIRECTS.name(), "false");
         this.config = new ClientConfig(settings);
         this.admin = Admin.create(config);
     }

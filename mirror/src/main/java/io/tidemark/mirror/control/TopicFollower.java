@@ -25,6 +25,7 @@ import io.tidemark.mirror.sync.LinkFilter;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.mirror.sync.internal.Omissions;
+import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorProblem;
@@ -114,7 +115,23 @@ final class TopicFollower {
                         .ifPresent(report::addProblems);
             }
         }
-        return sync.isComplete() ? sync : TopicSync.of(target.image(), link, topics);
+        sync = sync.isComplete() ? sync : TopicSync.of(target.image(), link, topics);
+        adoptForks(link, sync);
+        return sync;
+    }
+
+    /** A copy that is promoted in its turn must know the source's promotions, to begin above their leader epochs. */
+    private void adoptForks(MirrorLink link, TopicSync sync) {
+        if (source instanceof InspectedSource inspected
+                && target.image().featureLevel() >= FeatureLevel.FOLLOWING_CLIENTS) {
+            for (List<TopicAlteration> chunk : ForkSync.changes(sync.followed(), inspected::forks)) {
+                ChangeMirror change = Links.change(link).addAllTopics(chunk).build();
+                // Forks that the controller would refuse must not keep the link from copying.
+                if (target.tryOut(new TopicStateCommands.ChangeLink(change)).isOk()) {
+                    target.submit(change.toBuilder());
+                }
+            }
+        }
     }
 
     /** Adds the time at which the source first confirmed a deletion. Later cuts need nothing of that topic. */

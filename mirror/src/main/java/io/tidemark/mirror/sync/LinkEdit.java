@@ -47,6 +47,12 @@ public final class LinkEdit {
         if (request.hasThrottleBytesPerS()) {
             next.getSpecBuilder().setThrottleBytesPerS(request.getThrottleBytesPerS());
         }
+        if (request.hasRedirectClients()) {
+            next.getSpecBuilder().setRedirectClients(request.getRedirectClients());
+            Links.require(
+                    !request.getRedirectClients() || link.getSourcePrefix().isEmpty(),
+                    "clients cannot be redirected, because the topics have other names on the source");
+        }
         if (request.hasSource()) {
             next.clearSourceBrokers().getSpecBuilder().setSource(request.getSource());
         }

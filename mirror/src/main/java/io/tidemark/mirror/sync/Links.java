@@ -57,6 +57,23 @@ public final class Links {
                 "the sync interval must be between 50 ms and one hour");
         Stream.of(spec.getTopicsList(), spec.getGroupsList(), spec.getExcludeTopicsList(), spec.getExcludeGroupsList())
                 .forEach(NameFilter::new);
+        if (spec.getRedirectClients()) {
+            requireFollowable(spec);
+        }
+    }
+
+    private static void requireFollowable(MirrorSpec spec) {
+        require(
+                controlsSource(MirrorLink.newBuilder().setSpec(spec).build()),
+                "only a Tidemark source can redirect its clients; give its address without kafka://");
+        require(
+                spec.getPrefix().isEmpty(),
+                "clients cannot be redirected to topics with another name; omit the prefix");
+        // A fetch does not name its group.
+        require(
+                !spec.getSkipGroups() && spec.getGroupsCount() + spec.getExcludeGroupsCount() == 0,
+                "a mirror that redirects clients must copy the offsets of all groups that read its topics, or the others would"
+                        + " lose their positions; filter topics instead of groups");
     }
 
     /** Throws {@link LinkException} with the message unless the condition holds. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.tidemark;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
@@ -24,6 +25,7 @@ import io.tidemark.v1.AuthorizationMode;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.GroupListing;
+import io.tidemark.v1.LogFork;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicLifetimes;
 import io.tidemark.v1.TopicOrigin;
@@ -38,8 +40,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Reads a Tidemark cluster's metadata with the admin clients. */
@@ -49,12 +53,13 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
     private final GroupAdmin groups;
     private final KnownOffsets known = new KnownOffsets();
     private volatile boolean hasTransactions;
+    private volatile Map<ByteString, List<LogFork>> forks = Map.of();
 
     /** What the source has refused to list. It is not asked again, because it would audit each denial. */
     private final Set<String> denied = ConcurrentHashMap.newKeySet();
 
     TidemarkSource(ClientConfig config) {
-        this.config = config;
+        this.config = config.with("follow.redirects", "false");
         this.admin = Admin.create(config);
         this.groups = GroupAdmin.create(config);
     }
@@ -75,6 +80,10 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
     @Override
     public List<SourceTopic> topics() {
         List<TopicDescription> topics = call(() -> admin.describeTopics(List.of()));
+        forks = topics.stream()
+                .filter(topic -> topic.getStatus().getForksCount() > 0)
+                .collect(Collectors.toMap(
+                        TopicDescription::getTopicId, topic -> topic.getStatus().getForksList(), (same, last) -> last));
         List<String> switched = topics.stream().anyMatch(topic -> isReadOnlyOfLink(topic.getStatus()))
                 ? switchedLinkOwners()
                 : List.of();
@@ -83,6 +92,11 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
                 .map(topic -> topic(topic, switched))
                 .sorted(Comparator.comparing(SourceTopic::name))
                 .toList();
+    }
+
+    @Override
+    public List<LogFork> forks(UUID topicId) {
+        return forks.getOrDefault(WireIds.toWire(topicId), List.of());
     }
 
     /** Before transactions existed, the name of their topic was a user's. */

@@ -14,14 +14,17 @@ import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.SiteMoves;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.DemotionState;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FollowerDescription;
+import io.tidemark.v1.MirrorRedirect;
 import io.tidemark.v1.PartitionOutcome;
 import io.tidemark.v1.ReplicaDescription;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicListing;
+import io.tidemark.v1.TopicMove;
 import io.tidemark.v1.TopicStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +57,22 @@ final class Descriptions {
                     MetadataCodec.toProto(number, topic.partitions().get(number)));
         }
         return description.build();
+    }
+
+    /** Adds where the topic's clients continue, if a switch moves them. {@code network} is the caller's listener. */
+    static TopicDescription withMove(TopicDescription description, ClusterImage image, String network) {
+        TopicImage topic = image.topic(description.getName());
+        MirrorRedirect redirect = SiteMoves.destination(image, description.getName());
+        if (redirect == null && (topic == null || !SiteMoves.awaitsSwitch(image, topic))) {
+            return description;
+        }
+        TopicMove.Builder move = TopicMove.newBuilder();
+        if (redirect != null) {
+            move.setClusterId(redirect.getClusterId());
+            SiteMoves.brokers(redirect, network)
+                    .forEach(broker -> move.addAddresses(new Endpoint(broker.getHost(), broker.getPort()).toString()));
+        }
+        return description.toBuilder().setMove(move).build();
     }
 
     static TopicDescription unknown(String name) {

@@ -270,12 +270,14 @@ public final class TopicRequests {
                 response.addTopics(
                         TopicDescription.newBuilder().setName(name).setError(ErrorCode.ERROR_CODE_NOT_AUTHORIZED));
             } else if (topic == null) {
-                response.addTopics(absent(name, image));
+                response.addTopics(Descriptions.withMove(absent(name, image), image, context.network()));
             } else {
                 repeated += seen.add(name) ? 0 : topic.partitions().size();
                 ControlLimits.check(repeated, ControlLimits.ENTRIES_MAX, "partitions in repeated topics");
-                response.addTopics(
-                        Descriptions.of(topic, rackBroken, ConfigNotes.of(topic, image.clusterConfigs(), limits)));
+                response.addTopics(Descriptions.withMove(
+                        Descriptions.of(topic, rackBroken, ConfigNotes.of(topic, image.clusterConfigs(), limits)),
+                        image,
+                        context.network()));
             }
         }
         return response.build();

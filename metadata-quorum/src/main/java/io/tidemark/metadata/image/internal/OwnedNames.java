@@ -168,7 +168,7 @@ public final class OwnedNames {
                 || DRILL_NAME.matcher(name).matches();
     }
 
-    private static boolean selects(String prefix, List<String> topics, List<String> excluded, String name) {
+    static boolean selects(String prefix, List<String> topics, List<String> excluded, String name) {
         if (!name.startsWith(prefix)) {
             return false;
         }

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.source.internal;
 
+import io.tidemark.v1.LogFork;
 import io.tidemark.v1.TopicLifetimes;
+import java.util.List;
+import java.util.UUID;
 
 /** The calls of the built-in sources that a link can do without. They block and fail as those of the source port do. */
 public interface InspectedSource {
@@ -14,6 +17,11 @@ public interface InspectedSource {
     /** The topics that were created or deleted at or after a time. Kafka keeps no such record. */
     default TopicLifetimes lifetimes(long sinceMs) {
         return TopicLifetimes.getDefaultInstance();
+    }
+
+    /** The promotions of a topic as of the last listing. Kafka has none. */
+    default List<LogFork> forks(UUID topicId) {
+        return List.of();
     }
 
     /** Whether the source confirms that it has no such topic. A listing also lacks the topics that an ACL hides. */

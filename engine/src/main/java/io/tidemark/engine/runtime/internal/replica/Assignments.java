@@ -68,7 +68,8 @@ public final class Assignments {
                 mode,
                 topic.status().getOwner(),
                 image.featureLevel() >= FeatureLevel.TOPIC_STATES,
-                truncation(topic, partition));
+                truncation(topic, partition),
+                topic.status().getForksCount() > 0 ? Math.max(0, topic.forkOffset(partition)) : 0);
     }
 
     private static WriteAccess.Truncation truncation(TopicImage topic, int partition) {

@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * A partition while one command is decided. However many steps the command takes, the result is one change: the
- * partition epoch grows by one, and the leader epoch by one if leadership moved.
+ * partition epoch grows by one, and the leader epoch by one if leadership moved, unless it is raised further.
  */
 public final class PartitionDraft {
     final PartitionImage before;
@@ -31,6 +31,7 @@ public final class PartitionDraft {
     private boolean uncleanElection;
     private boolean bumpLeaderEpoch;
     private boolean bumpPartitionEpoch;
+    private int lowestLeaderEpoch;
 
     public PartitionDraft(PartitionImage before) {
         this.before = before;
@@ -61,6 +62,11 @@ public final class PartitionDraft {
         bumpLeaderEpoch = true;
     }
 
+    /** Skips leader epochs, if that is needed to reach this one. */
+    public void raiseLeaderEpochTo(int leaderEpoch) {
+        lowestLeaderEpoch = leaderEpoch;
+    }
+
     /** Makes an eligible leader replica the leader and the only member of the ISR. */
     public void electFromElr(int brokerId) {
         leader = brokerId;
@@ -82,7 +88,7 @@ public final class PartitionDraft {
 
     public PartitionImage result() {
         boolean newLeadership = leader != before.leader() || bumpLeaderEpoch || uncleanElection;
-        int leaderEpoch = before.leaderEpoch() + (newLeadership ? 1 : 0);
+        int leaderEpoch = Math.max(before.leaderEpoch() + (newLeadership ? 1 : 0), lowestLeaderEpoch);
         PartitionImage unnumbered = image(leaderEpoch, before.partitionEpoch());
         return bumpPartitionEpoch || !unnumbered.equals(before)
                 ? image(leaderEpoch, before.partitionEpoch() + 1)

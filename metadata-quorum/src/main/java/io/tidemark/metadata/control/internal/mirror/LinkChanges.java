@@ -35,6 +35,9 @@ public final class LinkChanges {
         if (change.hasNameFence() && NameOwnership.isSupported(cluster)) {
             return NameOwnership.fence(cluster, change.getNameFence());
         }
+        if (change.hasRedirect() && ForkHistory.isSupported(cluster)) {
+            return RedirectChanges.store(cluster, change.getRedirect());
+        }
         String name = change.getName();
         MirrorLink before = cluster.rows(MirrorLinks.TABLE).get(name);
         if (change.getExpectedVersion() != (before == null ? 0 : before.getVersion())) {

@@ -48,10 +48,11 @@ public final class Promotion {
         current.forEach(fork -> status.setForkOffsets(fork.getPartition(), fork.getOffset())
                 .setForkEpochs(fork.getPartition(), fork.getLeaderEpoch()));
         current.forEach(fork -> CutChanges.onFork(cluster, fork));
+        current.forEach(fork -> ForkHistory.onFork(fork, status));
         if (!status.getForkOffsetsList().contains(-1L)) {
             status.clearState();
         }
-        cluster.add(StatusRules.fenced(topic, topic.withStatus(status.build())));
+        cluster.add(StatusRules.fenced(cluster, topic, topic.withStatus(status.build())));
     }
 
     private static boolean isCurrent(TopicImage topic, PartitionFork fork) {

@@ -4,6 +4,7 @@ package io.tidemark.metadata.control.internal.mirror;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_UNSPECIFIED;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_WRITABLE;
 
+import io.tidemark.metadata.control.internal.draft.ClusterDraft;
 import io.tidemark.metadata.control.internal.draft.PartitionDraft;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
@@ -46,7 +47,8 @@ public final class StatusRules {
     }
 
     /** Starts a new leader epoch in each partition whose name, owner or state differs, which fences requests in flight. */
-    static TopicImage fenced(TopicImage before, TopicImage after) {
+    static TopicImage fenced(ClusterDraft cluster, TopicImage before, TopicImage after) {
+        int lowestEpoch = ForkHistory.lowestEpoch(cluster, after.status());
         boolean all = !before.name().equals(after.name())
                 || !before.status().getOwner().equals(after.status().getOwner());
         List<PartitionImage> partitions = new ArrayList<>();
@@ -57,6 +59,7 @@ public final class StatusRules {
             if (all || before.state(number) != after.state(number)) {
                 draft.bumpLeaderEpoch();
             }
+            draft.raiseLeaderEpochTo(lowestEpoch);
             partitions.add(draft.result());
         }
         return after.withPartitions(partitions);

@@ -69,7 +69,7 @@ public final class TopicAlterations {
                         ERROR_CODE_INVALID_REQUEST, "cannot alter topic " + before.name() + ": " + problem);
             }
             if (!after.equals(before)) {
-                changed.put(id, StatusRules.fenced(before, after));
+                changed.put(id, StatusRules.fenced(cluster, before, after));
                 CutChanges.onTopicChange(cluster, before, after);
             }
             if (after.state() == TOPIC_STATE_MIRROR
@@ -88,13 +88,18 @@ public final class TopicAlterations {
 
     /** Voters of an earlier release ignore these fields, and every voter must decide alike. */
     private TopicAlteration supported(TopicAlteration alteration) {
+        if (ForkHistory.isSupported(cluster)) {
+            return alteration;
+        }
+        TopicAlteration.Builder known = alteration.toBuilder().clearSourceForks();
         return cluster.before().featureLevel() >= FeatureLevel.FENCES_AND_TRUNCATIONS
-                ? alteration
-                : alteration.toBuilder().clearFence().clearTruncateInEpochs().build();
+                ? known.build()
+                : known.clearFence().clearTruncateInEpochs().build();
     }
 
     private @Nullable String precondition(TopicImage before, TopicAlteration alteration) {
         String problem = alteration.hasFence() ? TopicFences.problem(before.status(), alteration) : null;
+        problem = problem == null ? ForkHistory.problem(before, alteration, byLink) : problem;
         return problem == null && alteration.getTruncateInEpochsCount() > 0
                 ? TopicTruncations.problem(before, alteration, byLink)
                 : problem;
@@ -132,6 +137,7 @@ public final class TopicAlterations {
         if (alteration.getOriginsCount() > 0) {
             status.clearOrigins().addAllOrigins(alteration.getOriginsList());
         }
+        ForkHistory.onAlteration(cluster, topic, alteration, status);
         return topic.withStatus(status.build())
                 .withName(alteration.hasNewName() ? alteration.getNewName() : topic.name());
     }

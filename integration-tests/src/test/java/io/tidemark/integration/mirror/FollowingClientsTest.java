@@ -1,0 +1,317 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.integration.mirror;
+
+import static io.tidemark.integration.mirror.RunningApplication.PARTITIONS;
+import static io.tidemark.integration.mirror.RunningApplication.PASSWORD;
+import static io.tidemark.integration.mirror.RunningApplication.USER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.client.TopicPartition;
+import io.tidemark.client.consumer.Consumer;
+import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.integration.Polling;
+import io.tidemark.testkit.EmbeddedCluster;
+import io.tidemark.v1.ElectionKind;
+import io.tidemark.v1.MirrorPartitionState;
+import io.tidemark.v1.MirrorSpec;
+import io.tidemark.v1.MirrorTail;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applications with default settings run through a switchover, the loss of a site, a failback and a switchover back, on two secured
+ * clusters. The pauses are logged. The librdkafka clients come from {@code build/install-kafka-clients}. The franz-go client takes part
+ * if {@code TEST_FRANZ_GO_SWITCH} names a build of {@code switch.go}.
+ */
+@Tag("full")
+@Timeout(600)
+class FollowingClientsTest {
+    private static final Logger LOG = LoggerFactory.getLogger(FollowingClientsTest.class);
+    private static final String LINK = "dr";
+    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final Path CLIENTS = Path.of(System.getenv()
+            .getOrDefault(
+                    "TEST_KAFKA_CLIENTS_DIR", System.getProperty("user.home") + "/.cache/tidemark/kafka-clients"));
+    private static final String FRANZ_GO = System.getenv().getOrDefault("TEST_FRANZ_GO_SWITCH", "");
+
+    private final List<RunningApplication> applications = new ArrayList<>();
+
+    @TempDir
+    private Path directory;
+
+    private LinkSite east;
+    private LinkSite west;
+    private MovableName name;
+
+    @BeforeEach
+    void startSites() throws IOException {
+        east = site("east");
+        west = site("west");
+        Files.writeString(
+                directory.resolve("ca.pem"),
+                Files.readString(east.cluster.security().caFile())
+                        + Files.readString(west.cluster.security().caFile()));
+        admit("west", east);
+        admit("east", west);
+        name = new MovableName(east.cluster.address(1));
+    }
+
+    private LinkSite site(String side) throws IOException {
+        LinkSite site = new LinkSite(EmbeddedCluster.secure(
+                3,
+                Map.of(
+                        "offsets.topic.num.partitions",
+                        "3",
+                        "super.users",
+                        "User:admin;User:" + USER,
+                        "mirror.credentials.dir",
+                        Files.createDirectory(directory.resolve(side)).toString())));
+        site.admin.security().setPassword(USER, PASSWORD);
+        return site;
+    }
+
+    private void admit(String side, LinkSite source) throws IOException {
+        Files.writeString(
+                directory.resolve(side).resolve("source.properties"),
+                source.cluster.clientConfig().values().entrySet().stream()
+                        .map(setting -> setting.getKey() + "=" + setting.getValue() + "\n")
+                        .collect(Collectors.joining()));
+    }
+
+    @AfterEach
+    void stopSites() {
+        applications.forEach(RunningApplication::close);
+        name.close();
+        try (LinkSite first = east;
+                LinkSite second = west) {
+            LOG.debug("Stopping {} and {}", first, second);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void applicationsFollowEverySwitch(boolean incremental) throws IOException {
+        startApplications();
+        awaitProgress("start");
+
+        awaitCopying(west);
+        west.mirrors.switchover(LINK);
+        awaitArrival("switchover", west, east);
+        name.moveTo(west.cluster.address(2));
+
+        // The pause leaves records that the consumers have read and the standby lacks.
+        awaitCopying(east);
+        east.pause(LINK);
+        awaitProgress("pause");
+        west.cluster.nodeIds().forEach(west.cluster::kill);
+        east.mirrors.failover(LINK);
+        name.moveTo(east.cluster.address(3));
+        awaitProgress("failover");
+
+        west.startStoppedNodes();
+        await(() -> assertThat(east.mirrors.describe(LINK).getLink().getSourceFenced())
+                .isTrue());
+        awaitArrival("fence", east, west);
+        List<MirrorTail> tails = (incremental
+                        ? east.failBackIncrementally(LINK)
+                        : east.mirrors.failback(LINK).getLink())
+                .getTailsList();
+        awaitCopying(west);
+        awaitProgress("failback");
+        west.mirrors.switchover(LINK);
+        awaitArrival("switchover back", west, east);
+
+        applications.forEach(RunningApplication::stopProducing);
+        applications.forEach(application -> account(application, tails));
+    }
+
+    private void startApplications() throws IOException {
+        RunningApplication kafka = add("java", "classic", "consumer", "assigned");
+        RunningApplication tidemark = add("tidemark", "consumer", "assigned");
+        RunningApplication current = add("librdkafka", "classic", "consumer", "assigned");
+        RunningApplication older = add("librdkafka-older", "classic", "assigned");
+        RunningApplication franz = FRANZ_GO.isEmpty() ? null : add("franz-go", "classic", "consumer", "assigned");
+        west.mirrors.create(MirrorSpec.newBuilder()
+                .setName(LINK)
+                .setSource(east.cluster.bootstrapServers())
+                .setRedirectClients(true)
+                .build());
+        awaitCopying(west);
+        changeLeaders(east, 2);
+        changeLeaders(west, 3);
+
+        Path ca = directory.resolve("ca.pem");
+        JavaApplications.runKafka(
+                kafka,
+                Map.of(
+                        "bootstrap.servers",
+                        name.address(),
+                        "security.protocol",
+                        "SASL_SSL",
+                        "ssl.truststore.type",
+                        "PEM",
+                        "ssl.truststore.location",
+                        ca.toString(),
+                        "sasl.mechanism",
+                        "SCRAM-SHA-256",
+                        "sasl.jaas.config",
+                        "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"" + USER
+                                + "\" password=\"" + PASSWORD + "\";"));
+        JavaApplications.runTidemark(
+                tidemark,
+                ClientConfig.of(name.address())
+                        .with("ssl.ca.location", ca.toString())
+                        .with("sasl.username", USER)
+                        .with("sasl.password", PASSWORD));
+        current.launch(python("python-current"), name.address(), ca, log(current));
+        older.launch(python("python"), name.address(), ca, log(older));
+        if (franz != null) {
+            franz.launch(List.of(FRANZ_GO), name.address(), ca, log(franz));
+        }
+    }
+
+    private RunningApplication add(String topic, String... readers) {
+        east.admin.createTopic(topic, PARTITIONS, 3, Map.of());
+        RunningApplication application = new RunningApplication(topic, readers);
+        applications.add(application);
+        return application;
+    }
+
+    private static List<String> python(String environment) {
+        Path python = CLIENTS.resolve(environment).resolve("bin/python");
+        assertThat(python).as("run build/install-kafka-clients first").exists();
+        return List.of(python.toString(), "src/test/resources/kafka-clients/switch.py");
+    }
+
+    private static Path log(RunningApplication application) throws IOException {
+        return Files.createDirectories(Path.of("target", "following-clients")).resolve(application.topic + ".log");
+    }
+
+    private void changeLeaders(LinkSite site, int nodeId) {
+        site.cluster.stop(nodeId);
+        site.startStoppedNodes();
+        for (RunningApplication application : applications) {
+            await(() -> assertThat(site.topic(application.topic).getPartitionsList())
+                    .allMatch(partition -> partition.getIsrCount() == 3));
+            site.admin.electLeaders(ElectionKind.ELECTION_KIND_PREFERRED, application.topic, List.of());
+        }
+    }
+
+    private void awaitCopying(LinkSite target) {
+        await(() -> {
+            var mirror = target.mirrors.describe(LINK);
+            assertThat(mirror.getReport().getProblemsList()).isEmpty();
+            assertThat(mirror.getPartitionsList())
+                    .hasSize(applications.size() * PARTITIONS)
+                    .allMatch(partition -> partition.getState() == MirrorPartitionState.MIRROR_PARTITION_STATE_COPYING
+                            && partition.getRecoveryPointMs() >= 0);
+        });
+    }
+
+    /** Waits until every group has its member in the active cluster, and none in the other. */
+    private void awaitArrival(String step, LinkSite active, LinkSite other) {
+        for (RunningApplication application : applications) {
+            application.readers.stream()
+                    .filter(reader -> !reader.equals("assigned"))
+                    .forEach(reader -> await(() -> {
+                        String group = application.topic + "-" + reader;
+                        assertThat(active.groups.describeGroup(group).getMembersList())
+                                .as("%s after the %s", group, step)
+                                .hasSize(1);
+                        assertThat(other.groups.describeGroup(group).getMembersList())
+                                .as("%s, left behind by the %s", group, step)
+                                .isEmpty();
+                    }));
+        }
+        awaitProgress(step);
+    }
+
+    /** Waits until every producer and consumer has handled a second's worth of new records. */
+    private void awaitProgress(String step) {
+        Map<RunningApplication, Integer> marks = applications.stream()
+                .collect(Collectors.toMap(
+                        each -> each, each -> each.acknowledged().length() + 50));
+        for (RunningApplication application : applications) {
+            await(() -> assertThat(application.behind(marks.get(application)))
+                    .as(
+                            "stalled in %s after the %s, with %s and %s",
+                            application.topic, step, application.failures(), application.errors())
+                    .isEmpty());
+        }
+        applications.forEach(
+                each -> LOG.warn("Longest pauses in ms, {}, {}: {}", step, each.topic, each.takePausesMs()));
+    }
+
+    private void account(RunningApplication application, List<MirrorTail> tails) {
+        String topic = application.topic;
+        await(() -> assertThat(application.acknowledged().cardinality())
+                .as("acknowledged in %s, with %s", topic, application.failures())
+                .isEqualTo(application.sent()));
+        BitSet stored = new BitSet();
+        for (TopicPartition partition : JavaApplications.partitions(topic)) {
+            List<Integer> numbers = numbers(partition, 0);
+            assertThat(numbers).as("%s", partition).isSorted().doesNotHaveDuplicates();
+            numbers.forEach(stored::set);
+        }
+        BitSet lost = application.acknowledged();
+        lost.andNot(stored);
+        assertThat(lost.isEmpty()).as("%s has no unmirrored records", topic).isFalse();
+        tails.stream().filter(tail -> tail.getTopic().equals(topic)).forEach(tail -> numbers(
+                        new TopicPartition(tail.getKeptAs(), tail.getPartition()), tail.getForkOffset())
+                .forEach(lost::clear));
+        assertThat(lost.stream())
+                .as("acknowledged in %s, but neither stored nor listed by the failback", topic)
+                .isEmpty();
+        application.readers.forEach(reader -> await(() -> {
+            BitSet skipped = (BitSet) stored.clone();
+            skipped.andNot(application.read(reader));
+            assertThat(skipped.stream())
+                    .as("skipped by %s of %s", reader, topic)
+                    .isEmpty();
+        }));
+        assertThat(application.failures()).isEmpty();
+        LOG.warn(
+                "Reported by the polls of {}: {}",
+                topic,
+                application.errors().stream().distinct().toList());
+    }
+
+    private List<Integer> numbers(TopicPartition partition, long fromOffset) {
+        List<Integer> numbers = new ArrayList<>();
+        try (Consumer consumer = Consumer.create(west.cluster.clientConfig())) {
+            long end = consumer.endOffsets(List.of(partition)).get(partition);
+            consumer.assign(List.of(partition));
+            consumer.seek(partition, fromOffset);
+            await(() -> {
+                consumer.poll(Duration.ofMillis(100))
+                        .forEach(record -> numbers.add(Integer.parseInt(LinkSite.text(record))));
+                assertThat(consumer.position(partition)).isEqualTo(end);
+            });
+        }
+        return numbers;
+    }
+
+    private static void await(Runnable assertions) {
+        Polling.await()
+                .atMost(LIMIT)
+                .pollInterval(Duration.ofMillis(100))
+                .ignoreExceptionsInstanceOf(RuntimeException.class)
+                .untilAsserted(assertions::run);
+    }
+}

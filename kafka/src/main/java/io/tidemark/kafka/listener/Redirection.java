@@ -1,0 +1,277 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.kafka.listener;
+
+import io.tidemark.engine.broker.BrokerContext;
+import io.tidemark.engine.request.Authorizer;
+import io.tidemark.kafka.api.KafkaApi;
+import io.tidemark.kafka.api.KafkaCall;
+import io.tidemark.kafka.api.KafkaIds;
+import io.tidemark.kafka.listener.Destinations.Site;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.FormerIds;
+import io.tidemark.metadata.image.internal.SiteMoves;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchMetadata;
+import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the producers and consumers of moved topics to the cluster that has taken over their writes. Their requests get the retriable
+ * errors of a leader change, and the metadata that they then ask for has the other cluster's addresses. REBOOTSTRAP_REQUIRED would
+ * only lead them back to their bootstrap servers, and franz-go ignores it by default. Thread-safe.
+ */
+final class Redirection {
+    private final Supplier<ClusterImage> images;
+    private final Authorizer authorizer;
+    private final RefusedClients refused = new RefusedClients();
+    private final FormerIds formerIds = new FormerIds();
+
+    Redirection(BrokerContext broker) {
+        this.images = broker.dataPath().image();
+        this.authorizer = broker.dataPath().authorizer();
+    }
+
+    /** The same APIs, with the redirect in front of those that producers and consumers use. */
+    List<KafkaApi> wrap(List<KafkaApi> apis) {
+        return apis.stream()
+                .map(api -> switch (api.key()) {
+                    case METADATA,
+                            PRODUCE,
+                            FETCH,
+                            LIST_OFFSETS,
+                            OFFSET_FOR_LEADER_EPOCH,
+                            OFFSET_COMMIT,
+                            HEARTBEAT,
+                            CONSUMER_GROUP_HEARTBEAT,
+                            FIND_COORDINATOR,
+                            INIT_PRODUCER_ID ->
+                        new KafkaApi(
+                                api.key(),
+                                api.minVersion(),
+                                api.maxVersion(),
+                                (call, request) -> handle(api, call, request));
+                    default -> api;
+                })
+                .toList();
+    }
+
+    private CompletableFuture<? extends ApiMessage> handle(KafkaApi api, KafkaCall call, ApiMessage request) {
+        ClusterImage image = images.get();
+        if (api.key() == ApiKeys.FIND_COORDINATOR) {
+            Arrivals.onFindCoordinator(call, image);
+        }
+        if (!SiteMoves.hasAny(image) || SiteMoves.isPinned(call.context().clientId())) {
+            return api.handler().handle(call, request);
+        }
+        return new Request(api, call, request, new Destinations(call, image, authorizer)).serve();
+    }
+
+    /** One request while a redirect is in force. */
+    private final class Request {
+        private final KafkaApi api;
+        private final KafkaCall call;
+        private final ApiMessage body;
+        private final Destinations destinations;
+        private final Follower client;
+
+        Request(KafkaApi api, KafkaCall call, ApiMessage body, Destinations destinations) {
+            this.api = api;
+            this.call = call;
+            this.body = body;
+            this.destinations = destinations;
+            this.client = Follower.of(call);
+        }
+
+        CompletableFuture<? extends ApiMessage> serve() {
+            if (body instanceof MetadataRequestData metadata) {
+                return metadata(metadata);
+            } else if (body instanceof ProduceRequestData produce) {
+                return produce(produce);
+            } else if (body instanceof FetchRequestData fetch) {
+                return fetch(fetch);
+            } else if (body instanceof FindCoordinatorRequestData find) {
+                return findCoordinator(find);
+            } else if (body instanceof OffsetCommitRequestData commit) {
+                return refuseOrPass(
+                        destinations.of(commit.topics().stream()
+                                .map(topic -> topic.name())
+                                .toList()),
+                        Errors.NOT_COORDINATOR);
+            } else if (body instanceof InitProducerIdRequestData init) {
+                return refuseOrPass(
+                        init.transactionalId() == null ? null : destinations.ofAll(), Errors.NOT_COORDINATOR);
+            } else if (body instanceof OffsetForLeaderEpochRequestData ends) {
+                // This log would deny an epoch of the other cluster, and the consumer would reset its position.
+                return refuseOrPass(
+                        destinations.of(ends.topics().stream()
+                                .map(topic -> topic.topic())
+                                .toList()),
+                        Errors.NOT_LEADER_OR_FOLLOWER);
+            } else if (body instanceof ListOffsetsRequestData list) {
+                // Admin tools send no leader epoch.
+                return refuseOrPass(
+                        destinations.of(list.topics().stream()
+                                .filter(topic ->
+                                        topic.partitions().stream().anyMatch(each -> each.currentLeaderEpoch() >= 0))
+                                .map(topic -> topic.name())
+                                .toList()),
+                        Errors.NOT_LEADER_OR_FOLLOWER);
+            }
+            return heartbeat();
+        }
+
+        private CompletableFuture<? extends ApiMessage> pass() {
+            return api.handler().handle(call, body);
+        }
+
+        private CompletableFuture<? extends ApiMessage> refuseOrPass(@Nullable Site site, Errors error) {
+            if (site == null) {
+                return pass();
+            }
+            onRefusal();
+            throw error.exception(RedirectResponses.explain(site));
+        }
+
+        private void onRefusal() {
+            client.wasRefused = true;
+            refused.add(call.context(), System.nanoTime());
+            disconnectJava();
+        }
+
+        private void disconnectJava() {
+            if (client.isJava() && call instanceof Exchange exchange) {
+                exchange.closeAfterResponse();
+            }
+        }
+
+        private CompletableFuture<? extends ApiMessage> metadata(MetadataRequestData request) {
+            boolean wasRefused = refused.contains(call.context(), client.openedNanos, System.nanoTime());
+            boolean namesTopics = request.topics() != null && !request.topics().isEmpty();
+            Site site = namesTopics ? destinations.of(names(request)) : ofUnnamed(request, wasRefused);
+            boolean redirects = site != null && (wasRefused || client.isJava());
+            if (site == null && (namesTopics || destinations.isResident())) {
+                return pass();
+            } else if (redirects) {
+                disconnectJava();
+            }
+            ClusterImage image = destinations.image();
+            return pass().thenApply(response -> {
+                MetadataResponseData metadata = (MetadataResponseData) response;
+                RedirectResponses.hideEpochs(metadata, image, call.listener());
+                return site != null && redirects ? RedirectResponses.redirect(metadata, site) : metadata;
+            });
+        }
+
+        private List<String> names(MetadataRequestData request) {
+            return request.topics().stream()
+                    .map(topic -> {
+                        TopicImage byId = destinations.image().topics().get(KafkaIds.fromKafka(topic.topicId()));
+                        return byId == null ? topic.name() : byId.name();
+                    })
+                    .filter(Objects::nonNull)
+                    .toList();
+        }
+
+        /**
+         * For a request for all topics, as of a subscription to a pattern, or for none. Only its client's refusals tell where it
+         * belongs. Clients other than Java's often share one client id, so another connection's refusal is not enough for them.
+         */
+        private @Nullable Site ofUnnamed(MetadataRequestData request, boolean wasRefused) {
+            boolean listsAll = request.topics() == null;
+            if (client.isJava() && !listsAll) {
+                return null;
+            }
+            Site all = destinations.ofAll();
+            boolean isKnown = listsAll && wasRefused && (client.isJava() || client.wasRefused);
+            return all == null && isKnown ? destinations.of(SiteMoves.movedTopics(destinations.image())) : all;
+        }
+
+        /** The engine refuses the batches, or acknowledges a retry that the other cluster may lack. Either is repeated there. */
+        private CompletableFuture<? extends ApiMessage> produce(ProduceRequestData request) {
+            Site site = destinations.of(
+                    request.topicData().stream().map(topic -> topic.name()).toList());
+            if (site == null) {
+                return pass();
+            }
+            onRefusal();
+            return pass().thenApply(response -> RedirectResponses.refuse((ProduceResponseData) response, site));
+        }
+
+        private CompletableFuture<? extends ApiMessage> fetch(FetchRequestData request) {
+            ClusterImage image = destinations.image();
+            if (request.sessionEpoch() != FetchMetadata.INITIAL_EPOCH
+                    && request.sessionEpoch() != FetchMetadata.FINAL_EPOCH) {
+                // Only a full fetch names all of a session's topics.
+                return destinations.isResident() || client.checkedFetchIndex == image.index()
+                        ? pass()
+                        : CompletableFuture.completedFuture(
+                                new FetchResponseData().setErrorCode(Errors.FETCH_SESSION_ID_NOT_FOUND.code()));
+            }
+            List<String> names = new ArrayList<>();
+            request.topics().forEach(topic -> names.add(nameOf(topic, image)));
+            if (destinations.of(names) == null) {
+                client.checkedFetchIndex = image.index();
+                return pass();
+            }
+            onRefusal();
+            return CompletableFuture.completedFuture(RedirectResponses.refuse(request));
+        }
+
+        private String nameOf(FetchRequestData.FetchTopic wanted, ClusterImage image) {
+            var id = KafkaIds.fromKafka(wanted.topicId());
+            TopicImage topic = wanted.partitions().stream()
+                    .limit(1)
+                    .map(first -> formerIds.successor(image, id, first.partition(), first.currentLeaderEpoch()))
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .orElse(image.topics().get(id));
+            return topic == null ? wanted.topic() : topic.name();
+        }
+
+        /** A transactional producer looks for its coordinator before it names a topic, so it follows only a whole cluster. */
+        private CompletableFuture<? extends ApiMessage> findCoordinator(FindCoordinatorRequestData request) {
+            Site site = request.keyType() == CoordinatorType.TRANSACTION.id() ? destinations.ofAll() : null;
+            if (site == null) {
+                return pass();
+            }
+            disconnectJava();
+            return pass().thenApply(
+                            response -> RedirectResponses.redirect((FindCoordinatorResponseData) response, site));
+        }
+
+        /** The coordinator knows whether a group has moved. */
+        private CompletableFuture<? extends ApiMessage> heartbeat() {
+            return pass().thenApply(response -> {
+                short error = api.key() == ApiKeys.HEARTBEAT
+                        ? ((HeartbeatResponseData) response).errorCode()
+                        : ((ConsumerGroupHeartbeatResponseData) response).errorCode();
+                if (error == Errors.NOT_COORDINATOR.code()) {
+                    disconnectJava();
+                }
+                return response;
+            });
+        }
+    }
+}
