@@ -74,6 +74,15 @@ final class LinkEdits {
                 description = "Stop copying passwords, quotas and the ACLs of users. The copies stay.")
         private boolean noAccess;
 
+        @Option(
+                names = "--redirect-clients",
+                arity = "0..1",
+                fallbackValue = "true",
+                paramLabel = "true|false",
+                description =
+                        "Whether the old source sends its running producers and consumers to the cluster that takes the writes.")
+        private @Nullable Boolean redirectClients;
+
         Alter(Session session) {
             super(session);
         }
@@ -83,6 +92,7 @@ final class LinkEdits {
             var request = AlterMirrorRequest.newBuilder();
             Optional.ofNullable(throttle).ifPresent(request::setThrottleBytesPerS);
             Optional.ofNullable(source).ifPresent(request::setSource);
+            Optional.ofNullable(redirectClients).ifPresent(request::setRedirectClients);
             patterns(topics).ifPresent(request::setTopics);
             patterns(excludeTopics).ifPresent(request::setExcludeTopics);
             patterns(groups).ifPresent(request::setGroups);

@@ -22,7 +22,8 @@ record LinkSettings(
         long throttleBytesPerSecond,
         List<String> excludedTopicPatterns,
         List<String> excludedGroupPatterns,
-        AccessOptions.Settings access) {
+        AccessOptions.Settings access,
+        boolean redirectsClients) {
     static LinkSettings of(MirrorDescription mirror) {
         MirrorLink link = mirror.getLink();
         MirrorSpec spec = link.getSpec();
@@ -41,6 +42,7 @@ record LinkSettings(
                 spec.getThrottleBytesPerS(),
                 List.copyOf(spec.getExcludeTopicsList()),
                 List.copyOf(spec.getExcludeGroupsList()),
-                AccessOptions.Settings.of(spec.getAccess()));
+                AccessOptions.Settings.of(spec.getAccess()),
+                spec.getRedirectClients());
     }
 }

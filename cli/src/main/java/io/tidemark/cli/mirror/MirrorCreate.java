@@ -66,6 +66,12 @@ final class MirrorCreate extends LinkCommand {
     private AccessOptions access = new AccessOptions();
 
     @Option(
+            names = "--redirect-clients",
+            description =
+                    "After a switch, have the old source send its running producers and consumers to the cluster that takes the writes.")
+    private boolean redirectClients;
+
+    @Option(
             names = "--prefix",
             paramLabel = "TEXT",
             description =
@@ -116,6 +122,10 @@ final class MirrorCreate extends LinkCommand {
         }
         MirrorSpec.Builder spec = MirrorSpec.newBuilder();
         access.toAccess().ifPresent(spec::setAccess);
+        MirrorSpec.Builder spec = MirrorSpec.newBuilder();
+        if (redirectClients) {
+            spec.setRedirectClients(true);
+        }
         MirrorDescription mirror = mirrors.create(spec.setName(name)
                 .setSource(source)
                 .addAllTopics(topics)

@@ -41,6 +41,9 @@ final class MirrorText {
                         : "none");
         field(terminal, "Access", settings.access().asOptions());
         field(terminal, "Prefix", settings.prefix());
+        if (settings.redirectsClients()) {
+            field(terminal, "Clients", "redirected after a switch");
+        }
         if (settings.throttleBytesPerSecond() > 0) {
             field(terminal, "Throttle", settings.throttleBytesPerSecond() + " bytes/s per broker");
         }

@@ -72,6 +72,6 @@ public final class KafkaListener implements KafkaProtocol {
             apis.addAll(KafkaLogin.apis());
         }
         apis.replaceAll(api -> Dismissal.around(api, broker.dataPath().directory()));
-        return apis;
+        return new Redirection(broker).wrap(apis);
     }
 }

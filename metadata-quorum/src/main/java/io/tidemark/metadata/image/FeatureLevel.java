@@ -104,6 +104,9 @@ public final class FeatureLevel {
     /** Topics can require that their in-sync replicas span several racks. */
     public static final int MIN_INSYNC_RACKS = 11;
 
+    /** Clients follow a switch: promotions are recorded and raise the leader epochs, and an old source stores a redirect. */
+    public static final int FOLLOWING_CLIENTS = 11;
+
     /** The highest level that this software supports. */
     public static final int LATEST = OWNED_NAMES;
 

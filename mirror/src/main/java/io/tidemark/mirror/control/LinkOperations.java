@@ -82,6 +82,9 @@ final class LinkOperations {
             Links.requireOperations(image, "an exclude filter");
         }
         AccessFollower.requireSupport(target, spec.getAccess());
+        if (spec.getRedirectClients()) {
+            requireRedirects(image);
+        }
         MirrorLink present = image.rows(MirrorLinks.TABLE).get(spec.getName());
         if (present != null) {
             Links.require(
@@ -124,6 +127,15 @@ final class LinkOperations {
         return summary(spec.getName());
     }
 
+    static void requireRedirects(ClusterImage image) {
+        if (image.featureLevel() < FeatureLevel.FOLLOWING_CLIENTS) {
+            throw new LinkException(
+                    ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
+                    "redirecting clients requires feature level " + FeatureLevel.FOLLOWING_CLIENTS
+                            + "; run `tidemark features upgrade` first");
+        }
+    }
+
     List<MirrorDescription> list() {
         ClusterImage image = target.image();
         return image.rows(MirrorLinks.TABLE).values().stream()
@@ -152,6 +164,11 @@ final class LinkOperations {
         if (request.hasNameFence()) {
             fences.accept(request.getNameFence());
             return MirrorDescription.getDefaultInstance();
+        } else if (request.hasRedirect()) {
+            return MirrorDescription.newBuilder()
+                    .setReport(MirrorReport.newBuilder()
+                            .addAllProblems(new Redirects(target).accept(request.getRedirect())))
+                    .build();
         } else if (request.getLiftNameFences()) {
             fences.lift(request.getName(), request.getLiftClusterId());
             return MirrorDescription.getDefaultInstance();
@@ -165,6 +182,9 @@ final class LinkOperations {
             return split(image, link, request.getSplit());
         }
         AccessFollower.requireSupport(target, request.getAccess());
+        if (request.hasRedirectClients()) {
+            requireRedirects(image);
+        }
         ChangeMirror.Builder change = new LinkEdit(image, link).alter(request);
         if (request.hasSource()) {
             try (MirrorSource source = MirrorSource.open(target.resolve(request.getSource(), link.getSpec()))) {

@@ -2,12 +2,14 @@
 package io.tidemark.mirror.source.internal;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.v1.LogFork;
 import io.tidemark.v1.Quota;
 import io.tidemark.v1.TopicLifetimes;
 import io.tidemark.v1.UserRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 
 /** The calls of the built-in sources that a link can do without. They block and fail as those of the source port do. */
 public interface InspectedSource {
@@ -33,6 +35,11 @@ public interface InspectedSource {
     /** The keys of what the source's own links carry from a cluster. Copying that back would undo changes. */
     default Set<ByteString> carriedFrom(String clusterId) {
         return Set.of();
+    }
+
+    /** The promotions of a topic as of the last listing. Kafka has none. */
+    default List<LogFork> forks(UUID topicId) {
+        return List.of();
     }
 
     /** Whether the source confirms that it has no such topic. A listing also lacks the topics that an ACL hides. */
