@@ -83,6 +83,11 @@ public final class PartitionDirectory {
         return shards.shardFor(key);
     }
 
+    /** A part of the engine whose type is not public API. For Tidemark's own modules. */
+    public <T> T part(Class<T> type) {
+        return type.cast(ports);
+    }
+
     /** Sets where leaders ask for grants. Until then they refuse transactional writes. */
     public void useGrants(TransactionGrants grants) {
         shards.all().forEach(shard -> shard.useGrants(grants));

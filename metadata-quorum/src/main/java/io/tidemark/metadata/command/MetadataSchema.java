@@ -17,6 +17,7 @@ final class MetadataSchema {
             BalancerCommands.FAMILY,
             ListenerCommands.FAMILY,
             SecurityCommands.FAMILY,
+            TierFamily.FAMILY,
             TopicCommands.FAMILY,
             TopicStateCommands.FAMILY,
             AddWithinShare.FAMILY,

@@ -35,6 +35,7 @@ import io.tidemark.metadata.command.SecurityCommands;
 import io.tidemark.metadata.command.SetDemotion;
 import io.tidemark.metadata.command.SetListeners;
 import io.tidemark.metadata.command.TopicStateCommands;
+import io.tidemark.metadata.command.internal.tier.TierCommands;
 import io.tidemark.metadata.control.internal.broker.BrokerRemoval;
 import io.tidemark.metadata.control.internal.broker.ControlledShutdown;
 import io.tidemark.metadata.control.internal.broker.Demoting;
@@ -61,6 +62,9 @@ import io.tidemark.metadata.control.internal.placement.BalancerChanges;
 import io.tidemark.metadata.control.internal.placement.BalancerSteps;
 import io.tidemark.metadata.control.internal.placement.PartitionAddition;
 import io.tidemark.metadata.control.internal.placement.Reassignment;
+import io.tidemark.metadata.control.internal.tier.TierAdoption;
+import io.tidemark.metadata.control.internal.tier.TierCommits;
+import io.tidemark.metadata.control.internal.tier.TierRules;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.v1.ErrorCode;
@@ -114,6 +118,10 @@ public final class ClusterController {
             on(SecurityCommands.AlterAcls.class, SecurityChanges::alterAcls),
             on(SecurityCommands.AlterQuotas.class, SecurityChanges::alterQuotas),
             on(SecurityCommands.AlterClientQuotas.class, SecurityChanges::alterClientQuotas),
+            on(TierCommands.Identify.class, TierCommits::identify),
+            on(TierCommands.Commit.class, TierCommits::commit),
+            on(TierCommands.Adopt.class, TierAdoption::decide),
+            on(TierCommands.Forget.class, TierCommits::forget),
             on(AllocateProducerIds.class, ProducerIdBlocks::decide),
             on(ReportRecoveredLogs.class, ClusterController::rejectReport),
             on(NoOp.class, (draft, command) -> draft.done()));
@@ -136,7 +144,9 @@ public final class ClusterController {
                             + "; run `tidemark features upgrade` first");
         }
         return LifetimeRecording.complete(
-                draft, command, NameOwnership.enforce(draft, command, applyRule(draft, command)));
+                draft,
+                command,
+                TierRules.complete(draft, NameOwnership.enforce(draft, command, applyRule(draft, command))));
     }
 
     static Decision applyRule(ClusterDraft draft, ClusterCommand command) {

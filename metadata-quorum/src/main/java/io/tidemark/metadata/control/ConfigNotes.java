@@ -2,7 +2,9 @@
 package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.control.internal.placement.InSyncMinimum;
+import io.tidemark.metadata.control.internal.tier.TierConfigs;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.record.BatchRecords;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +38,9 @@ public final class ConfigNotes {
             if (kafkaOnly != null && value.equals(kafkaOnly.defaultText())) {
                 return;
             }
-            String reason = reasonForNoEffect(name, value, TopicConfigs.of(topic.configs(), clusterConfigs));
+            String reason = TierConfigs.NAMES.contains(name) && !Tiers.isEnabled(topic)
+                    ? "the topic is not tiered"
+                    : reasonForNoEffect(name, value, TopicConfigs.of(topic.configs(), clusterConfigs));
             String note = reason == null ? excess(name, value, topic, broker) : "has no effect: " + reason;
             if (note != null) {
                 notes.add(name + "=" + value + " " + note);

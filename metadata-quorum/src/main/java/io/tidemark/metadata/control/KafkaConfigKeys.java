@@ -10,6 +10,8 @@ import static io.tidemark.config.ValueType.oneOf;
 import io.tidemark.config.Setting;
 import io.tidemark.config.Settings;
 import io.tidemark.config.ValueType;
+import io.tidemark.metadata.control.internal.tier.TierConfigs;
+import io.tidemark.metadata.image.internal.Tiers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +27,6 @@ final class KafkaConfigKeys {
     private static final long MAX = Long.MAX_VALUE;
     private static final int INT_MAX = Integer.MAX_VALUE;
     private static final String NEVER = String.valueOf(MAX);
-    private static final String NO_TIERS = "there is no tiered storage";
     private static final String OWN_FILES = "it tunes Kafka's log files";
     private static final String LEVELS = "brokers compress at Kafka's default levels";
     private static final String OLD_FORMATS = "only message format 2 is supported";
@@ -86,11 +87,40 @@ final class KafkaConfigKeys {
                 "",
                 ReplicationThrottles.REPLICAS,
                 "The followers that are throttled while they are out of sync.");
+    }
+
+    static {
         ALL.define(
-                "remote.storage.enable",
+                Tiers.ENABLE,
                 "false",
-                BOOLEAN.map(on -> require(!on, on)).describedAs("false, because " + NO_TIERS),
-                "Always false.");
+                BOOLEAN,
+                "Whether committed records are uploaded to the cluster's object store.");
+        ALL.define(
+                TierConfigs.LOCAL_RETENTION_MS,
+                "-2",
+                millis(-2, MAX),
+                "How long uploaded records stay on the brokers' disks; -2 for retention.ms, -1 for no limit.");
+        ALL.define(
+                TierConfigs.LOCAL_RETENTION_BYTES,
+                "-2",
+                bytes(-2, MAX),
+                "Size per replica above which uploaded segments leave the disk; -2 for retention.bytes, -1 for no limit.");
+        ALL.define(
+                TierConfigs.COPY_LAG_MS,
+                "0",
+                millis(-1, MAX),
+                "The age at which a segment is uploaded; 0 for no delay, -1 for local.retention.ms.");
+        ALL.define(
+                TierConfigs.COPY_LAG_BYTES,
+                "-1",
+                bytes(-1, MAX),
+                "The bytes after a segment at which it is uploaded whatever its age; 0 for no delay, -1 for local.retention.bytes.");
+        ALL.define(TierConfigs.COPY_DISABLE, "false", BOOLEAN, "Stops uploads. Uploaded records stay readable.");
+        ALL.define(
+                TierConfigs.DELETE_ON_DISABLE,
+                "false",
+                BOOLEAN,
+                "Allows turning off remote.storage.enable, which deletes the records that are only in the tier.");
     }
 
     static {
@@ -108,12 +138,6 @@ final class KafkaConfigKeys {
         ignore("preallocate", "false", BOOLEAN, OWN_FILES);
         ignore("segment.index.bytes", "10485760", integer(4, INT_MAX), OWN_FILES);
         ignore("segment.jitter.ms", "0", number(0, MAX), OWN_FILES);
-        ignore("local.retention.bytes", "-2", number(-2, MAX), NO_TIERS);
-        ignore("local.retention.ms", "-2", number(-2, MAX), NO_TIERS);
-        ignore("remote.copy.lag.bytes", "-1", number(-1, MAX), NO_TIERS);
-        ignore("remote.copy.lag.ms", "0", number(-1, MAX), NO_TIERS);
-        ignore("remote.log.copy.disable", "false", BOOLEAN, NO_TIERS);
-        ignore("remote.log.delete.on.disable", "false", BOOLEAN, NO_TIERS);
         ignore("message.downconversion.enable", "true", BOOLEAN, OLD_FORMATS);
         ignore(
                 "message.format.version",

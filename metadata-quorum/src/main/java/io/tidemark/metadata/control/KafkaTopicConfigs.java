@@ -2,7 +2,9 @@
 package io.tidemark.metadata.control;
 
 import io.tidemark.config.Setting;
+import io.tidemark.metadata.control.internal.tier.TierConfigs;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.internal.Tiers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -43,7 +45,7 @@ public final class KafkaTopicConfigs {
                 setting.type().parser());
     }
 
-    /** The configs that native calls cannot set, in order of their names. */
+    /** The configs beyond {@link TopicConfigs#keys}, in order of their names. Native calls can set only those of tiered storage. */
     public static List<TopicConfigKey<?>> keys() {
         return List.copyOf(KAFKA_ONLY.values());
     }
@@ -72,6 +74,8 @@ public final class KafkaTopicConfigs {
                     && !isNative(name, value)
                     && !isDroppedBeforeItsLevel(name, value)) {
                 problems.add(needsLevel("this value of " + name));
+            } else if (invalid.isEmpty() && isTieringTooEarly(name, value, featureLevel)) {
+                problems.add(tieringNeedsLevel(name));
             }
         });
         return problems;
@@ -112,9 +116,15 @@ public final class KafkaTopicConfigs {
     /** The controller's check of one config in a command; null if it is valid. A null value removes the config. */
     static @Nullable String problemInCommand(String commandName, @Nullable String value, int featureLevel) {
         Setting<?> setting = KafkaConfigKeys.ALL.named(storedName(commandName));
+        if (isTieringTooEarly(commandName, value, featureLevel)
+                || (value != null
+                        && featureLevel < FeatureLevel.TIERED_STORAGE
+                        && TierConfigs.NAMES.contains(commandName))) {
+            return tieringNeedsLevel(storedName(commandName));
+        }
         if (featureLevel < FeatureLevel.KAFKA_CONFIGS
                 || setting == null
-                || (value != null && !commandName.startsWith(MARK))) {
+                || (value != null && !commandName.startsWith(MARK) && !TierConfigs.NAMES.contains(commandName))) {
             return TopicConfigs.problem(commandName, value, featureLevel);
         }
         try {
@@ -123,6 +133,17 @@ public final class KafkaTopicConfigs {
         } catch (IllegalArgumentException invalid) {
             return invalid.getMessage();
         }
+    }
+
+    private static boolean isTieringTooEarly(String commandName, @Nullable String value, int featureLevel) {
+        return featureLevel < FeatureLevel.TIERED_STORAGE
+                && storedName(commandName).equals(Tiers.ENABLE)
+                && "true".equals(value);
+    }
+
+    private static String tieringNeedsLevel(String name) {
+        return name + " needs feature level " + FeatureLevel.TIERED_STORAGE
+                + "; upgrade all nodes and run `tidemark features upgrade`";
     }
 
     static String needsLevel(String what) {

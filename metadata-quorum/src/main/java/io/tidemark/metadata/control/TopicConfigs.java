@@ -10,9 +10,12 @@ import static io.tidemark.config.ValueType.unlimitedOr;
 import io.tidemark.config.Setting;
 import io.tidemark.config.Settings;
 import io.tidemark.config.ValueType;
+import io.tidemark.metadata.control.internal.tier.TierConfigs;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.TopicImage;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -216,12 +219,23 @@ public final class TopicConfigs {
 
     /** Returns one line for each unknown name and each invalid value of user input. */
     public static List<String> problems(Map<String, String> input) {
-        return SETTINGS.problems(input);
+        List<String> problems = new ArrayList<>(SETTINGS.problems(part(input, false)));
+        problems.addAll(KafkaConfigKeys.ALL.problems(part(input, true)));
+        return problems;
     }
 
     /** Returns user input in the form that is stored: {@code retention.ms=7d} becomes {@code 604800000}. */
     public static SortedMap<String, String> canonical(Map<String, String> input) {
-        return SETTINGS.canonical(input);
+        SortedMap<String, String> canonical = new TreeMap<>(SETTINGS.canonical(input));
+        canonical.putAll(KafkaConfigKeys.ALL.canonical(part(input, true)));
+        return canonical;
+    }
+
+    /** The configs of tiered storage, which are among Kafka's, or all others. */
+    private static Map<String, String> part(Map<String, String> input, boolean ofTiers) {
+        Map<String, String> part = new LinkedHashMap<>(input);
+        part.keySet().removeIf(name -> TierConfigs.NAMES.contains(name) != ofTiers);
+        return part;
     }
 
     /** Of a topic with these configs in a cluster with these defaults; both must be legal. */

@@ -92,6 +92,9 @@ public final class FeatureLevel {
     /** Logs store digests of the idempotent batches that are deleted or compacted. */
     public static final int BATCH_DIGESTS = 11;
 
+    /** Topics can keep their records in an object store. */
+    public static final int TIERED_STORAGE = 11;
+
     /** The quorum records when topics and links are created, and when topics are deleted. */
     public static final int TOPIC_LIFETIMES = 11;
 

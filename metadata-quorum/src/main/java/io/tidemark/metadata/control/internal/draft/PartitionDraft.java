@@ -31,6 +31,7 @@ public final class PartitionDraft {
     private boolean uncleanElection;
     private boolean bumpLeaderEpoch;
     private boolean bumpPartitionEpoch;
+    private int leaderEpochFloor;
 
     public PartitionDraft(PartitionImage before) {
         this.before = before;
@@ -61,6 +62,12 @@ public final class PartitionDraft {
         bumpLeaderEpoch = true;
     }
 
+    /** As {@link #bumpLeaderEpoch}, to an epoch that is also above one of another cluster. */
+    public void bumpLeaderEpochAbove(int leaderEpoch) {
+        bumpLeaderEpoch = true;
+        leaderEpochFloor = leaderEpoch + 1;
+    }
+
     /** Makes an eligible leader replica the leader and the only member of the ISR. */
     public void electFromElr(int brokerId) {
         leader = brokerId;
@@ -82,7 +89,7 @@ public final class PartitionDraft {
 
     public PartitionImage result() {
         boolean newLeadership = leader != before.leader() || bumpLeaderEpoch || uncleanElection;
-        int leaderEpoch = before.leaderEpoch() + (newLeadership ? 1 : 0);
+        int leaderEpoch = Math.max(leaderEpochFloor, before.leaderEpoch() + (newLeadership ? 1 : 0));
         PartitionImage unnumbered = image(leaderEpoch, before.partitionEpoch());
         return bumpPartitionEpoch || !unnumbered.equals(before)
                 ? image(leaderEpoch, before.partitionEpoch() + 1)

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.runtime.internal.tier;
+
+import io.tidemark.engine.runtime.PartitionDirectory;
+import io.tidemark.engine.tier.internal.TierStore;
+
+/** Where an extension connects a broker to its object store. Thread-safe. */
+public interface TierPort {
+    static TierPort of(PartitionDirectory directory) {
+        return directory.part(TierPort.class);
+    }
+
+    /**
+     * Starts uploads, reads and deletions; at most once. The caller has found the marker of the cluster's {@link Tiers#id} in the
+     * store. It closes the store after {@link #detach}.
+     *
+     * @param deleteDelayMs how long an object stays after the last root that lists it was replaced
+     */
+    void attach(TierStore store, long deleteDelayMs);
+
+    /** Sets the reason that readers and operators see while no store is attached. */
+    void explain(String reason);
+
+    /** Interrupts the calls in flight, and waits a few seconds for them. */
+    void detach();
+}

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.tier.internal;
+
+import org.jspecify.annotations.Nullable;
+
+/** A failure of the object store or of one of its objects. It says nothing about the local log. */
+public final class TierException extends Exception {
+    private static final long serialVersionUID = 1;
+
+    private final Kind kind;
+
+    /** What failed. */
+    public enum Kind {
+        /** The store did not respond, or refused the request. A retry may succeed. */
+        UNAVAILABLE,
+        MISSING,
+        CORRUPT
+    }
+
+    private TierException(Kind kind, String message, @Nullable Throwable cause) {
+        super(message, cause);
+        this.kind = kind;
+    }
+
+    public static TierException unavailable(String reason, @Nullable Throwable cause) {
+        return new TierException(Kind.UNAVAILABLE, "tiered storage is unavailable: " + reason, cause);
+    }
+
+    public static TierException missing(String key) {
+        return new TierException(Kind.MISSING, "the tiered object " + key + " is missing", null);
+    }
+
+    public static TierException corrupt(String key, String reason) {
+        return new TierException(Kind.CORRUPT, "the tiered object " + key + " is corrupt: " + reason, null);
+    }
+
+    public Kind kind() {
+        return kind;
+    }
+
+    @Override
+    public String getMessage() {
+        return String.valueOf(super.getMessage());
+    }
+}

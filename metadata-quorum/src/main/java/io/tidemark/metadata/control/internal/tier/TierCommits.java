@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.metadata.control.internal.tier;
+
+import com.google.protobuf.ByteString;
+import io.tidemark.metadata.command.ClusterCommand.BrokerLife;
+import io.tidemark.metadata.command.CommandAnswer;
+import io.tidemark.metadata.command.CommandAnswer.PartitionOutcome;
+import io.tidemark.metadata.command.internal.tier.TierCommands;
+import io.tidemark.metadata.control.Decision;
+import io.tidemark.metadata.control.internal.draft.ClusterDraft;
+import io.tidemark.metadata.control.internal.draft.Incarnations;
+import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.Uuids;
+import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.v1.CommitTier;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.TierChange;
+import io.tidemark.v1.TierContent;
+import io.tidemark.v1.TierRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/** Decides what brokers report about the tier. Only a committed row allows a replica to delete its local records. */
+public final class TierCommits {
+    private static final Pattern TIER_ID = Pattern.compile("[A-Za-z0-9-]{1,64}");
+
+    private TierCommits() {}
+
+    public static Decision identify(ClusterDraft cluster, TierCommands.Identify command) {
+        if (!TIER_ID.matcher(command.identity().getTierId()).matches()) {
+            return cluster.refused(
+                    ErrorCode.ERROR_CODE_INVALID_REQUEST, "a tier id has 1 to 64 letters, digits and hyphens");
+        }
+        if (cluster.rows(Tiers.IDENTITY).isEmpty()) {
+            cluster.put(Tiers.IDENTITY, command.identity());
+        }
+        return cluster.done();
+    }
+
+    public static Decision forget(ClusterDraft cluster, TierCommands.Forget command) {
+        for (ByteString bytes : command.request().getTopicIdsList()) {
+            UUID topicId = Uuids.of(bytes);
+            if (!cluster.before().topics().containsKey(topicId)) {
+                Tiers.rowsOf(cluster.rows(Tiers.TABLE), topicId)
+                        .forEach(row -> cluster.remove(Tiers.TABLE, Tiers.key(row)));
+            }
+        }
+        return cluster.done();
+    }
+
+    public static Decision commit(ClusterDraft cluster, TierCommands.Commit command) {
+        CommitTier request = command.request();
+        BrokerLife sender = new BrokerLife(request.getBrokerId(), request.getBrokerEpoch());
+        if (Incarnations.current(cluster, sender) == null) {
+            return Incarnations.refuse(cluster, sender);
+        }
+        List<PartitionOutcome> outcomes = new ArrayList<>();
+        for (TierChange change : request.getChangesList()) {
+            PartitionKey key = new PartitionKey(Uuids.of(change.getTopicId()), change.getPartition());
+            outcomes.add(new PartitionOutcome(key, apply(cluster, sender.brokerId(), key, change), null));
+        }
+        return cluster.done(
+                new CommandAnswer(ErrorCode.ERROR_CODE_UNSPECIFIED, "", cluster.index(), -1, null, outcomes, -1));
+    }
+
+    private static ErrorCode apply(ClusterDraft cluster, int brokerId, PartitionKey key, TierChange change) {
+        TopicImage topic = cluster.liveTopic(key.topicId());
+        PartitionImage partition = cluster.partition(key);
+        if (topic == null || partition == null) {
+            return ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION;
+        }
+        if (isDeposed(partition, brokerId, change)) {
+            return ErrorCode.ERROR_CODE_FENCED_LEADER_EPOCH;
+        }
+        TierRecord row = Tiers.row(cluster.rows(Tiers.TABLE), key);
+        if (!Tiers.isEnabled(topic) || row.getMounted() || change.getStartOffset() < 0) {
+            return ErrorCode.ERROR_CODE_INVALID_REQUEST;
+        }
+        if (change.hasContent() && isOutdated(row, change)) {
+            return ErrorCode.ERROR_CODE_INVALID_UPDATE_VERSION;
+        }
+        if (change.hasContent() && !continues(row, change)) {
+            return ErrorCode.ERROR_CODE_INVALID_REQUEST;
+        }
+        cluster.put(Tiers.TABLE, change.hasContent() ? replaced(row, change) : trimmed(row, change));
+        return ErrorCode.ERROR_CODE_UNSPECIFIED;
+    }
+
+    /** A former leader's records may have been lost in an unclean election, or voided by a failback. */
+    private static boolean isDeposed(PartitionImage partition, int brokerId, TierChange change) {
+        return partition.leader() != brokerId || partition.leaderEpoch() != change.getLeaderEpoch();
+    }
+
+    /** The new root was derived from the expected one, whose successors may have released objects that it lists. */
+    private static boolean isOutdated(TierRecord row, TierChange change) {
+        return row.getClosed()
+                || row.getVersion() != change.getExpectedVersion()
+                || row.getContent().getEndOffset() != change.getExpectedEndOffset();
+    }
+
+    /** Whether the new content has every record of the old. A recovered root may have a later start. */
+    private static boolean continues(TierRecord row, TierChange change) {
+        TierContent content = change.getContent();
+        return isWellFormed(content)
+                && content.getEndOffset() >= row.getContent().getEndOffset()
+                && (change.getRecoveredVersion() == 0
+                        ? content.getStartOffset() <= row.getContent().getStartOffset()
+                        : change.getRecoveredVersion() > row.getVersion());
+    }
+
+    static boolean isWellFormed(TierContent content) {
+        int count = content.getEpochsCount();
+        return content.getStartOffset() >= 0
+                && content.getStartOffset() <= content.getEndOffset()
+                && (content.getStartOffset() == content.getEndOffset()
+                        || !content.getRootKey().isEmpty())
+                && count <= Tiers.EPOCHS_MAX
+                && count == content.getEpochOffsetsCount()
+                && IntStream.range(1, count)
+                        .allMatch(i -> content.getEpochs(i) > content.getEpochs(i - 1)
+                                && content.getEpochOffsets(i) > content.getEpochOffsets(i - 1));
+    }
+
+    private static TierRecord replaced(TierRecord row, TierChange change) {
+        // A quorum that had lost the whole row opened it again at the leader's local start.
+        boolean wasLost = row.getVersion() == 0 && change.getRecoveredVersion() > 1;
+        long startOffset = wasLost ? 0 : row.getContent().getStartOffset();
+        return row.toBuilder()
+                .setVersion(Math.max(row.getVersion() + 1, change.getRecoveredVersion()))
+                .setContent(Tiers.from(change.getContent(), Math.max(startOffset, change.getStartOffset())))
+                .build();
+    }
+
+    private static TierRecord trimmed(TierRecord row, TierChange change) {
+        if (row.getClosed()) {
+            return row.toBuilder()
+                    .setClosed(false)
+                    .setContent(Tiers.emptyAt(change.getStartOffset()))
+                    .setLooseEndOffset(change.getLogEndOffset())
+                    .build();
+        }
+        TierContent content = Tiers.from(row.getContent(), change.getStartOffset());
+        boolean dropsRoot = !content.getRootKey().equals(row.getContent().getRootKey());
+        return row.toBuilder()
+                .setVersion(row.getVersion() + (dropsRoot ? 1 : 0))
+                .setContent(content)
+                .build();
+    }
+}

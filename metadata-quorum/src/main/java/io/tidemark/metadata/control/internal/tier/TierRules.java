@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.metadata.control.internal.tier;
+
+import io.tidemark.metadata.control.Decision;
+import io.tidemark.metadata.control.internal.draft.ClusterDraft;
+import io.tidemark.metadata.image.ClusterDelta;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.ClusterImages;
+import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.TableChanges;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.TierContent;
+import io.tidemark.v1.TierRecord;
+import io.tidemark.v1.TopicState;
+import io.tidemark.v1.TopicStatus;
+import java.util.Collection;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the outcome of any command against the rules of tiered topics, and adjusts their rows in the same entry. */
+public final class TierRules {
+    private final ClusterDraft cluster;
+    private final ClusterImage before;
+    private final ClusterImage after;
+    private TableChanges changes = TableChanges.NONE;
+
+    private TierRules(ClusterDraft cluster, ClusterDelta delta) {
+        this.cluster = cluster;
+        this.before = cluster.before();
+        this.after = ClusterImages.apply(before, delta);
+    }
+
+    public static Decision complete(ClusterDraft cluster, Decision decision) {
+        ClusterDelta delta = decision.delta();
+        if (delta == null
+                || cluster.before().featureLevel() < FeatureLevel.TIERED_STORAGE
+                || (delta.newTopics().isEmpty()
+                        && delta.topicConfigs().isEmpty()
+                        && delta.clusterConfigs().isEmpty())) {
+            return decision;
+        }
+        return new TierRules(cluster, delta).complete(delta, decision);
+    }
+
+    private Decision complete(ClusterDelta delta, Decision decision) {
+        if ("true".equals(after.clusterConfigs().get(Tiers.ENABLE))) {
+            return cluster.refused(
+                    ErrorCode.ERROR_CODE_INVALID_CONFIG,
+                    Tiers.ENABLE + " has no cluster default; set it on each topic");
+        }
+        SortedSet<UUID> changed = new TreeSet<>(delta.topicConfigs().keySet());
+        delta.newTopics().forEach(topic -> changed.add(topic.topicId()));
+        for (UUID topicId :
+                delta.clusterConfigs().isEmpty() ? changed : after.topics().keySet()) {
+            TopicImage topic = after.topics().get(topicId);
+            String problem = topic == null ? null : adjust(before.topics().get(topicId), topic);
+            if (topic != null && problem != null) {
+                return cluster.refused(ErrorCode.ERROR_CODE_INVALID_CONFIG, "topic " + topic.name() + ": " + problem);
+            }
+        }
+        return changes.isEmpty()
+                ? decision
+                : new Decision(delta.withTables(delta.tables().then(changes)), decision.answer());
+    }
+
+    private @Nullable String adjust(@Nullable TopicImage old, TopicImage topic) {
+        TierConfigs configs = new TierConfigs(topic.configs(), after.clusterConfigs());
+        Collection<TierRecord> rows = Tiers.rowsOf(after.rows(Tiers.TABLE), topic.topicId());
+        if (rows.stream().anyMatch(TierRecord::getMounted)
+                && (!configs.isEnabled() || topic.state() != TopicState.TOPIC_STATE_READ_ONLY)) {
+            return "it is a mount of another cluster's tier, so it stays tiered and read-only; delete it instead";
+        }
+        if (!configs.isEnabled()) {
+            return old != null && Tiers.isEnabled(old) ? close(configs, rows) : null;
+        }
+        if (Tiers.id(after).isEmpty()) {
+            return "tiered storage is not set up in this cluster; set remote.log.storage.url on every broker first";
+        }
+        if (old != null
+                && !old.status().getTruncationsList().equals(topic.status().getTruncationsList())) {
+            rows.forEach(row -> truncate(topic.status(), row));
+        }
+        return configs.problem();
+    }
+
+    private @Nullable String close(TierConfigs configs, Collection<TierRecord> rows) {
+        if (!configs.deletesOnDisable()) {
+            return "turning off " + Tiers.ENABLE + " deletes the records that are only in the tier; set "
+                    + TierConfigs.DELETE_ON_DISABLE + "=true to accept that, or set " + TierConfigs.COPY_DISABLE
+                    + "=true instead to keep them and stop uploading";
+        }
+        rows.forEach(row -> replace(
+                row.toBuilder().setClosed(true), Tiers.emptyAt(row.getContent().getEndOffset())));
+        return null;
+    }
+
+    /** A failback is the only change that takes records out of the tier's end. */
+    private void truncate(TopicStatus status, TierRecord row) {
+        if (row.getPartition() < status.getTruncationsCount() && !row.getClosed()) {
+            long forkOffset = status.getTruncations(row.getPartition()).getOffset();
+            replace(
+                    row.toBuilder().setLooseEndOffset(Math.min(row.getLooseEndOffset(), forkOffset)),
+                    Tiers.below(row.getContent(), forkOffset));
+        }
+    }
+
+    /** The new version makes garbage of the uploads in flight. */
+    private void replace(TierRecord.Builder row, TierContent content) {
+        changes = changes.put(
+                Tiers.TABLE,
+                row.setVersion(row.getVersion() + 1).setContent(content).build());
+    }
+}

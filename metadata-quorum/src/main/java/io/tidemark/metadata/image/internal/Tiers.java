@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.metadata.image.internal;
+
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.Table;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.Uuids;
+import io.tidemark.v1.TierContent;
+import io.tidemark.v1.TierIdentity;
+import io.tidemark.v1.TierRecord;
+import java.util.Collection;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** Which records of each partition are in the object store. */
+public final class Tiers {
+    /** The topic config that turns tiering on. It has no cluster default. */
+    public static final String ENABLE = "remote.storage.enable";
+
+    /** The most leader epochs that a row lists. */
+    public static final int EPOCHS_MAX = 128;
+
+    /** A row outlives its topic until its objects are deleted. */
+    public static final Table<PartitionKey, TierRecord> TABLE = Table.of("tiers", TierRecord.parser(), Tiers::key);
+
+    /** At most one row, with the key 0. */
+    public static final Table<Integer, TierIdentity> IDENTITY =
+            Table.of("tier_identity", TierIdentity.parser(), row -> 0);
+
+    private Tiers() {}
+
+    /** The first part of this cluster's object keys; empty until a broker with a store has started. */
+    public static String id(ClusterImage image) {
+        return image.rows(IDENTITY)
+                .getOrDefault(0, TierIdentity.getDefaultInstance())
+                .getTierId();
+    }
+
+    public static boolean isEnabled(TopicImage topic) {
+        return "true".equals(topic.configs().get(ENABLE));
+    }
+
+    public static PartitionKey key(TierRecord row) {
+        return new PartitionKey(Uuids.of(row.getTopicId()), row.getPartition());
+    }
+
+    /** The stored row. A partition without one is like one whose tier is closed. */
+    public static TierRecord row(Map<PartitionKey, TierRecord> rows, PartitionKey key) {
+        TierRecord row = rows.get(key);
+        return row != null
+                ? row
+                : TierRecord.newBuilder()
+                        .setTopicId(Uuids.toBytes(key.topicId()))
+                        .setPartition(key.partition())
+                        .setClosed(true)
+                        .build();
+    }
+
+    /** The row of a tiered partition, which is closed until its leader opens it; null if the topic is not tiered. */
+    public static @Nullable TierRecord of(ClusterImage image, PartitionKey key) {
+        TopicImage topic = image.topics().get(key.topicId());
+        return topic == null || !isEnabled(topic) ? null : row(image.rows(TABLE), key);
+    }
+
+    /** The stored rows of a topic, by partition. */
+    public static Collection<TierRecord> rowsOf(NavigableMap<PartitionKey, TierRecord> rows, UUID topicId) {
+        return rows.subMap(new PartitionKey(topicId, 0), true, new PartitionKey(topicId, Integer.MAX_VALUE), true)
+                .values();
+    }
+
+    /** A tier without records, in a partition that starts at the offset. */
+    public static TierContent emptyAt(long offset) {
+        return TierContent.newBuilder()
+                .setStartOffset(offset)
+                .setEndOffset(offset)
+                .build();
+    }
+
+    /** Without the records below the offset. */
+    public static TierContent from(TierContent content, long startOffset) {
+        if (startOffset >= content.getEndOffset()) {
+            return emptyAt(startOffset);
+        }
+        return content.toBuilder()
+                .setStartOffset(Math.max(content.getStartOffset(), startOffset))
+                .build();
+    }
+
+    /** Without the records from the offset on. */
+    public static TierContent below(TierContent content, long endOffset) {
+        if (endOffset >= content.getEndOffset()) {
+            return content;
+        }
+        if (endOffset <= content.getStartOffset()) {
+            return emptyAt(endOffset);
+        }
+        TierContent.Builder cut = content.toBuilder()
+                .setEndOffset(endOffset)
+                .setCompactedEndOffset(Math.min(content.getCompactedEndOffset(), endOffset))
+                .clearEpochs()
+                .clearEpochOffsets();
+        for (int i = 0; i < content.getEpochsCount() && content.getEpochOffsets(i) < endOffset; i++) {
+            cut.addEpochs(content.getEpochs(i)).addEpochOffsets(content.getEpochOffsets(i));
+        }
+        return cut.build();
+    }
+
+    /** The leader epoch of the last record; -1 if it is unknown. */
+    public static int lastEpoch(TierContent content) {
+        return content.getEpochsCount() == 0 ? -1 : content.getEpochs(content.getEpochsCount() - 1);
+    }
+}
