@@ -42,6 +42,11 @@ public interface LogStore extends AutoCloseable {
         return false;
     }
 
+    /** Whether more than 90% of the disk is used, so that tiered logs should give up their uploaded segments early. */
+    default boolean isShortOfSpace() {
+        return isNearlyFull();
+    }
+
     /** Whether the logs of coordinators have only the space that is kept for ending transactions. */
     default boolean isFullForCoordinators() {
         return false;

@@ -32,6 +32,11 @@ public interface PartitionLog extends Closeable {
     /** Bytes of live batches, for retention. */
     long sizeBytes();
 
+    /** An estimate of the bytes of the batches from an offset on, which errs towards too few. Reads no file. */
+    default long sizeBytesFrom(long offset) {
+        return 0;
+    }
+
     /**
      * Leader epochs in the log with the offset each begins at, strictly increasing in epoch, including a trailing epoch
      * that has no records yet.

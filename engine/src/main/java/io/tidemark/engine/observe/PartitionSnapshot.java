@@ -2,6 +2,7 @@
 package io.tidemark.engine.observe;
 
 import io.tidemark.engine.replication.ReplicaState;
+import io.tidemark.v1.TierStatus;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param sinceWeakWriteMs milliseconds since a client last asked to write without acks=all; {@link #NEVER} since its log was
  *     opened
  * @param offline why the partition is offline; null while it is not
+ * @param tier null unless the topic is tiered
  */
 public record PartitionSnapshot(
         String topic,
@@ -21,9 +23,23 @@ public record PartitionSnapshot(
         long sizeBytes,
         long sinceWeakWriteMs,
         @Nullable String offline,
-        long lastStableOffset) {
+        long lastStableOffset,
+        @Nullable TierStatus tier) {
     /** It did not happen. */
     public static final long NEVER = -1;
+
+    /** Of a partition that is not tiered. */
+    public PartitionSnapshot(
+            String topic,
+            UUID topicId,
+            int partition,
+            ReplicaState state,
+            long sizeBytes,
+            long sinceWeakWriteMs,
+            @Nullable String offline,
+            long lastStableOffset) {
+        this(topic, topicId, partition, state, sizeBytes, sinceWeakWriteMs, offline, lastStableOffset, null);
+    }
 
     /** Of a partition without an open transaction. */
     public PartitionSnapshot(

@@ -62,7 +62,7 @@ final class FollowerReads {
     }
 
     private boolean isOutside(FetchInput.Consumer fetch) {
-        return fetch.fetchOffset() < log.logStartOffset();
+        return fetch.fetchOffset() < log.firstOffset();
     }
 
     private boolean isReady(FetchInput.Consumer fetch) {
@@ -89,7 +89,7 @@ final class FollowerReads {
                 endOffset,
                 assignment.leaderEpoch(),
                 readableEnd(false),
-                log.logStartOffset(),
+                log.firstOffset(),
                 log.logEndOffset(),
                 0,
                 0,
@@ -104,7 +104,7 @@ final class FollowerReads {
                 false,
                 assignment.leader(),
                 assignment.leaderEpoch(),
-                log.logStartOffset(),
+                log.firstOffset(),
                 log.logEndOffset()));
     }
 }

@@ -61,7 +61,7 @@ final class LeaderImports {
                 break;
             }
             if (next.input instanceof ImportInput.Append append) {
-                trimmed |= log.trim(append.logStartOffset(), out);
+                trimmed |= log.tier().raiseStart(append.logStartOffset(), out);
                 completeness.onSourceComplete(append.completeUntilMs());
             }
             if (isConfirmed(next.input)) {
@@ -69,7 +69,7 @@ final class LeaderImports {
                 out.emit(new Effect.CompleteProduce(
                         next.input.replyToken(),
                         next.endOffset,
-                        log.logStartOffset(),
+                        log.firstOffset(),
                         leadership.isr.maximalSize(),
                         log.flushBeforeCount(),
                         false));
@@ -134,7 +134,8 @@ final class LeaderImports {
 
     private boolean isConfirmed(ImportInput input) {
         return input instanceof ImportInput.Append append
-                ? leadership.isConfirmedBy(progress -> progress.logStartOffset() >= append.logStartOffset())
+                ? !log.tier().awaitsStart(append.logStartOffset())
+                        && leadership.isConfirmedBy(progress -> progress.logStartOffset() >= append.logStartOffset())
                 : leadership.isSealed();
     }
 

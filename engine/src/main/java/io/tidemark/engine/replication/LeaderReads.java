@@ -54,11 +54,11 @@ final class LeaderReads {
 
     /** Compares a reader's history with the log, as for a follower (R27). Returns whether the fetch was answered. */
     private boolean answersDivergence(FetchInput.Consumer fetch, Effects out) {
-        if (fetch.lastFetchedEpoch().isEmpty() || fetch.fetchOffset() < log.logStartOffset()) {
+        if (fetch.lastFetchedEpoch().isEmpty() || fetch.fetchOffset() < log.firstOffset()) {
             return false;
         }
         int lastEpoch = fetch.lastFetchedEpoch().getAsInt();
-        EpochHistory.End end = log.epochs().endOffsetFor(lastEpoch, log.logEndOffset());
+        EpochHistory.End end = log.tier().endOffsetFor(lastEpoch);
         if (end == null) {
             // The reader has seen a later leader.
             leadership.reject(fetch.replyToken(), ReplicaError.UNKNOWN_LEADER_EPOCH, false, out);
@@ -141,7 +141,7 @@ final class LeaderReads {
     void onTrimmed(Effects out) {
         pending.takeFollowers(this::hasNews, fetch -> serve(fetch, log.logEndOffset(), out));
         pending.takeConsumers(
-                fetch -> fetch.fetchOffset() < log.logStartOffset(),
+                fetch -> fetch.fetchOffset() < log.firstOffset(),
                 fetch -> leadership.reject(fetch.replyToken(), ReplicaError.OFFSET_OUT_OF_RANGE, false, out));
         // A fetch of zero bytes only watches the offsets.
         pending.takeConsumers(fetch -> fetch.maxBytes() == 0, fetch -> serve(fetch, out));
@@ -180,12 +180,18 @@ final class LeaderReads {
             return;
         }
         switch (input.spec()) {
-            case EARLIEST ->
-                out.emit(new Effect.AnswerOffset(input.replyToken(), log.logStartOffset(), leadership.leaderEpoch));
+            case EARLIEST -> answer(input, log.firstOffset(), out);
+            case EARLIEST_LOCAL -> answer(input, Math.max(log.logStartOffset(), log.firstOffset()), out);
+            case LATEST_TIERED -> answer(input, log.tier().lastUploadedOffset(), out);
+            case EARLIEST_PENDING_UPLOAD -> answer(input, log.tier().firstPendingOffset(), out);
             case LATEST -> answerLatest(input, nowMs, out);
             case TIMESTAMP, MAX_TIMESTAMP -> lookUpTime(input, nowMs, out);
             case EPOCH_END -> answerEpochEnd(input, out);
         }
+    }
+
+    private void answer(OffsetInput input, long offset, Effects out) {
+        out.emit(new Effect.AnswerOffset(input.replyToken(), offset, leadership.leaderEpoch));
     }
 
     private void answerLatest(OffsetInput input, long nowMs, Effects out) {
@@ -199,7 +205,7 @@ final class LeaderReads {
 
     private void answerEpochEnd(OffsetInput input, Effects out) {
         int epoch = (int) input.timestampMs();
-        EpochHistory.End end = epoch < 0 ? null : log.epochs().endOffsetFor(epoch, log.logEndOffset());
+        EpochHistory.End end = epoch < 0 ? null : log.tier().endOffsetFor(epoch);
         out.emit(
                 end == null
                         ? new Effect.AnswerOffset(input.replyToken(), NONE, NONE)
@@ -271,7 +277,7 @@ final class LeaderReads {
      * from a successor, which serves its commits at once while this leader may still hold a lease.
      */
     private @Nullable ReplicaError rangeError(FetchInput.Consumer fetch) {
-        if (fetch.fetchOffset() < log.logStartOffset()) {
+        if (fetch.fetchOffset() < log.firstOffset()) {
             return ReplicaError.OFFSET_OUT_OF_RANGE;
         }
         if (fetch.fetchOffset() <= log.logEndOffset()) {
@@ -315,7 +321,7 @@ final class LeaderReads {
         return fetch.fetchOffset() < log.logEndOffset()
                 || fetch.arrivalFloorMs() < log.arrivals().floorMs()
                 || (fetch.hasReaders() && knowsLessCommitted(fetch))
-                || Math.min(log.logStartOffset(), usableHighWatermark(fetch)) > fetch.logStartOffset();
+                || Math.min(log.firstOffset(), usableHighWatermark(fetch)) > fetch.logStartOffset();
     }
 
     private boolean isAwaited(FetchInput.Follower fetch) {
@@ -347,7 +353,7 @@ final class LeaderReads {
                 upperOffset,
                 leadership.leaderEpoch,
                 log.highWatermark(),
-                log.logStartOffset(),
+                log.firstOffset(),
                 log.logEndOffset(),
                 log.arrivals().floorMs(),
                 completeness.untilMs(),

@@ -283,7 +283,7 @@ final class LeaderTransactions {
         long firstAttemptMs = skipping.computeIfAbsent(input.marker(), marker -> nowMs);
         if (leadership.isLeaseValid() && nowMs - firstAttemptMs >= leadership.config.leaseMs()) {
             skipping.remove(input.marker());
-            out.emit(new Effect.CompleteProduce(input.replyToken(), -1, log.logStartOffset(), 0, false, false));
+            out.emit(new Effect.CompleteProduce(input.replyToken(), -1, log.firstOffset(), 0, false, false));
         } else {
             leadership.reject(input.replyToken(), ReplicaError.OFFSET_NOT_AVAILABLE, false, out);
         }

@@ -82,7 +82,7 @@ final class LeaderTrims {
     }
 
     private boolean trim(DeleteInput input, long target, Effects out) {
-        boolean moved = log.trim(target, out);
+        boolean moved = log.tier().raiseStart(target, out);
         waiting.add(new Waiting(input.replyToken(), target, input.deadlineMs()));
         complete(out);
         return moved;
@@ -116,7 +116,7 @@ final class LeaderTrims {
         take(
                 deletion -> isCarriedOutEverywhere(deletion.logStartOffset),
                 deletion -> out.emit(
-                        new Effect.AnswerOffset(deletion.replyToken, log.logStartOffset(), leadership.leaderEpoch)));
+                        new Effect.AnswerOffset(deletion.replyToken, log.firstOffset(), leadership.leaderEpoch)));
     }
 
     /** Whether the log start moved. */
@@ -151,7 +151,7 @@ final class LeaderTrims {
     }
 
     private boolean isCarriedOutEverywhere(long logStartOffset) {
-        if (!leadership.isLeaseValid()) {
+        if (!leadership.isLeaseValid() || log.tier().awaitsStart(logStartOffset)) {
             return false;
         }
         for (ReplicaProgress progress : leadership.followers.all()) {

@@ -179,12 +179,7 @@ final class LeaderWrites {
 
     private void complete(PendingProduce produce, int holders, boolean flushed, Effects out) {
         out.emit(new Effect.CompleteProduce(
-                produce.replyToken(),
-                produce.baseOffset(),
-                log.logStartOffset(),
-                holders,
-                flushed,
-                produce.duplicate()));
+                produce.replyToken(), produce.baseOffset(), log.firstOffset(), holders, flushed, produce.duplicate()));
     }
 
     private void reject(PendingProduces produces, long nextOffset, Effects out) {

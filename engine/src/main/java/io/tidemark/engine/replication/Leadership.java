@@ -129,7 +129,7 @@ final class Leadership {
                 appended,
                 assignment.leader(),
                 assignment.leaderEpoch(),
-                log.logStartOffset(),
+                log.firstOffset(),
                 log.logEndOffset()));
     }
 

@@ -34,6 +34,12 @@ public record OffsetInput(
         /**
          * End of a leader epoch, or of the largest epoch below it (KIP-320). The answer names the epoch that was found.
          */
-        EPOCH_END
+        EPOCH_END,
+        /** First offset on the leader's disk (KIP-405). */
+        EARLIEST_LOCAL,
+        /** Last offset in tiered storage; -1 if there is none (KIP-1005). */
+        LATEST_TIERED,
+        /** First offset that is not in tiered storage; -1 if the topic is not tiered (KIP-1023). */
+        EARLIEST_PENDING_UPLOAD
     }
 }

@@ -139,4 +139,14 @@ public record PartitionAssignment(
                 registered,
                 true);
     }
+
+    boolean isOlderThan(PartitionAssignment known) {
+        if (leaderEpoch != known.leaderEpoch) {
+            return leaderEpoch < known.leaderEpoch;
+        }
+        if (partitionEpoch != known.partitionEpoch) {
+            return partitionEpoch < known.partitionEpoch;
+        }
+        return metadataIndex < known.metadataIndex;
+    }
 }

@@ -137,9 +137,17 @@ final class PartitionLeader {
     }
 
     void onTrimRequested(long logStartOffset, Effects out) {
-        if (log.trim(stablePartOf(logStartOffset), out)) {
+        if (log.tier().raiseStart(stablePartOf(logStartOffset), out)) {
             reads.onTrimmed(out);
         }
+    }
+
+    void onTierChanged(boolean hasNewStart, Effects out) {
+        if (hasNewStart) {
+            reads.onTrimmed(out);
+        }
+        trims.complete(out);
+        confirm(out);
     }
 
     private long stablePartOf(long logStartOffset) {
@@ -186,6 +194,7 @@ final class PartitionLeader {
         refusals.resign(error, out);
         trims.resign(error, out);
         imports.resign(error, out);
+        log.tier().onResigned();
         reads.resign(error, out);
     }
 

@@ -49,7 +49,7 @@ public final class PartitionReplica {
 
     /** A copy of the log's leader epochs. */
     public EpochHistory epochs() {
-        return log.epochs().copy();
+        return log.tier().epochs();
     }
 
     /** A client asks to write. */
@@ -90,6 +90,11 @@ public final class PartitionReplica {
     /** The transactions in the log. */
     public ReplicaTransactions transactions() {
         return log.transactions();
+    }
+
+    /** A part of the replica whose type is not public API. For Tidemark's own modules. */
+    public <T> T part(Class<T> type) {
+        return type.cast(log.tier().inputs(() -> leader));
     }
 
     /** A restore or a mirror asks to import. */
@@ -361,7 +366,7 @@ public final class PartitionReplica {
 
     private void assign(PartitionAssignment next, long nowMs, Effects out) {
         PartitionAssignment before = assignment;
-        if (before != null && isOlder(next, before)) {
+        if (before != null && next.isOlderThan(before)) {
             return;
         }
         assignment = next;
@@ -397,16 +402,6 @@ public final class PartitionReplica {
         return next.leaderEpoch() > before.leaderEpoch();
     }
 
-    private static boolean isOlder(PartitionAssignment next, PartitionAssignment known) {
-        if (next.leaderEpoch() != known.leaderEpoch()) {
-            return next.leaderEpoch() < known.leaderEpoch();
-        }
-        if (next.partitionEpoch() != known.partitionEpoch()) {
-            return next.partitionEpoch() < known.partitionEpoch();
-        }
-        return next.metadataIndex() < known.metadataIndex();
-    }
-
     private void endRole(@Nullable PartitionAssignment next, ReplicaError error, Effects out) {
         PartitionLeader resigning = leader;
         PartitionFollower leaving = follower;
@@ -430,6 +425,9 @@ public final class PartitionReplica {
     private void takeRoleWhenSettled(long nowMs, Effects out) {
         PartitionAssignment next = assignment;
         if (hasRole || offline || next == null || !mayTakeRole() || log.dropsVoided(next, out)) {
+            return;
+        }
+        if (log.tier().resetsLog(next, config.brokerId(), out)) {
             return;
         }
         hasRole = true;
@@ -475,7 +473,7 @@ public final class PartitionReplica {
                 false,
                 known == null ? -1 : known.leader(),
                 known == null ? -1 : known.leaderEpoch(),
-                log.logStartOffset(),
+                log.firstOffset(),
                 log.logEndOffset()));
     }
 

@@ -26,6 +26,7 @@ final class ReplicaLog {
     private final RecordSizes recordSizes = new RecordSizes();
     private final ArrivalClock arrivals = new ArrivalClock();
     private final ReplicaTransactions transactions = new ReplicaTransactions(this);
+    private final ReplicaTier tier = new ReplicaTier(this);
     private ProducerStates producers;
     private long logStartOffset;
     private long logEndOffset;
@@ -70,8 +71,22 @@ final class ReplicaLog {
             long lastArrivalBeforeMs,
             MarkerIndex markersBefore) {}
 
+    /** The first offset on the disk. */
     long logStartOffset() {
         return logStartOffset;
+    }
+
+    /** The log start that clients see, which may lie in the tier. */
+    long firstOffset() {
+        return tier.firstOffset();
+    }
+
+    ReplicaTier tier() {
+        return tier;
+    }
+
+    boolean isTruncating() {
+        return truncating;
     }
 
     long logEndOffset() {

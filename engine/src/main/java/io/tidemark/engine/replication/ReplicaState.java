@@ -51,7 +51,7 @@ public record ReplicaState(
                 known == null ? -1 : known.leader(),
                 known == null ? -1 : known.leaderEpoch(),
                 known == null ? -1 : known.partitionEpoch(),
-                log.logStartOffset(),
+                Math.min(log.firstOffset(), log.highWatermark()),
                 log.logEndOffset(),
                 log.flushedEndOffset(),
                 log.highWatermark(),

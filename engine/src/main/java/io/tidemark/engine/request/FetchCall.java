@@ -13,6 +13,8 @@ import io.tidemark.engine.runtime.Outcomes;
 import io.tidemark.engine.runtime.PartitionShard;
 import io.tidemark.engine.runtime.ReadReply;
 import io.tidemark.engine.runtime.Rejection;
+import io.tidemark.engine.runtime.internal.tier.TierRead;
+import io.tidemark.engine.runtime.internal.tier.TierReply;
 import io.tidemark.security.FairShare;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchRequest;
@@ -27,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,14 +51,6 @@ import org.slf4j.LoggerFactory;
 final class FetchCall {
     private static final Logger LOG = LoggerFactory.getLogger(FetchCall.class);
 
-    /** With the fields around the records, this fits the 4 MiB that a stock gRPC client accepts. */
-    private static final int DEFAULT_MAX_BYTES = 3 << 20;
-
-    private static final int LIMIT_BYTES = 32 << 20;
-
-    /** A smaller part of a crowded pool would cost more in calls than it gains in fairness. */
-    private static final int FAIR_MIN_BYTES = 128 << 10;
-
     private static final long HASH_FACTOR = 0x9E3779B97F4A7C15L;
 
     private final RequestContext context;
@@ -65,6 +60,7 @@ final class FetchCall {
     private final List<PartitionRead> reads = new ArrayList<>();
     private final Set<Attempt> attempts = new LinkedHashSet<>();
     private final MemoryPool.Lease lease;
+    private final FetchSizes sizes;
     private final long startNs = System.nanoTime();
 
     private Phase phase = Phase.READING;
@@ -74,6 +70,7 @@ final class FetchCall {
 
     private boolean mayPark;
     private boolean overQuota;
+    private boolean hasWaited;
     private int waitMs;
     /** Set by the shard that receives the first read. */
     private volatile long deadlineMs = Long.MIN_VALUE;
@@ -103,6 +100,7 @@ final class FetchCall {
         this.request = request;
         this.path = path;
         this.out = out;
+        this.sizes = new FetchSizes(context, request, path);
         this.lease = path.lease(path.memory().fetch(), context);
         TopicAccess topics = path.topics();
         List<Integer> near = topics.brokersIn(request.getRack());
@@ -118,7 +116,7 @@ final class FetchCall {
         overQuota = delayedMs > 0 && path.quotas().fetch().throttleMs(context) > 0;
         waitMs = request.getMaxWaitMs() - delayedMs;
         mayPark = waitMs > 0 && !overQuota;
-        startPass(overQuota ? 0 : maxBytes());
+        startPass(overQuota ? 0 : sizes.maxBytes());
     }
 
     synchronized void close() {
@@ -134,24 +132,6 @@ final class FetchCall {
         }
     }
 
-    private int maxBytes() {
-        MemoryPool pool = path.memory().fetch();
-        int bytes = maxBytes(Math.max(pool.fairBytes(), Math.min(FAIR_MIN_BYTES, pool.shareBytes())));
-        // One second of the quota at a time keeps the pauses short.
-        long rate = path.quotas().fetch().rate(context);
-        return rate == 0 ? bytes : (int) Math.min(bytes, rate);
-    }
-
-    private int maxBytes(long budgetBytes) {
-        int asked = request.getMaxBytes() == 0 ? DEFAULT_MAX_BYTES : request.getMaxBytes();
-        return (int) Math.min(Math.min(asked, LIMIT_BYTES), budgetBytes / cost(1));
-    }
-
-    /** Decoding needs room for the records beside the batches. */
-    private long cost(long storedBytes) {
-        return request.getDecodeRecords() ? 2 * storedBytes : storedBytes;
-    }
-
     private void enter(Phase entered) {
         phase = entered;
         attempts.forEach(Attempt::cancel);
@@ -162,7 +142,7 @@ final class FetchCall {
         enter(Phase.READING);
         if (rotation == 0
                 && reads.size() > 1
-                && bytes < maxBytes(path.memory().fetch().shareBytes())) {
+                && bytes < sizes.maxBytes(path.memory().fetch().shareBytes())) {
             rotate();
         }
         next = 0;
@@ -196,10 +176,13 @@ final class FetchCall {
             }
         }
         boolean pointless = reads.isEmpty() || reads.stream().anyMatch(read -> read.isFinal() || read.hasMore());
-        if (!mayPark || missingBytes() <= 0 || pointless) {
-            finish();
+        if (mayPark && missingBytes() > 0 && !pointless) {
+            park(read -> true);
+        } else if (foundBytes == 0 && !pointless && !hasWaited && reads.stream().anyMatch(PartitionRead::isLoading)) {
+            // Even a fetch without a wait should not come back empty while its records are on their way.
+            park(PartitionRead::isLoading);
         } else {
-            park();
+            finish();
         }
     }
 
@@ -207,8 +190,9 @@ final class FetchCall {
         return Math.max(1, Math.min(request.getMinBytes(), passBytes)) - foundBytes;
     }
 
-    private void park() {
+    private void park(Predicate<PartitionRead> watched) {
         mayPark = false;
+        hasWaited = true;
         MemoryPool open = path.memory().open();
         // The last quarter is for requests that need not wait, so that idle consumers cannot lock out busy ones.
         String user = path.authorizer().shareOf(context);
@@ -226,7 +210,9 @@ final class FetchCall {
         reads.forEach(PartitionRead::dropBatches);
         lease.release();
         for (int i = 0; i < reads.size() && phase == Phase.PARKED; i++) {
-            watch(reads.get(i));
+            if (watched.test(reads.get(i))) {
+                watch(reads.get(i));
+            }
         }
     }
 
@@ -234,7 +220,7 @@ final class FetchCall {
     private void watch(PartitionRead read) {
         int wakeBytes = (int) Math.max(1, missingBytes() / reads.size());
         if (!new Attempt(read).submit(read.watchOffset(), Math.min(passBytes, read.maxBytes()), wakeBytes)) {
-            startPass(maxBytes());
+            startPass(sizes.maxBytes());
         }
     }
 
@@ -245,14 +231,14 @@ final class FetchCall {
         }
         PartitionRead read = attempt.read;
         if (phase == Phase.PARKED && read.isWithheld()) {
-            startPass(maxBytes());
+            startPass(sizes.maxBytes());
             return;
         }
         LogSlice slice = MappedReads.getUnchecked(() -> read.visiblePart(stored, limits));
         int sizeBytes = overQuota ? 0 : slice.sizeBytes();
         boolean counting = phase == Phase.PARKED && request.getMinBytes() > 1;
         boolean fits = foundBytes == 0 || foundBytes + sizeBytes <= passBytes;
-        boolean taken = sizeBytes > 0 && !counting && fits && lease.tryHold(cost(foundBytes + sizeBytes));
+        boolean taken = sizeBytes > 0 && !counting && fits && lease.tryHold(sizes.cost(foundBytes + sizeBytes));
         // If the copy fails, the attempt is still open for the rejection that follows.
         MappedReads.runUnchecked(() -> read.served(
                 limits,
@@ -270,7 +256,7 @@ final class FetchCall {
                 passBytes = 0;
             }
         } else if (sizeBytes > 0 && foundBytes == 0) {
-            queue(read, sizeBytes, cost(sizeBytes));
+            queue(read, sizeBytes, sizes.cost(sizeBytes));
             return;
         } else if (sizeBytes > 0 && fits) {
             passBytes = 0; // The budget is used up.
@@ -296,7 +282,7 @@ final class FetchCall {
             readNext();
         } else if (request.getMinBytes() > 1 || (request.getTransfer() && foundBytes == 0)) {
             // An idle transfer needs the current complete_until_ms of every partition.
-            startPass(maxBytes());
+            startPass(sizes.maxBytes());
         } else {
             finish();
         }
@@ -347,13 +333,13 @@ final class FetchCall {
     /** With records, runs outside the monitor, so that no shard waits for it; nothing else touches the reads in this phase. */
     private void decode(int storedBytes) {
         RecordDecoder decoder =
-                new RecordDecoder(maxBytes(), path.memory().limits(), bytes -> hold(storedBytes + bytes));
+                new RecordDecoder(sizes.maxBytes(), path.memory().limits(), bytes -> hold(storedBytes + bytes));
         List<FetchedPartition> partitions = new ArrayList<>(reads.size());
         try {
             for (PartitionRead read : reads) {
                 partitions.add(decoder.decode(read.batches(), read.fetchOffset(), read.header()));
                 if (decoder.lackedBytes() > 0) {
-                    queue(read, storedBytes, storedBytes + Math.max(decoder.lackedBytes(), maxBytes()));
+                    queue(read, storedBytes, storedBytes + Math.max(decoder.lackedBytes(), sizes.maxBytes()));
                     return;
                 }
             }
@@ -405,11 +391,12 @@ final class FetchCall {
     }
 
     /** One read at a shard. Its outcome is ignored once the fetch has entered another phase. */
-    private final class Attempt implements ReadReply {
+    private final class Attempt implements ReadReply, TierReply {
         private final PartitionRead read;
         private final PartitionShard shard;
         private volatile boolean cancelled;
         private long compactedEndOffset;
+        private boolean waits;
 
         Attempt(PartitionRead read) {
             this.read = read;
@@ -422,7 +409,8 @@ final class FetchCall {
                 if (deadlineMs == Long.MIN_VALUE) {
                     deadlineMs = nowMs + waitMs;
                 }
-                long untilMs = wakeBytes == 0 ? nowMs : deadlineMs;
+                waits = wakeBytes > 0;
+                long untilMs = waits ? deadlineMs : nowMs;
                 // A cancellation travels in the shard's other lane and may have arrived first.
                 if (!cancelled) {
                     host.fetch(
@@ -442,6 +430,11 @@ final class FetchCall {
         void cancel() {
             cancelled = true;
             shard.deliver(read.key(), (host, nowMs) -> host.cancel(this));
+        }
+
+        @Override
+        public TierRead tierRead() {
+            return read.toTier(path.authorizer().shareOf(context), waits ? deadlineMs : TierRead.NO_WAIT);
         }
 
         @Override

@@ -13,6 +13,8 @@ import io.tidemark.engine.runtime.HostInput;
 import io.tidemark.engine.runtime.OffsetReply;
 import io.tidemark.engine.runtime.PartitionHost;
 import io.tidemark.engine.runtime.Rejection;
+import io.tidemark.engine.runtime.internal.tier.TierRead;
+import io.tidemark.engine.runtime.internal.tier.TierReply;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.DeleteRecordsPartition;
 import io.tidemark.v1.DeleteRecordsRequest;
@@ -52,7 +54,7 @@ public final class OffsetRequests {
                 request.getPartitionsList(),
                 MessageLite::getSerializedSize,
                 (ListOffsetsPartition wanted, Consumer<ListedOffset> done) ->
-                        new Lookup(queryOf(wanted), false, done).start(context),
+                        new Lookup(context, queryOf(wanted), false, done).start(context),
                 all -> ListOffsetsResponse.newBuilder().addAllPartitions(all).build(),
                 out);
     }
@@ -66,7 +68,8 @@ public final class OffsetRequests {
                 context,
                 queries,
                 query -> query.partition().topic().length(),
-                (OffsetQuery query, Consumer<ListedOffset> done) -> new Lookup(query, true, done).start(context),
+                (OffsetQuery query, Consumer<ListedOffset> done) ->
+                        new Lookup(context, query, true, done).start(context),
                 Function.identity(),
                 out);
     }
@@ -184,15 +187,18 @@ public final class OffsetRequests {
         }
     }
 
-    private final class Lookup extends Part {
+    private final class Lookup extends Part implements TierReply {
         private final OffsetQuery wanted;
         private final Consumer<ListedOffset> done;
         private final ListedOffset.Builder answer;
         private final boolean wantsRecordEpoch;
         private @Nullable EpochHistory epochs;
+        private final String user;
+        private volatile @Nullable TierRead tier;
 
-        Lookup(OffsetQuery wanted, boolean asKafka, Consumer<ListedOffset> done) {
+        Lookup(RequestContext context, OffsetQuery wanted, boolean asKafka, Consumer<ListedOffset> done) {
             super(Permission.TOPIC_DESCRIBE, wanted.partition());
+            this.user = path.authorizer().shareOf(context);
             this.wantsRecordEpoch =
                     asKafka && wanted.spec() != OffsetInput.Spec.LATEST && wanted.spec() != OffsetInput.Spec.EPOCH_END;
             this.wanted = wanted;
@@ -205,7 +211,23 @@ public final class OffsetRequests {
         /** The end of an epoch is compared with positions to detect a truncation, so it covers the whole log, as in Kafka. */
         @Override
         public boolean stopsAtCut() {
-            return wanted.spec() != OffsetInput.Spec.EARLIEST && wanted.spec() != OffsetInput.Spec.EPOCH_END;
+            return switch (wanted.spec()) {
+                case LATEST, TIMESTAMP, MAX_TIMESTAMP -> true;
+                default -> false;
+            };
+        }
+
+        @Override
+        public TierRead tierRead() {
+            TierRead read = new TierRead(user, TierRead.NO_WAIT);
+            tier = read;
+            return read;
+        }
+
+        @Override
+        String causeOf(Rejection rejection) {
+            TierRead read = tier;
+            return read == null ? "" : read.cause();
         }
 
         @Override

@@ -10,6 +10,7 @@ import io.tidemark.engine.replication.MarkerIndex;
 import io.tidemark.engine.replication.MarkerRuns;
 import io.tidemark.engine.runtime.Outcomes;
 import io.tidemark.engine.runtime.Rejection;
+import io.tidemark.engine.runtime.internal.tier.TierRead;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
@@ -60,6 +61,9 @@ final class PartitionRead {
     private long lastStableOffset = -1;
     private long logStartOffset = -1;
     private int preferredReplica = -1;
+
+    /** Null unless the last read went to the tier. The shard sets it without the monitor. */
+    private volatile @Nullable TierRead tier;
 
     PartitionRead(
             RequestContext context,
@@ -189,7 +193,20 @@ final class PartitionRead {
         return transfer ? index.all() : index.aborts();
     }
 
+    TierRead toTier(String user, long deadlineMs) {
+        TierRead read = new TierRead(user, deadlineMs);
+        tier = read;
+        return read;
+    }
+
+    /** Whether the last read was empty because its records are on their way from the tier. */
+    boolean isLoading() {
+        TierRead read = tier;
+        return read != null && read.isLoading();
+    }
+
     FetchInput toInput(long token, long offset, int boundBytes, int minBytes, long deadlineMs) {
+        tier = null;
         OptionalInt leaderEpoch =
                 wanted.hasCurrentLeaderEpoch() ? OptionalInt.of(wanted.getCurrentLeaderEpoch()) : OptionalInt.empty();
         OptionalInt lastEpoch = transfer && wanted.hasLastFetchedEpoch() && offset == fetchOffset()
@@ -241,9 +258,11 @@ final class PartitionRead {
             LogSlice slice,
             @Nullable Outcomes found,
             boolean keepBatches,
-            long compactedEndOffset,
+            long compactedOnDisk,
             long startedMs) {
         if (transfer) {
+            TierRead tiered = tier;
+            long compactedEndOffset = Math.max(compactedOnDisk, tiered == null ? 0 : tiered.compactedEndOffset());
             transferInfo = keepBatches ? TransferInfos.of(slice, limits) : TransferInfos.at(fetchOffset(), limits);
             transferInfo.setCompactedEndOffset(compactedEndOffset).setBrokerStartedMs(startedMs);
             transferInfo.setHasTransactions(topics.hasTransactions(key()));
@@ -284,7 +303,8 @@ final class PartitionRead {
         // They may have been copied from an unreadable page.
         dropBatches();
         ErrorCode error = ErrorCodes.of(rejection.error());
-        fail(new Refusal(error, ErrorCodes.describe(error, false)));
+        TierRead tiered = tier;
+        fail(new Refusal(error, ErrorCodes.describe(error, false) + (tiered == null ? "" : tiered.cause())));
         logStartOffset = rejection.logStartOffset();
     }
 

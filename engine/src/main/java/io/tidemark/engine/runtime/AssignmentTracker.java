@@ -11,6 +11,8 @@ import io.tidemark.metadata.image.Demotion;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.v1.TierRecord;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -63,14 +65,18 @@ public final class AssignmentTracker implements ImageListener {
                 || !Demotion.all(before).equals(Demotion.all(after));
         boolean clusterConfigsChanged = !before.clusterConfigs().equals(after.clusterConfigs())
                 || before.featureLevel() != after.featureLevel();
+        boolean tiersChanged = !before.rows(Tiers.TABLE).equals(after.rows(Tiers.TABLE));
         for (TopicImage topic : after.topics().values()) {
             TopicImage old = before.topics().get(topic.topicId());
-            if (brokersChanged || clusterConfigsChanged || !topic.equals(old)) {
+            if (brokersChanged
+                    || clusterConfigsChanged
+                    || (tiersChanged && Tiers.isEnabled(topic))
+                    || !topic.equals(old)) {
                 boolean isNewToAll = brokersChanged
                         || clusterConfigsChanged
                         || old == null
                         || !topic.configs().equals(old.configs());
-                applyTopic(after, topic, old, isNewToAll);
+                applyTopic(before, after, topic, isNewToAll);
             }
         }
         for (TopicImage old : before.topics().values()) {
@@ -93,7 +99,8 @@ public final class AssignmentTracker implements ImageListener {
         return registered == null ? null : registered.incarnationId();
     }
 
-    private void applyTopic(ClusterImage image, TopicImage topic, @Nullable TopicImage old, boolean isNewToAll) {
+    private void applyTopic(ClusterImage previous, ClusterImage image, TopicImage topic, boolean isNewToAll) {
+        TopicImage old = previous.topics().get(topic.topicId());
         for (int number = 0; number < topic.partitions().size(); number++) {
             PartitionImage partition = topic.partitions().get(number);
             PartitionImage before = old == null || number >= old.partitions().size()
@@ -101,7 +108,10 @@ public final class AssignmentTracker implements ImageListener {
                     : old.partitions().get(number);
             PartitionKey key = new PartitionKey(topic.topicId(), number);
             if (partition.replicas().contains(brokerId)) {
-                if (isNewToAll || !partition.equals(before)) {
+                TierRecord tier = Tiers.of(image, key);
+                if (isNewToAll
+                        || !partition.equals(before)
+                        || (tier != null && !tier.equals(Tiers.of(previous, key)))) {
                     count(before, partition);
                     directory.assign(
                             key,
@@ -111,7 +121,8 @@ public final class AssignmentTracker implements ImageListener {
                                     topic.topicId(),
                                     partition,
                                     before,
-                                    Assignments.access(image, topic, number)));
+                                    Assignments.access(image, topic, number)),
+                            tier);
                 }
             } else if (before != null && before.replicas().contains(brokerId)) {
                 directory.unassign(key, partition.leaderEpoch());

@@ -55,6 +55,7 @@ final class HostReads {
     private long appendedBytes;
     private long hotFromOffset;
     private long nextHotFromOffset;
+    private volatile @Nullable TierReads tier;
 
     HostReads(
             PartitionLog log,
@@ -91,8 +92,17 @@ final class HostReads {
         }
     }
 
+    /** Sets who serves the offsets below the local start; null if the topic is not tiered. */
+    void useTier(@Nullable TierReads reads) {
+        tier = reads;
+    }
+
     void cancel(Reply reply) {
         coldReads.cancel(reply);
+        TierReads tiered = tier;
+        if (tiered != null) {
+            tiered.cancel(reply);
+        }
     }
 
     void onTick() {
@@ -124,7 +134,10 @@ final class HostReads {
     /** Reads the log and responds to the fetch. */
     void serve(Effect.ServeFetch effect, ReadReply reply, MarkerIndex index, ReaderCut cut) {
         reply.beforeRead(log);
-        if (isCold(effect) || isSearchCold(cut, effect.highWatermark())) {
+        TierReads tiered = tier;
+        if (tiered != null && tiered.serves(effect, reply)) {
+            tiered.serve(VisibleEnd.limit(effect, reachableEnd(cut, effect.highWatermark())), reply);
+        } else if (isCold(effect) || isSearchCold(cut, effect.highWatermark())) {
             int cutsBefore = cuts.count();
             coldReads.submit(reply, () -> readCold(effect, reply, index, cut, cutsBefore));
         } else {
@@ -224,13 +237,27 @@ final class HostReads {
         try {
             read = read(visibleEnd.limit(effect, cut), reply, index, log::readVerified);
         } catch (OffsetOutOfRangeException outside) {
-            foldForRestart(outOfRange(effect), reply, cutsBefore);
+            if (tier == null || reply.needsDigests()) {
+                foldForRestart(outOfRange(effect), reply, cutsBefore);
+            } else {
+                shard.handBack(() -> serveOvertaken(effect, reply, cut));
+            }
             return;
         } catch (IOException | RuntimeException fault) {
             faults.refuse(fault, reply, effect.leaderEpoch());
             return;
         }
         shard.handBack(() -> answerCold(effect, reply, read, cutsBefore));
+    }
+
+    /** Local retention has deleted the batches while the read was queued, so they are in the tier. */
+    private void serveOvertaken(Effect.ServeFetch effect, ReadReply reply, ReaderCut cut) {
+        TierReads tiered = tier;
+        if (tiered != null && tiered.serves(effect, reply)) {
+            serve(effect, reply, MarkerIndex.EMPTY, cut);
+        } else {
+            reply.rejected(faults.rejection(ReplicaError.NOT_LEADER_OR_FOLLOWER, effect.leaderEpoch()));
+        }
     }
 
     private void answerCold(Effect.ServeFetch effect, ReadReply reply, Read read, int cutsBefore) {
@@ -309,9 +336,11 @@ final class HostReads {
     }
 
     /** Looks up the timestamp and responds, both on a log thread. */
-    void lookUp(Effect.LookUpTime effect, OffsetReply reply, ReaderCut cut) {
+    void lookUp(Effect.LookUpTime effect, OffsetReply asked, ReaderCut cut) {
+        TierReads tiered = tier;
+        OffsetReply reply = tiered == null ? asked : tiered.thenSearch(effect, asked);
         coldReads.submit(
-                reply,
+                asked,
                 () -> atVisibleEnd(cut, effect.upperOffset(), effect.leaderEpoch(), reply, end -> {
                     TimestampedOffset found = new TimeLookup(log, cut.visibility(), end).find(effect.timestampMs());
                     return found == null ? new TimestampedOffset(-1, -1) : found;

@@ -96,7 +96,9 @@ final class Housekeeping {
 
     /** On a full disk, writers should not wait for the next retention check. */
     void freeSpace() {
-        if (directory.isDiskNearlyFull()) {
+        boolean isNearlyFull = directory.isDiskNearlyFull();
+        directory.tellTiers(isNearlyFull, image.get());
+        if (isNearlyFull) {
             retain(++fullChecks % CHECKS_PER_COMPACTION == 0);
         }
         directory.openAwaitingSpace();
@@ -160,7 +162,7 @@ final class Housekeeping {
     }
 
     /** A mirror's log start follows its source, so it keeps what may be the only copy while the source is down. */
-    private static boolean mayExpire(TopicImage topic, PartitionKey key) {
+    static boolean mayExpire(TopicImage topic, PartitionKey key) {
         TopicState state = topic.state(key.partition());
         return !isHeld(topic) && state != TopicState.TOPIC_STATE_MIRROR && state != TopicState.TOPIC_STATE_PROMOTING;
     }

@@ -68,6 +68,19 @@ public final class Outcomes {
         return MappedReads.get(() -> lookUp(slice, index, log));
     }
 
+    /** Of transactions that the tier lists. */
+    static Outcomes of(List<ClosedTransaction> transactions, boolean mayEndInTransaction) {
+        return new Outcomes(transactions, mayEndInTransaction);
+    }
+
+    /** Every transaction that was found, in order of its marker. */
+    List<ClosedTransaction> transactions() {
+        return byProducerAndMarker.values().stream()
+                .flatMap(markers -> markers.values().stream())
+                .sorted(Comparator.comparingLong(ClosedTransaction::markerOffset))
+                .toList();
+    }
+
     private static Outcomes lookUp(LogSlice slice, MarkerRuns index, Reader log) throws IOException {
         List<ClosedTransaction> found = new ArrayList<>();
         Set<Long> undecided = new HashSet<>();

@@ -11,13 +11,18 @@ import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.replication.ReplicationConfig;
 import io.tidemark.engine.runtime.internal.replica.RemovedReplicas;
 import io.tidemark.engine.runtime.internal.shard.KeyedTasks;
+import io.tidemark.engine.runtime.internal.tier.TierService;
+import io.tidemark.engine.tier.internal.TierPolicy;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.v1.TierRecord;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -49,12 +54,16 @@ public final class PartitionDirectory {
     private final long startedMs;
     private final Function<TopicImage, ReplicationConfig> configs;
     private final RemovedReplicas removed;
+    private volatile @Nullable TierService tiers;
 
     /** The clock and the removed replicas that await deletion. */
     record Lifetime(Clock clock, RemovedReplicas removed) {}
 
     /** What the image says of a partition here. */
-    private record Assigned(TopicImage topic, PartitionAssignment assignment) {}
+    private record Assigned(
+            TopicImage topic,
+            PartitionAssignment assignment,
+            @Nullable TierRecord tier) {}
 
     PartitionDirectory(
             Shards shards,
@@ -85,7 +94,20 @@ public final class PartitionDirectory {
 
     /** A part of the engine whose type is not public API. For Tidemark's own modules. */
     public <T> T part(Class<T> type) {
-        return type.cast(ports);
+        return type.cast(Objects.requireNonNull(tiers));
+    }
+
+    void useTiers(TierService service) {
+        tiers = service;
+    }
+
+    /** Tiered partitions give up their uploaded segments when the disk fills. */
+    void tellTiers(boolean isNearlyFull, ClusterImage image) {
+        TierService service = tiers;
+        if (service != null && !Tiers.id(image).isEmpty()) {
+            TierPolicy.Space space = logs.isShortOfSpace() ? TierPolicy.Space.SHORT : TierPolicy.Space.PLENTY;
+            service.setSpace(isNearlyFull ? TierPolicy.Space.NEARLY_FULL : space);
+        }
     }
 
     /** Sets where leaders ask for grants. Until then they refuse transactional writes. */
@@ -120,8 +142,13 @@ public final class PartitionDirectory {
     }
 
     void assign(PartitionKey key, TopicImage topic, PartitionAssignment assignment) {
+        assign(key, topic, assignment, null);
+    }
+
+    /** @param tier the row from the same image; null unless the topic is tiered */
+    void assign(PartitionKey key, TopicImage topic, PartitionAssignment assignment, @Nullable TierRecord tier) {
         removed.forget(key);
-        Assigned assigned = new Assigned(topic, assignment);
+        Assigned assigned = new Assigned(topic, assignment, tier);
         boolean fresh = assignments.put(key, assigned) == null;
         if (fresh) {
             tasks.run(key, () -> open(key, topic));
@@ -336,6 +363,10 @@ public final class PartitionDirectory {
         host.log().setFollower(assigned.assignment.leader() != config.brokerId());
         boolean flushed = config.flushBeforeCount();
         host.accept((r, now, out) -> r.onDurability(flushed, now, out), nowMs);
+        TierService service = tiers;
+        if (service != null) {
+            HostTier.update(host, service, assigned.tier, assigned.topic, nowMs);
+        }
         host.accept((r, now, out) -> r.onAssignment(assigned.assignment, now, out), nowMs);
         if (ports.logEnds()
                 .isCompared(assigned.topic.partitions().get(host.key().partition()))) {

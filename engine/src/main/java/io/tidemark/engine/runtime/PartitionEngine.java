@@ -12,6 +12,7 @@ import io.tidemark.engine.runtime.internal.replica.HighWatermarkHints;
 import io.tidemark.engine.runtime.internal.replica.LogEndReports;
 import io.tidemark.engine.runtime.internal.replica.RemovedReplicas;
 import io.tidemark.engine.runtime.internal.shard.KeyedTasks;
+import io.tidemark.engine.runtime.internal.tier.TierService;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.ClusterCommand.BrokerLife;
@@ -122,6 +123,7 @@ public final class PartitionEngine {
                 new PartitionDirectory.Lifetime(
                         parts.clock(), new RemovedReplicas(parts.identity().brokerId())),
                 topic -> configOf(topic, topics, settings.replication()));
+        directory.useTiers(new TierService(parts.identity(), metadata, topics, parts.clock()));
         store.onRestWanted(log -> directory.rest(new PartitionKey(log.topicId(), log.partition())));
         tracker = new AssignmentTracker(parts.identity().brokerId(), directory, parts.metrics());
         housekeeping = new Housekeeping(threads, directory, hints, topics, metadata::image, parts.clock());

@@ -54,6 +54,10 @@ public final class PartitionHost extends HostEffects {
 
     private @Nullable String offlineReason;
 
+    /** Null unless the topic is tiered. */
+    @Nullable
+    HostTier tier;
+
     PartitionHost(
             PartitionKey key,
             String topic,
@@ -190,6 +194,7 @@ public final class PartitionHost extends HostEffects {
         draining = true;
         try {
             drain(nowMs);
+            afterInputs(nowMs);
             long retryAtMs = replica.retryAtMs();
             if (retryAtMs != Long.MAX_VALUE) {
                 shard.tickAt(this, Math.max(retryAtMs, nowMs + 1));
@@ -203,6 +208,12 @@ public final class PartitionHost extends HostEffects {
             goOffline("its log cannot be read: " + unreadable.getMessage());
         } finally {
             draining = false;
+        }
+    }
+
+    void afterInputs(long nowMs) {
+        if (tier != null) {
+            tier.afterInputs(nowMs);
         }
     }
 
@@ -235,11 +246,14 @@ public final class PartitionHost extends HostEffects {
         dropRecentBatches();
         acceptIfAny(offlineReason == null ? log.retryRefused() : null, nowMs);
         accept(PartitionReplica::onTick, nowMs);
+        if (tier != null) {
+            tier.tick(nowMs);
+        }
     }
 
-    /** Applies retention: a leader raises the log start, followers adopt it. */
+    /** Applies retention: a leader raises the log start, followers adopt it. A {@link HostTier} does so by itself. */
     void retain(RetentionPolicy policy, long wallMs, long nowMs) {
-        acceptIfAny(log.retain(policy, wallMs, state()), nowMs);
+        acceptIfAny(tier == null ? log.retain(policy, wallMs, state()) : null, nowMs);
     }
 
     /** Compacts the log on another thread; each replica does so for itself, and only where every transaction is decided. */
@@ -333,7 +347,8 @@ public final class PartitionHost extends HostEffects {
                 log.sizeBytes(),
                 sinceWeakWriteMs,
                 offlineReason,
-                reachableEnd(replica.transactions().lastStableOffset()));
+                reachableEnd(replica.transactions().lastStableOffset()),
+                tier == null ? null : tier.status(nowMs));
     }
 
     /** Lowers an end to the first batch that a mirror's cut withholds. */
@@ -370,6 +385,9 @@ public final class PartitionHost extends HostEffects {
     }
 
     private void rejectAll(ReplicaError error) {
+        if (tier != null) {
+            tier.close();
+        }
         // Pending writes may have been appended, so their outcome is unknown.
         replies.takeAll().forEach(reply -> reply.rejected(new Rejection(error, true, -1, -1, -1, -1)));
     }

@@ -137,6 +137,10 @@ public final class PartitionShard {
         return clock.wallMs();
     }
 
+    long monotonicMs() {
+        return clock.monotonicMs();
+    }
+
     /** Ticks a host at that time or soon after, in addition to the periodic ticks. Owner only. */
     void tickAt(PartitionHost host, long dueMs) {
         askForTick(host, dueMs, TICK_MS);

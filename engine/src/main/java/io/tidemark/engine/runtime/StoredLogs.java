@@ -165,6 +165,10 @@ public final class StoredLogs {
         return store.isNearlyFull();
     }
 
+    boolean isShortOfSpace() {
+        return store.isShortOfSpace();
+    }
+
     boolean isFullForCoordinators() {
         return store.isFullForCoordinators();
     }

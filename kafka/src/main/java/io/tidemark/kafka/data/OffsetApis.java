@@ -118,8 +118,7 @@ final class OffsetApis {
                 && version < SPECIAL_TIMESTAMPS.getOrDefault(timestamp, Integer.MAX_VALUE)) {
             error = Errors.UNSUPPORTED_VERSION;
         }
-        // Without tiered storage, no offset has been uploaded or awaits that.
-        if (error != Errors.NONE || timestamp <= ListOffsetsRequest.LATEST_TIERED_TIMESTAMP) {
+        if (error != Errors.NONE) {
             return listed.setErrorCode(error.code());
         }
         return listed.setOffset(result.getOffset())
@@ -173,6 +172,15 @@ final class OffsetApis {
         }
         if (timestamp == ListOffsetsRequest.MAX_TIMESTAMP) {
             return Spec.MAX_TIMESTAMP;
+        }
+        if (timestamp == ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP) {
+            return Spec.EARLIEST_LOCAL;
+        }
+        if (timestamp == ListOffsetsRequest.LATEST_TIERED_TIMESTAMP) {
+            return Spec.LATEST_TIERED;
+        }
+        if (timestamp == ListOffsetsRequest.EARLIEST_PENDING_UPLOAD_TIMESTAMP) {
+            return Spec.EARLIEST_PENDING_UPLOAD;
         }
         // The special timestamps that have no offset still need the checks of a look-up.
         return timestamp < 0 ? Spec.EARLIEST : Spec.TIMESTAMP;

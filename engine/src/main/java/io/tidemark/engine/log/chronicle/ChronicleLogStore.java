@@ -210,6 +210,11 @@ public final class ChronicleLogStore implements LogStore {
     }
 
     @Override
+    public boolean isShortOfSpace() {
+        return parts.volume().isShortOfSpace();
+    }
+
+    @Override
     public boolean isFullForCoordinators() {
         return parts.volume().isFullFor(Volume.Purpose.UPKEEP);
     }

@@ -14,6 +14,7 @@ import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.DemotionState;
 import io.tidemark.v1.ErrorCode;
@@ -29,6 +30,14 @@ import org.jspecify.annotations.Nullable;
 /** The image's parts as administrators see them. */
 final class Descriptions {
     private Descriptions() {}
+
+    static TopicDescription withTiers(TopicDescription description, TopicImage topic, ClusterImage image) {
+        return Tiers.isEnabled(topic)
+                ? description.toBuilder()
+                        .addAllTiers(Tiers.rowsOf(image.rows(Tiers.TABLE), topic.topicId()))
+                        .build()
+                : description;
+    }
 
     /** With which of its partitions are among those whose replicas lie in fewer racks than they could. */
     static TopicDescription of(TopicImage topic, List<PartitionKey> rackBroken, List<String> configNotes) {
@@ -97,6 +106,9 @@ final class Descriptions {
                 .setLastStableOffset(snapshot.lastStableOffset())
                 .setHighWatermark(
                         isCut ? Math.min(snapshot.lastStableOffset(), state.highWatermark()) : state.highWatermark());
+        if (snapshot.tier() != null) {
+            description.setTier(snapshot.tier());
+        }
         String offline = snapshot.offline();
         if (offline != null) {
             description.setOffline(offline);

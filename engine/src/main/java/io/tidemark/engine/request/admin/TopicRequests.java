@@ -274,8 +274,10 @@ public final class TopicRequests {
             } else {
                 repeated += seen.add(name) ? 0 : topic.partitions().size();
                 ControlLimits.check(repeated, ControlLimits.ENTRIES_MAX, "partitions in repeated topics");
-                response.addTopics(
-                        Descriptions.of(topic, rackBroken, ConfigNotes.of(topic, image.clusterConfigs(), limits)));
+                response.addTopics(Descriptions.withTiers(
+                        Descriptions.of(topic, rackBroken, ConfigNotes.of(topic, image.clusterConfigs(), limits)),
+                        topic,
+                        image));
             }
         }
         return response.build();

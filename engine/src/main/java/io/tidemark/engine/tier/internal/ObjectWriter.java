@@ -2,6 +2,7 @@
 package io.tidemark.engine.tier.internal;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.engine.log.LogSlice;
 import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.ClosedTransaction;
 import io.tidemark.record.CommitTimes;
@@ -21,7 +22,7 @@ public final class ObjectWriter {
     private long endOffset;
     private int blockBytes;
 
-    private record Block(TierExtent.Builder extent, ByteString header, List<ByteBuffer> batches) {}
+    private record Block(TierExtent.Builder extent, ByteString header, LogSlice batches) {}
 
     /** The object, and the extent by which an index lists it. */
     @SuppressWarnings("ArrayRecordComponent") // A copy would double the memory of an upload.
@@ -43,10 +44,13 @@ public final class ObjectWriter {
     /**
      * Adds a block of one or more batches, which must stay readable until {@link #finish}.
      *
-     * @param transactions every transaction that has records among them
+     * @param transactions every transaction that has records or its marker among them
+     * @param mayEndInTransaction whether any transaction may span their end
      */
-    public void add(List<StampedBatch> batches, List<ClosedTransaction> transactions) {
-        TierBlockHeader.Builder header = TierBlockHeader.newBuilder();
+    public void add(LogSlice slice, List<ClosedTransaction> transactions, boolean mayEndInTransaction) {
+        List<StampedBatch> batches = new ArrayList<>();
+        slice.forEachStamped((batch, stamp) -> batches.add(new StampedBatch(batch, stamp)));
+        TierBlockHeader.Builder header = TierBlockHeader.newBuilder().setMayEndInTransaction(mayEndInTransaction);
         TierExtent.Builder extent = TierExtent.newBuilder()
                 .setKind(TierExtentKind.TIER_EXTENT_KIND_BLOCK)
                 .setBaseOffset(endOffset)
@@ -73,8 +77,7 @@ public final class ObjectWriter {
                 .setLength(Math.toIntExact(Integer.BYTES + encoded.size() + extent.getSizeBytes()))
                 .setCrc(0);
         blockBytes += extent.getLength();
-        blocks.add(new Block(
-                extent, encoded, batches.stream().map(StampedBatch::batch).toList()));
+        blocks.add(new Block(extent, encoded, slice));
     }
 
     public Written finish(String key) {
@@ -84,7 +87,7 @@ public final class ObjectWriter {
         for (Block block : blocks) {
             int position = out.position();
             out.putInt(block.header.size()).put(block.header.asReadOnlyByteBuffer());
-            block.batches.forEach(batch -> out.put(batch.duplicate()));
+            block.batches.copyTo(out);
             block.extent.setCrc(TierFormat.crc(out.array(), position, out.position() - position));
         }
         TierIndex footer = footer();

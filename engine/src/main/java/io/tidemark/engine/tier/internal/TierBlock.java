@@ -104,6 +104,11 @@ public final class TierBlock {
                 .toList();
     }
 
+    /** Whether a transaction that {@link #transactions} lacks may be open anywhere in the block. */
+    public boolean mayBeInTransaction() {
+        return header.getMayEndInTransaction();
+    }
+
     /** An estimate of the heap that it holds. */
     public long heapBytes() {
         return extent.getLength() + 8L * header.getStampDeltasCount() + 96L * header.getMarkersCount();

@@ -66,8 +66,8 @@ public final class TierFormat {
     }
 
     /** The time that retention counts from. As for a segment, a timestamp from the future does not keep an object. */
-    public static long newestMs(TierExtent extent) {
-        return extent.getMaxTimestampMs() < 0
+    static long newestMs(TierExtent extent) {
+        return extent.getMaxTimestampMs() < 0 || TierTree.isPage(extent)
                 ? extent.getLastArrivalMs()
                 : Math.min(extent.getMaxTimestampMs(), extent.getLastArrivalMs());
     }

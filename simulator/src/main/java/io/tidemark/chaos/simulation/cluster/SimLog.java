@@ -71,6 +71,16 @@ final class SimLog implements PartitionLog {
     }
 
     @Override
+    public long sizeBytesFrom(long offset) {
+        long fromOffset = Math.min(Math.max(offset, stored.logStartOffset()), stored.logEndOffset());
+        try (LogSlice rest = stored.read(fromOffset, Integer.MAX_VALUE, Long.MAX_VALUE)) {
+            return rest.sizeBytes();
+        } catch (IOException damaged) {
+            return 0;
+        }
+    }
+
+    @Override
     public List<EpochStart> epochs() {
         return stored.epochs();
     }

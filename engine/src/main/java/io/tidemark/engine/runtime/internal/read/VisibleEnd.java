@@ -70,7 +70,11 @@ public final class VisibleEnd {
 
     /** A fetch for which the withheld batches are like an open transaction, at every isolation level. */
     public Effect.ServeFetch limit(Effect.ServeFetch fetch, ReaderCut cut) throws IOException {
-        long endOffset = find(cut, fetch.highWatermark()).offset();
+        return limit(fetch, find(cut, fetch.highWatermark()).offset());
+    }
+
+    /** The same, where the readers' end is known. */
+    public static Effect.ServeFetch limit(Effect.ServeFetch fetch, long endOffset) {
         return endOffset == fetch.highWatermark()
                 ? fetch
                 : new Effect.ServeFetch(

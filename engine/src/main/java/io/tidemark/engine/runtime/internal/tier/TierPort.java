@@ -23,4 +23,10 @@ public interface TierPort {
 
     /** Interrupts the calls in flight, and waits a few seconds for them. */
     void detach();
+
+    /** The bytes of the {@code tier_read} budget that are in use. */
+    long readBytes();
+
+    /** The bytes of the {@code tier_upload} budget that are in use. */
+    long uploadBytes();
 }

@@ -108,6 +108,13 @@ public final class ChronicleLog implements PartitionLog {
     }
 
     @Override
+    public long sizeBytesFrom(long offset) {
+        return state.view().live().stream()
+                .mapToLong(span -> span.sizeBytesFrom(offset))
+                .sum();
+    }
+
+    @Override
     public List<EpochStart> epochs() {
         return state.epochs().entries();
     }

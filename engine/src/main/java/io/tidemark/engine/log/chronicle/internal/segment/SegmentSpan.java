@@ -35,6 +35,22 @@ public record SegmentSpan(Segment segment, long boundOffset, long deadBytes) {
         return segment.batchBytes() - deadBytes;
     }
 
+    /** The bytes from the first index entry at or above an offset on, estimated from their part of the file. */
+    public long sizeBytesFrom(long offset) {
+        if (offset <= baseOffset()) {
+            return sizeBytes();
+        }
+        SegmentIndex index = segment.index();
+        int entry = index.floor(offset - 1) + 1;
+        if (offset >= endOffset() || entry >= index.size()) {
+            return 0;
+        }
+        long batchBytes = segment.batchBytes();
+        double end = (double) segment.endPosition();
+        double part = (end - index.position(entry)) / Math.max(1, end - index.position(0));
+        return Math.max(0, (long) (part * batchBytes) - deadBytes);
+    }
+
     /** Whether a batch of the span ends above an offset. */
     public boolean reachesAbove(long offset) {
         long end = endOffset();

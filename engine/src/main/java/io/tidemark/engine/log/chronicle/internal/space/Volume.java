@@ -156,6 +156,11 @@ public final class Volume {
         return quota.isNear() || usableBytes() < 2 * headroomBytes();
     }
 
+    /** Whether less than a tenth is free. */
+    public boolean isShortOfSpace() {
+        return usableBytes() < totalBytes / 10;
+    }
+
     private long spareBytes(Purpose purpose) {
         return usableBytes() - purpose.leftBytes(headroomBytes());
     }

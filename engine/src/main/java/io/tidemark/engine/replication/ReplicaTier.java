@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.replication;
+
+import io.tidemark.engine.replication.internal.tier.TierBounds;
+import io.tidemark.engine.replication.internal.tier.TierInputs;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a replica's log that is in the tier. The metadata holds the log start of a tiered partition, and {@link ReplicaLog}
+ * only the local start. Without a tier, the two are the same.
+ */
+final class ReplicaTier {
+    private final ReplicaLog log;
+    private @Nullable TierBounds bounds;
+    private long wantedStartOffset;
+
+    ReplicaTier(ReplicaLog log) {
+        this.log = log;
+    }
+
+    /** The log start that clients see. */
+    long firstOffset() {
+        return bounds == null ? log.logStartOffset() : bounds.firstOffset(log.logStartOffset());
+    }
+
+    /** The offset of the last uploaded record; -1 if there is none. */
+    long lastUploadedOffset() {
+        return bounds == null || bounds.endOffset() <= firstOffset() ? -1 : bounds.endOffset() - 1;
+    }
+
+    /** The first offset that is not uploaded; -1 without a tier. */
+    long firstPendingOffset() {
+        return bounds == null ? -1 : Math.max(bounds.endOffset(), firstOffset());
+    }
+
+    /** A leader raises the log start. Returns whether it moved, which in a tiered partition it does only with the metadata. */
+    boolean raiseStart(long offset, Effects out) {
+        if (bounds == null) {
+            return log.trim(offset, out);
+        }
+        wantedStartOffset = Math.max(wantedStartOffset, Math.min(offset, log.highWatermark()));
+        return false;
+    }
+
+    /** Whether a {@link #raiseStart} to the offset still waits for the metadata. */
+    boolean awaitsStart(long offset) {
+        return bounds != null && bounds.startOffset() < offset;
+    }
+
+    void onResigned() {
+        wantedStartOffset = 0;
+    }
+
+    /** A copy of the leader epochs of all records, uploaded and local. */
+    EpochHistory epochs() {
+        if (bounds == null) {
+            return log.epochs().copy();
+        }
+        EpochHistory all = bounds.epochs().copy();
+        List<EpochHistory.Start> local = log.epochs().starts();
+        all.truncateFromEnd(
+                local.isEmpty() ? log.logStartOffset() : local.get(0).startOffset());
+        for (EpochHistory.Start start : local) {
+            if (start.leaderEpoch() > all.latest().orElse(-1)) {
+                all.assign(start.leaderEpoch(), start.startOffset());
+            }
+        }
+        all.truncateFromStart(firstOffset());
+        return all;
+    }
+
+    /** As {@link EpochHistory#endOffsetFor}, for a client. */
+    EpochHistory.@Nullable End endOffsetFor(int leaderEpoch) {
+        EpochHistory known = bounds != null && log.epochs().beginsAbove(leaderEpoch) ? epochs() : log.epochs();
+        return known.endOffsetFor(leaderEpoch, log.logEndOffset());
+    }
+
+    /** Before a replica takes a role, starts to reset a log that does not continue the tier. Returns whether it did. */
+    boolean resetsLog(PartitionAssignment assignment, int brokerId, Effects out) {
+        TierBounds tier = bounds;
+        if (tier == null || assignment.leader() < 0 || !mustReset(tier, assignment, assignment.leader() == brokerId)) {
+            return false;
+        }
+        out.emit(new Effect.StopFetching());
+        out.emit(new Effect.Announce("resets its log to the end of the tier at offset " + tier.endOffset()
+                + ", previous log end " + log.logEndOffset() + ", leader epoch " + assignment.leaderEpoch()));
+        log.restart(tier.endOffset(), null, out);
+        return true;
+    }
+
+    /**
+     * A leader must not reuse the tier's offsets, and an empty follower need not copy them. A follower that is only behind keeps
+     * its local records.
+     */
+    private boolean mustReset(TierBounds tier, PartitionAssignment assignment, boolean leads) {
+        boolean isEmpty = log.logStartOffset() == log.logEndOffset();
+        if (log.logEndOffset() < tier.endOffset() && (leads || isEmpty)) {
+            return true;
+        }
+        return (log.highWatermarkEpoch() < assignment.lastUncleanLeaderEpoch() && mayDiverge(tier))
+                || hasMissedFailback(tier, assignment.access().truncation());
+    }
+
+    private boolean mayDiverge(TierBounds tier) {
+        long lastShared = Math.min(log.logEndOffset(), tier.endOffset()) - 1;
+        if (lastShared < log.logStartOffset()) {
+            return false;
+        }
+        int uploaded = tier.epochs().leaderEpochAt(lastShared);
+        int local = log.epochs().leaderEpochAt(lastShared);
+        return uploaded < 0 || local < 0 ? log.logEndOffset() < tier.endOffset() : uploaded != local;
+    }
+
+    /** A log that was reset to the tier's end before a failback lowered that has no epoch to show it. */
+    private boolean hasMissedFailback(TierBounds tier, WriteAccess.Truncation voided) {
+        return log.lastEpoch().isEmpty()
+                && log.highWatermarkEpoch() < voided.leaderEpoch()
+                && log.logEndOffset() > Math.max(voided.offset(), Math.max(tier.endOffset(), tier.looseEndOffset()));
+    }
+
+    /** Only records that the metadata shows to be uploaded may leave the disk. */
+    private long uploadedPartOf(long offset, long tierEndOffset) {
+        return Math.min(offset, tierEndOffset);
+    }
+
+    TierInputs inputs(Supplier<@Nullable PartitionLeader> leader) {
+        return new Inputs(leader);
+    }
+
+    private final class Inputs implements TierInputs {
+        private final Supplier<@Nullable PartitionLeader> role;
+
+        Inputs(Supplier<@Nullable PartitionLeader> role) {
+            this.role = role;
+        }
+
+        @Override
+        public void onBounds(@Nullable TierBounds next, Effects out) {
+            long before = firstOffset();
+            bounds = next;
+            trim(next == null ? wantedStartOffset : next.startOffset(), out);
+            PartitionLeader leader = role.get();
+            if (leader != null) {
+                leader.onTierChanged(firstOffset() != before, out);
+            }
+        }
+
+        @Override
+        public void onLocalRetention(long offset, Effects out) {
+            if (bounds != null) {
+                trim(Math.max(bounds.startOffset(), uploadedPartOf(offset, bounds.endOffset())), out);
+            }
+        }
+
+        private void trim(long offset, Effects out) {
+            if (!log.isTruncating()) {
+                log.trim(offset, out);
+            }
+        }
+
+        @Override
+        public long localStartOffset() {
+            return log.logStartOffset();
+        }
+
+        @Override
+        public long wantedStartOffset() {
+            return wantedStartOffset;
+        }
+    }
+}

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.replication.internal.tier;
+
+import io.tidemark.engine.replication.Effects;
+import io.tidemark.engine.replication.PartitionReplica;
+import org.jspecify.annotations.Nullable;
+
+/** The inputs of a tiered {@link PartitionReplica}. Like its others, they are for its owner thread. */
+public interface TierInputs {
+    static TierInputs of(PartitionReplica replica) {
+        return replica.part(TierInputs.class);
+    }
+
+    /** Precedes the assignment from the same image. Null means that the topic is not tiered. */
+    void onBounds(@Nullable TierBounds bounds, Effects out);
+
+    /** Local retention asks to delete the records below an offset from the disk. Only those in the tier go. */
+    void onLocalRetention(long offset, Effects out);
+
+    /** The first offset on the disk. */
+    long localStartOffset();
+
+    /** The log start that the leader has to commit to the metadata, unless that has it already. */
+    long wantedStartOffset();
+}

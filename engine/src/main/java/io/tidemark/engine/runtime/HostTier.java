@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.runtime;
+
+import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.replication.ReplicaState;
+import io.tidemark.engine.replication.internal.tier.TierBounds;
+import io.tidemark.engine.replication.internal.tier.TierInputs;
+import io.tidemark.engine.runtime.internal.tier.TierService;
+import io.tidemark.engine.tier.internal.TierEpochs;
+import io.tidemark.engine.tier.internal.TierPolicy;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.v1.TierRecord;
+import io.tidemark.v1.TierStatus;
+import org.jspecify.annotations.Nullable;
+
+/** The tier of one replica: its row, its local retention, and on a leader the uploads. Exists only while the topic is tiered. Shard thread only. */
+final class HostTier {
+    private static final long CHECK_MS = 500;
+
+    private final PartitionHost host;
+    private final TierService service;
+    private final TierInputs core;
+    private final TierReads reads;
+    private TierRecord row;
+    private TopicImage topic;
+    private @Nullable TierLeader leader;
+    private long nextCheckMs = Long.MIN_VALUE;
+
+    private HostTier(PartitionHost host, TierService service, TierRecord row, TopicImage topic) {
+        this.host = host;
+        this.service = service;
+        this.core = TierInputs.of(host.replica);
+        this.row = row;
+        this.topic = topic;
+        this.reads = new TierReads(host, service, core, row);
+        host.log.reads().useTier(reads);
+    }
+
+    /**
+     * Applies a row, before the assignment of the same image.
+     *
+     * @param row null if the topic is not tiered
+     */
+    static void update(
+            PartitionHost host, TierService service, @Nullable TierRecord row, TopicImage topic, long nowMs) {
+        HostTier tier = host.tier;
+        if (row != null) {
+            tier = tier == null ? new HostTier(host, service, row, topic) : tier;
+            tier.row = row;
+            tier.topic = topic;
+            tier.reads.onRow(row);
+        } else if (tier == null) {
+            return;
+        } else {
+            tier.close();
+        }
+        host.tier = row == null ? null : tier;
+        TierInputs core = tier.core;
+        TierBounds bounds = row == null ? null : TierEpochs.bounds(row);
+        // The old leader must not act on a row that may be of a later leader epoch.
+        if (host.replica.leaderEpoch()
+                != topic.partitions().get(host.key.partition()).leaderEpoch()) {
+            tier.resign();
+        }
+        tier.nextCheckMs = Long.MIN_VALUE;
+        host.accept((r, now, out) -> core.onBounds(bounds, out), nowMs);
+    }
+
+    /** A trim that a client waits for should not wait for a tick. */
+    void afterInputs(long nowMs) {
+        if (leader != null && leader.isCurrent()) {
+            leader.commitStart(row, nowMs);
+        }
+    }
+
+    void tick(long nowMs) {
+        service.tick();
+        reads.tick(nowMs);
+        if (nowMs >= nextCheckMs && host.offlineReason() == null) {
+            nextCheckMs = nowMs + CHECK_MS;
+            check(nowMs);
+        }
+    }
+
+    private void check(long nowMs) {
+        ReplicaState state = host.state();
+        TierPolicy policy = service.policy(topic, Housekeeping.mayExpire(topic, host.key));
+        if (!row.getClosed()) {
+            long uploaded = Math.min(row.getContent().getEndOffset(), state.highWatermark());
+            long offset = policy.localStart(host.log(), service.space(), host.shard.wallMs(), uploaded);
+            if (Math.max(offset, row.getContent().getStartOffset()) > core.localStartOffset()) {
+                host.accept((r, now, out) -> core.onLocalRetention(offset, out), nowMs);
+            }
+        }
+        boolean uploads = state.role() == ReplicaState.Role.LEADER && !row.getMounted();
+        if (leader != null && !(uploads && leader.isCurrent())) {
+            resign();
+        }
+        if (uploads) {
+            leader = leader == null ? new TierLeader(host, service, core) : leader;
+            leader.check(row, topic, policy, nowMs);
+        }
+    }
+
+    /** Whether the row may still turn out to be out of date, so that a missing object proves nothing. */
+    boolean isUnconfirmed() {
+        return host.state().role() == ReplicaState.Role.LEADER
+                && !row.getMounted()
+                && (leader == null || !leader.hasChecked());
+    }
+
+    TierReads reads() {
+        return reads;
+    }
+
+    TierStatus status(long nowMs) {
+        long endOffset = row.getClosed() ? 0 : row.getContent().getEndOffset();
+        PartitionLog log = host.log();
+        boolean hasBacklog = log.logEndOffset() > Math.max(endOffset, log.logStartOffset());
+        return TierStatus.newBuilder()
+                .setRow(row)
+                .setLocalStartOffset(core.localStartOffset())
+                .setBacklogBytes(hasBacklog ? Math.max(RecordBatch.HEADER_BYTES, log.sizeBytesFrom(endOffset)) : 0)
+                .setOverdueMs(leader == null ? 0 : leader.overdueMs(nowMs))
+                .setError(leader == null || leader.error().isEmpty() ? reads.error(nowMs) : leader.error())
+                .build();
+    }
+
+    private void resign() {
+        if (leader != null) {
+            leader.resign();
+            leader = null;
+        }
+    }
+
+    void close() {
+        resign();
+        reads.close();
+        host.log.reads().useTier(null);
+    }
+}

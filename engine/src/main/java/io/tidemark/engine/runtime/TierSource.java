@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.runtime;
+
+import io.tidemark.engine.log.LogSlice;
+import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.internal.MappedReads;
+import io.tidemark.engine.replication.EpochHistory;
+import io.tidemark.engine.replication.MarkerIndex;
+import io.tidemark.engine.runtime.internal.tier.BlockSlice;
+import io.tidemark.engine.runtime.internal.tier.UploadJob;
+import io.tidemark.engine.tier.internal.ObjectWriter;
+import io.tidemark.metadata.image.MirrorCuts;
+import io.tidemark.record.BatchSubset;
+import io.tidemark.record.CommitTimes;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.record.StampedBatch;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reads a leader's decided batches for an upload, with the outcomes of their transactions. Any thread. */
+record TierSource(
+        PartitionLog log, List<EpochHistory.Start> epochs, MarkerIndex markers, MirrorCuts.Visibility visibility)
+        implements UploadJob.Source {
+    /** On the shard. */
+    static TierSource of(PartitionHost host) {
+        return new TierSource(
+                host.log(),
+                host.replica.epochs().starts(),
+                host.replica.transactions().markers(),
+                host.storedCut().visibility());
+    }
+
+    @Override
+    public LogSlice addBlock(ObjectWriter object, int maxBytes, long upperOffset) throws IOException {
+        long offset = object.endOffset();
+        long compactedBefore = log.compactedEndOffset();
+        LogSlice slice = log.readVerified(offset, maxBytes, upperOffset);
+        try {
+            Outcomes outcomes = markers.endOffset() <= offset
+                    ? Outcomes.NONE
+                    : Outcomes.of(slice, markers.all(), log::readVerified);
+            if (slice.sizeBytes() == 0 || log.compactedEndOffset() != compactedBefore) {
+                throw new IOException("the log changed at offset " + offset + " during the upload");
+            }
+            MappedReads.run(
+                    () -> object.add(withoutVoids(slice), outcomes.transactions(), outcomes.mayEndInTransaction()));
+            return slice;
+        } catch (IOException | RuntimeException failed) {
+            slice.close();
+            throw failed;
+        }
+    }
+
+    /** Another cluster that reads the objects does not know what a failover has voided. */
+    private LogSlice withoutVoids(LogSlice slice) {
+        if (visibility.voids().isEmpty()) {
+            return slice;
+        }
+        List<StampedBatch> batches = new ArrayList<>();
+        slice.forEachStamped((batch, stamp) -> {
+            long endOffset = RecordBatch.endOffset(batch);
+            int leaderEpoch = RecordBatch.leaderEpoch(batch);
+            batches.add(new StampedBatch(
+                    visibility.isVoid(endOffset, leaderEpoch, CommitTimes.of(batch))
+                            ? BatchSubset.placeholder(RecordBatch.baseOffset(batch), endOffset, leaderEpoch)
+                            : batch,
+                    stamp));
+        });
+        return new BlockSlice(batches, slice.endOffset());
+    }
+}

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.runtime.internal.tier;
+
+import io.tidemark.engine.memory.MemoryLimits;
+import io.tidemark.engine.runtime.BrokerIdentity;
+import io.tidemark.engine.runtime.Clock;
+import io.tidemark.engine.runtime.TopicSettings;
+import io.tidemark.engine.tier.internal.TierException;
+import io.tidemark.engine.tier.internal.TierPolicy;
+import io.tidemark.engine.tier.internal.TierStore;
+import io.tidemark.metadata.client.MetadataClient;
+import io.tidemark.metadata.control.internal.tier.TierConfigs;
+import io.tidemark.metadata.image.TopicImage;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** What the tiered partitions of a broker share. Trims and local retention work without a store. Thread-safe. */
+public final class TierService implements TierPort {
+    private static final long SWEEP_MAX_MS = 5_000;
+
+    private final BrokerIdentity identity;
+    private final MetadataClient metadata;
+    private final TopicSettings settings;
+    private final Clock clock;
+    private final CommitQueue commits;
+    private volatile @Nullable AttachedTier attached;
+    private volatile String reason = "this broker has no remote.log.storage.url";
+    private volatile TierPolicy.Space space = TierPolicy.Space.PLENTY;
+
+    public TierService(BrokerIdentity identity, MetadataClient metadata, TopicSettings settings, Clock clock) {
+        this.identity = identity;
+        this.metadata = metadata;
+        this.settings = settings;
+        this.clock = clock;
+        this.commits = new CommitQueue(identity, metadata, clock);
+    }
+
+    @Override
+    public void attach(TierStore store, long deleteDelayMs) {
+        attach(store, TierSetup.of(TierSetup.Sizes.of(MemoryLimits.ofJvm()), deleteDelayMs));
+    }
+
+    /** As the other method, with explicit threads and sizes. */
+    public synchronized void attach(TierStore store, TierSetup setup) {
+        if (attached != null) {
+            throw new IllegalStateException("the broker has a tier store already");
+        }
+        AttachedTier tier = new AttachedTier(store, setup, clock);
+        TierSweeper sweeper = new TierSweeper(tier, identity.brokerId(), metadata, clock);
+        long everyMs = Math.max(100, Math.min(SWEEP_MAX_MS, setup.deleteDelayMs()));
+        // The task ends with its thread.
+        Future<?> unused = setup.sweeps().scheduleWithFixedDelay(sweeper, everyMs, everyMs, TimeUnit.MILLISECONDS);
+        attached = tier;
+    }
+
+    @Override
+    public void explain(String why) {
+        reason = why;
+    }
+
+    @Override
+    public synchronized void detach() {
+        AttachedTier tier = attached;
+        reason = "the broker is stopping";
+        attached = null;
+        if (tier != null) {
+            tier.close();
+        }
+    }
+
+    @Override
+    public long readBytes() {
+        AttachedTier tier = attached;
+        return tier == null ? 0 : tier.indexes.usedBytes() + tier.blocks().usedBytes();
+    }
+
+    @Override
+    public long uploadBytes() {
+        AttachedTier tier = attached;
+        return tier == null ? 0 : tier.uploadBytes();
+    }
+
+    /** Throws while there is no store. */
+    public AttachedTier attached() throws TierException {
+        AttachedTier tier = attached;
+        if (tier == null) {
+            throw TierException.unavailable(reason, null);
+        }
+        return tier;
+    }
+
+    public CommitQueue commits() {
+        return commits;
+    }
+
+    public TierPolicy.Space space() {
+        return space;
+    }
+
+    public void setSpace(TierPolicy.Space now) {
+        space = now;
+    }
+
+    /** Called by every tiered partition several times a second, so a broker without one does nothing. */
+    public void tick() {
+        commits.sendIfDue();
+        AttachedTier tier = attached;
+        if (tier != null) {
+            tier.blocks().tick();
+        }
+    }
+
+    /** The topic's current policy. */
+    public TierPolicy policy(TopicImage topic, boolean mayExpire) {
+        AttachedTier tier = attached;
+        TierSetup.Sizes sizes = tier == null ? TierSetup.Sizes.of(MemoryLimits.ofJvm()) : tier.setup.sizes();
+        return TierPolicy.of(
+                new TierConfigs(topic.configs(), metadata.image().clusterConfigs()),
+                settings.retention(topic),
+                mayExpire,
+                settings.logConfig(topic),
+                sizes.objectBytes());
+    }
+}

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.runtime.internal.tier;
+
+import io.tidemark.engine.memory.MemoryLimits;
+import io.tidemark.engine.memory.internal.Budget;
+import io.tidemark.engine.runtime.NamedThreads;
+import java.security.SecureRandom;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * The threads and sizes of a broker's tiered storage. A simulation supplies its own.
+ *
+ * @param reads must run {@link #READ_THREADS} tasks at once
+ * @param random never repeats, in this process or another
+ */
+public record TierSetup(
+        ExecutorService uploads,
+        ExecutorService reads,
+        ScheduledExecutorService sweeps,
+        LongSupplier random,
+        Sizes sizes,
+        long deleteDelayMs) {
+    static final int READ_THREADS = 24;
+    private static final int UPLOAD_THREADS = 8;
+
+    /** The two memory budgets, and the sizes that blocks and data objects aim at. */
+    public record Sizes(long readBytes, long uploadBytes, int blockBytes, int objectBytes) {
+        public static Sizes of(MemoryLimits limits) {
+            long uploadBytes = Budget.TIER_UPLOAD.ceiling(limits.heapBytes(), limits.directBytes());
+            return new Sizes(
+                    Budget.TIER_READ.ceiling(limits.heapBytes(), limits.directBytes()), uploadBytes, 1 << 20, (int)
+                            Math.min(16 << 20, uploadBytes / 2));
+        }
+    }
+
+    /** With threads that exist only while they have work. */
+    public static TierSetup of(Sizes sizes, long deleteDelayMs) {
+        return new TierSetup(
+                pool(UPLOAD_THREADS, "tidemark-tier-upload"),
+                pool(READ_THREADS, "tidemark-tier-read"),
+                Executors.newSingleThreadScheduledExecutor(new NamedThreads("tidemark-tier-sweep")),
+                new SecureRandom()::nextLong,
+                sizes,
+                deleteDelayMs);
+    }
+
+    /** The queue holds at most one upload for each partition, and no more reads than there are threads. */
+    private static ExecutorService pool(int threads, String name) {
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                threads, threads, 30, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new NamedThreads(name));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
+}

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.runtime.internal.tier;
+
+import io.tidemark.engine.log.LogSlice;
+import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.RetainedSegment;
+import io.tidemark.engine.log.internal.MappedReads;
+import io.tidemark.engine.replication.EpochHistory;
+import io.tidemark.engine.tier.internal.ObjectWriter;
+import io.tidemark.engine.tier.internal.RootWriter;
+import io.tidemark.engine.tier.internal.TierException;
+import io.tidemark.engine.tier.internal.TierKey;
+import io.tidemark.engine.tier.internal.TierPolicy;
+import io.tidemark.engine.tier.internal.TierTree;
+import io.tidemark.v1.TierChange;
+import io.tidemark.v1.TierContent;
+import io.tidemark.v1.TierRecord;
+import io.tidemark.v1.TierRoot;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Uploads data objects, one in each step, and then a root. Without new records it still releases the objects below the start. */
+public final class UploadJob implements TierJob {
+    private static final int OBJECTS_MAX = 64;
+
+    /** Retention deletes at most these objects before the next root. */
+    private static final int OLDEST_MAX = 64;
+
+    private final TierRecord row;
+    private final String prefix;
+    private final TierRoot description;
+    private final TierPolicy policy;
+    private final TierPolicy.Upload upload;
+    private final Source source;
+    private @Nullable RootWriter writer;
+
+    /** The leader's log as it was when the job began. Any thread. */
+    public interface Source {
+        PartitionLog log();
+
+        List<EpochHistory.Start> epochs();
+
+        /** Adds the next block to an object. The caller closes the slice once the object is finished. */
+        LogSlice addBlock(ObjectWriter object, int maxBytes, long upperOffset) throws IOException;
+    }
+
+    public UploadJob(
+            TierRecord row,
+            String prefix,
+            TierRoot description,
+            TierPolicy policy,
+            TierPolicy.Upload upload,
+            Source source) {
+        this.row = row;
+        this.prefix = prefix;
+        this.description = description;
+        this.policy = policy;
+        this.upload = upload;
+        this.source = source;
+    }
+
+    @Override
+    public Step step(AttachedTier tier) throws TierException, IOException {
+        if (writer == null) {
+            // Without the old root no new one can be written, and each attempt would leave its objects behind.
+            List<RetainedSegment> unused = oldest(tier.tree, row.getContent());
+            writer = new RootWriter(tier.store, tier.indexes, prefix, row, tier.setup.random());
+        }
+        if (writer.objectCount() < OBJECTS_MAX && policy.continues(upload, source.log(), writer.endOffset())) {
+            uploadObject(tier, writer);
+            return new More();
+        }
+        if (!writer.hasChanges()) {
+            return new Done(null, oldest(tier.tree, row.getContent()));
+        }
+        TierContent content =
+                writer.finish(description, source.epochs(), source.log().compactedEndOffset());
+        return new Done(TierChange.newBuilder().setContent(content).build(), oldest(tier.tree, content));
+    }
+
+    private void uploadObject(AttachedTier tier, RootWriter root) throws TierException, IOException {
+        int blockBytes = (int) Math.min(tier.setup.sizes().blockBytes(), policy.objectBytes());
+        ObjectWriter object = new ObjectWriter(root.endOffset());
+        List<LogSlice> slices = new ArrayList<>();
+        Runnable release = () -> {};
+        try {
+            do {
+                slices.add(source.addBlock(object, blockBytes, upload.upperOffset()));
+            } while (object.endOffset() < upload.upperOffset()
+                    && object.sizeBytes() + blockBytes / 2 < policy.objectBytes());
+            release = tier.holdForUpload(object.sizeBytes());
+            String key = root.newKey(TierKey.Kind.DATA, object.endOffset());
+            ObjectWriter.Written written = MappedReads.get(() -> object.finish(key));
+            // The store may hang, and an open slice keeps its segment's space.
+            slices.forEach(LogSlice::close);
+            root.upload(written);
+        } finally {
+            release.run();
+            slices.forEach(LogSlice::close);
+        }
+    }
+
+    private static List<RetainedSegment> oldest(TierTree tree, TierContent content) throws TierException {
+        List<RetainedSegment> oldest = new ArrayList<>();
+        tree.forEachObject(tree.extents(content), content.getStartOffset(), object -> {
+            oldest.add(new RetainedSegment(
+                    object.getEndOffset(),
+                    object.getSizeBytes(),
+                    object.getMaxTimestampMs(),
+                    object.getLastArrivalMs()));
+            return oldest.size() < OLDEST_MAX;
+        });
+        return oldest;
+    }
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.tier.internal;
+
+import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.v1.TierContent;
+import io.tidemark.v1.TierExtent;
+import io.tidemark.v1.TierRecord;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deletes a partition's objects. A commit adds only objects of its own version, so an object up to a row's version that the row's
+ * root does not reach will never be listed again. That holds for a row of any age. Every call blocks.
+ */
+public record Garbage(TierStore store, TierTree tree, String tierId) {
+    /** Deletes what the row does not need. Nothing is deleted unless its root and pages can be read. */
+    public void collect(TierRecord row) throws TierException {
+        String rootKey = row.getContent().getRootKey();
+        long startOffset = row.getContent().getStartOffset();
+        KeySet reached = new KeySet();
+        if (!rootKey.isEmpty()) {
+            // Mounts and a recovered quorum read the root without the row, so all that it lists stays.
+            TierContent content = tree.root(rootKey).getContent().toBuilder()
+                    .setRootKey(rootKey)
+                    .build();
+            startOffset = content.getStartOffset();
+            reached.add(rootKey);
+            List<TierExtent> extents = tree.extents(content);
+            extents.forEach(extent -> reached.add(extent.getKey()));
+            tree.forEachObject(extents, startOffset, object -> {
+                reached.add(object.getKey());
+                return true;
+            });
+        }
+        deleteOwn(row, key -> isReleased(key, row) && !reached.contains(key.toString()));
+        deleteAdopted(row, startOffset);
+    }
+
+    /** A later version may be an upload in flight. */
+    private static boolean isReleased(TierKey key, TierRecord row) {
+        return key.version() <= row.getVersion();
+    }
+
+    /** Deletes every object of a purged topic's partition, and returns whether there was any. */
+    public boolean purge(TierRecord row) throws TierException {
+        deleteAdopted(row, Long.MAX_VALUE);
+        return deleteOwn(row, key -> true);
+    }
+
+    private boolean deleteOwn(TierRecord row, Predicate<TierKey> isGarbage) throws TierException {
+        String prefix = TierKey.prefix(tierId, Tiers.key(row));
+        String owner = owner(prefix);
+        return (owner == null || owner.equals(tierId)) && delete(prefix, isGarbage);
+    }
+
+    /** The other cluster may hold later records than those that were adopted, so only adopted ones go. */
+    private void deleteAdopted(TierRecord row, long startOffset) throws TierException {
+        long endOffset = Math.min(startOffset, row.getAdoptedEndOffset());
+        for (String prefix : row.getAdoptedPrefixesList()) {
+            if (!row.getMounted() && tierId.equals(owner(prefix))) {
+                delete(prefix, key -> key.kind() == TierKey.Kind.DATA && key.endOffset() <= endOffset);
+            }
+        }
+    }
+
+    private boolean delete(String prefix, Predicate<TierKey> isGarbage) throws TierException {
+        boolean[] found = {false};
+        store.list(prefix, name -> {
+            TierKey key = TierKey.parse(name);
+            if (key != null && key.prefix().equals(prefix) && isGarbage.test(key)) {
+                found[0] = true;
+                store.delete(name);
+            }
+        });
+        return found[0];
+    }
+
+    private @Nullable String owner(String prefix) throws TierException {
+        try {
+            return new String(store.get(prefix + TierKey.OWNER), StandardCharsets.UTF_8).strip();
+        } catch (TierException failed) {
+            if (failed.kind() != TierException.Kind.MISSING) {
+                throw failed;
+            }
+            return null;
+        }
+    }
+}

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.tier.internal;
+
+import io.tidemark.engine.replication.EpochHistory;
+import io.tidemark.v1.TierContent;
+import io.tidemark.v1.TierExtent;
+import io.tidemark.v1.TierExtentKind;
+import io.tidemark.v1.TierIndex;
+import io.tidemark.v1.TierRecord;
+import io.tidemark.v1.TierRoot;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/** Writes the objects of one commit: data objects, then any pages that they fill, and the root last. One thread at a time. */
+public final class RootWriter {
+    /** The data objects in a page. A root is rewritten with every commit, so it lists no more than these itself. */
+    static final int PAGE_OBJECTS = 256;
+
+    private final TierStore store;
+    private final IndexCache cache;
+    private final TierTree tree;
+    private final String prefix;
+    private final TierRecord row;
+    private final LongSupplier random;
+    private final List<TierExtent> added = new ArrayList<>();
+
+    /** @param row the row that the commit will replace */
+    public RootWriter(TierStore store, IndexCache cache, String prefix, TierRecord row, LongSupplier random) {
+        this.store = store;
+        this.cache = cache;
+        this.tree = new TierTree(store, cache);
+        this.prefix = prefix;
+        this.row = row;
+        this.random = random;
+    }
+
+    /** Where the next data object begins. */
+    public long endOffset() {
+        return added.isEmpty()
+                ? row.getContent().getEndOffset()
+                : added.get(added.size() - 1).getEndOffset();
+    }
+
+    public int objectCount() {
+        return added.size();
+    }
+
+    /** A key that no earlier attempt has used. */
+    public String newKey(TierKey.Kind kind, long endOffset) {
+        return new TierKey(prefix, kind, row.getVersion() + 1, endOffset, random.getAsLong()).toString();
+    }
+
+    public void upload(ObjectWriter.Written object) throws TierException {
+        store.put(object.extent().getKey(), object.bytes());
+        added.add(object.extent());
+    }
+
+    /** Whether a new root would add objects, release some, or replace that of another cluster. */
+    public boolean hasChanges() throws TierException {
+        TierContent content = row.getContent();
+        return !added.isEmpty()
+                || (!content.getRootKey().isEmpty() && !content.getRootKey().startsWith(prefix))
+                || tree.sizeBytes(tree.extents(content), content.getStartOffset()) != content.getSizeBytes();
+    }
+
+    /**
+     * Writes the root, and returns the row's next content.
+     *
+     * @param description the root without content and extents
+     * @param localEpochs the leader epochs of the added objects
+     */
+    public TierContent finish(TierRoot description, List<EpochHistory.Start> localEpochs, long compactedEndOffset)
+            throws TierException {
+        TierContent old = row.getContent();
+        List<TierExtent> extents = new ArrayList<>();
+        addUncut(tree.extents(old), extents);
+        extents.addAll(added);
+        long sizeBytes = tree.sizeBytes(extents, old.getStartOffset());
+        int firstObject = (int) extents.stream().filter(TierTree::isPage).count();
+        for (; extents.size() - firstObject > PAGE_OBJECTS; firstObject++) {
+            List<TierExtent> objects = extents.subList(firstObject, firstObject + PAGE_OBJECTS);
+            TierExtent page = writePage(objects);
+            objects.clear();
+            extents.add(firstObject, page);
+        }
+        TierContent.Builder content = TierContent.newBuilder()
+                .setStartOffset(old.getStartOffset())
+                .setEndOffset(endOffset())
+                .setSizeBytes(sizeBytes)
+                .setMaxTimestampMs(TierFormat.summary(extents).getMaxTimestampMs())
+                .setNewestMs(
+                        extents.stream().mapToLong(TierFormat::newestMs).max().orElseThrow())
+                .setCompactedEndOffset(Math.max(old.getCompactedEndOffset(), compactedEndOffset));
+        TierEpochs.write(old, localEpochs, content);
+        TierRoot root = description.toBuilder()
+                .setContent(content)
+                .addAllExtents(extents)
+                .build();
+        String key = newKey(TierKey.Kind.ROOT, endOffset());
+        store.put(key, TierFormat.encode(root));
+        cache.put(key, root);
+        return content.setRootKey(key).build();
+    }
+
+    /** After a failback, the last page is listed by its objects again, and the last object with the size that is left. */
+    private void addUncut(List<TierExtent> from, List<TierExtent> to) throws TierException {
+        for (TierExtent extent : from) {
+            if (!TierTree.isCut(extent)) {
+                to.add(extent);
+            } else if (TierTree.isPage(extent)) {
+                addUncut(tree.children(extent, row.getContent().getStartOffset()), to);
+            } else {
+                to.add(extent.toBuilder()
+                        .setSizeBytes(tree.sizeBytes(List.of(extent), 0))
+                        .build());
+            }
+        }
+    }
+
+    private TierExtent writePage(List<TierExtent> objects) throws TierException {
+        byte[] bytes = TierIndex.newBuilder().addAllExtents(objects).build().toByteArray();
+        TierExtent.Builder page = TierFormat.summary(objects);
+        page.setKind(TierExtentKind.TIER_EXTENT_KIND_PAGE)
+                .setKey(newKey(TierKey.Kind.PAGE, page.getEndOffset()))
+                .setLength(bytes.length)
+                .setCrc(TierFormat.crc(bytes, 0, bytes.length));
+        store.put(page.getKey(), bytes);
+        return page.build();
+    }
+}

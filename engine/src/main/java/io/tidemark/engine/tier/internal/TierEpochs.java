@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.tier.internal;
+
+import io.tidemark.engine.replication.EpochHistory;
+import io.tidemark.engine.replication.internal.tier.TierBounds;
+import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.v1.TierContent;
+import io.tidemark.v1.TierRecord;
+import java.util.List;
+
+/** The leader epochs of tiered records. Two logs that have the same epoch at an offset are equal up to it. */
+public final class TierEpochs {
+    private TierEpochs() {}
+
+    /** A closed row has no records, and says nothing about the log start. */
+    public static TierBounds bounds(TierRecord row) {
+        TierContent content = row.getContent();
+        return row.getClosed()
+                ? new TierBounds(0, 0, Long.MAX_VALUE, new EpochHistory())
+                : new TierBounds(
+                        content.getStartOffset(), content.getEndOffset(), row.getLooseEndOffset(), of(content));
+    }
+
+    static EpochHistory of(TierContent content) {
+        EpochHistory history = new EpochHistory();
+        for (int i = 0; i < content.getEpochsCount(); i++) {
+            history.assign(content.getEpochs(i), content.getEpochOffsets(i));
+        }
+        return history;
+    }
+
+    /** Gives the next content the old epochs, and the local ones from the old end to its own. */
+    static void write(TierContent old, List<EpochHistory.Start> local, TierContent.Builder next) {
+        EpochHistory history = of(old);
+        for (EpochHistory.Start start : local) {
+            if (start.leaderEpoch() > history.latest().orElse(-1)) {
+                history.assign(start.leaderEpoch(), Math.max(start.startOffset(), old.getEndOffset()));
+            }
+        }
+        history.truncateFromEnd(next.getEndOffset());
+        history.truncateFromStart(next.getStartOffset());
+        List<EpochHistory.Start> starts = history.starts();
+        starts.stream()
+                .skip(Math.max(0, starts.size() - Tiers.EPOCHS_MAX))
+                .forEach(start -> next.addEpochs(start.leaderEpoch()).addEpochOffsets(start.startOffset()));
+    }
+
+    /** The end of the part of a root that a log continues. The log cannot contradict what lies below its local start. */
+    static long agreedEnd(TierContent root, EpochHistory local, long localStartOffset, long logEndOffset) {
+        EpochHistory uploaded = of(root);
+        long endOffset = Math.min(root.getEndOffset(), logEndOffset);
+        while (endOffset > localStartOffset) {
+            long last = endOffset - 1;
+            if (uploaded.leaderEpochAt(last) >= 0 && uploaded.leaderEpochAt(last) == local.leaderEpochAt(last)) {
+                break;
+            }
+            endOffset = Math.max(localStartOffset, Math.max(epochStart(uploaded, last), epochStart(local, last)));
+        }
+        return endOffset;
+    }
+
+    private static long epochStart(EpochHistory history, long offset) {
+        return history.starts().stream()
+                .mapToLong(EpochHistory.Start::startOffset)
+                .filter(start -> start <= offset)
+                .max()
+                .orElse(0);
+    }
+}
