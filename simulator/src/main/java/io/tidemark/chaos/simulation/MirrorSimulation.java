@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Two simulated clusters in lockstep, each with its own faults, and a faulty link over which the second mirrors the first. */
@@ -82,23 +83,28 @@ final class MirrorSimulation {
     /** Runs seeds until their number or a time limit other than 0 is reached, and returns whether all passed. */
     static boolean campaign(
             long first, long seeds, long limitMs, boolean swarm, boolean transactions, Consumer<String> out) {
+        return campaign(first, seeds, limitMs, "mirror", seed -> run(seed, swarm, transactions), out);
+    }
+
+    /** The same for any kind of run. It reports the coverage counters that begin with the subject. */
+    static boolean campaign(long first, long seeds, long limitMs, String subject, LongFunction<Simulation.Outcome> runs, Consumer<String> out) {
         long startNs = System.nanoTime();
         SortedMap<String, Long> reached = new TreeMap<>();
         long failures = 0;
         long done = 0;
         for (; done < seeds && (limitMs == 0 || (System.nanoTime() - startNs) / 1_000_000 < limitMs); done++) {
-            Simulation.Outcome outcome = run(first + done, swarm, transactions);
+            Simulation.Outcome outcome = runs.apply(first + done);
             outcome.coverage().keySet().stream()
-                    .filter(what -> what.startsWith("mirror"))
+                    .filter(what -> what.startsWith(subject))
                     .forEach(what -> reached.merge(what, 1L, Long::sum));
             if (outcome.violation() != null) {
                 failures++;
                 out.accept("seed " + outcome.seed() + ": " + outcome.violation());
             }
         }
-        reached.forEach((what, runs) -> out.accept(what + ": " + runs + " runs"));
+        reached.forEach((what, count) -> out.accept(what + ": " + count + " runs"));
         out.accept(done + " seeds, " + failures + " failed");
-        // A campaign in which nothing was mirrored has shown nothing.
+        // A campaign that never reached its subject has shown nothing.
         return failures == 0 && !reached.isEmpty();
     }
 

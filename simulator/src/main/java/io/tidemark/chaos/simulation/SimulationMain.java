@@ -12,18 +12,19 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Runs many seeds, {@code [--first N] [--seeds N] [--minutes N] [--threads N] [--swarm]}, or one with a trace, {@code --seed N
  * [--swarm] [--shrink]}, or a kept plan, {@code --replay FILE}. Prints steps per second, what was reached and what was
  * broken; ends with 1 when an invariant was. With {@code --shrink} it prints the smallest plan that still breaks it.
  * Without {@code --first} a campaign starts at a random seed. {@code --mirror} simulates two clusters and a link,
- * and {@code --transactions} coordinators and transactional clients.
+ * and {@code --transactions} coordinators and transactional clients. With {@code --tier} the topics are tiered.
  */
 public final class SimulationMain {
     private static final int SHRINK_RUNS = 400;
     private static final List<String> NAMES = List.of(
-            "seeds", "minutes", "first", "swarm", "seed", "shrink", "replay", "mirror", "threads", "transactions");
+            "seeds", "minutes", "first", "swarm", "seed", "shrink", "replay", "mirror", "threads", "transactions", "tier");
 
     private SimulationMain() {}
 
@@ -37,9 +38,10 @@ public final class SimulationMain {
             System.exit(one(Replay.parse(Files.readAllLines(Path.of(file))), options.containsKey("shrink")));
         }
         boolean mirror = options.containsKey("mirror");
-        if (mirror && options.containsKey("seed")) {
-            Simulation.Outcome outcome =
-                    MirrorSimulation.run(Long.parseLong(options.get("seed")), swarm, transactions, true);
+        boolean tier = options.containsKey("tier");
+        if ((mirror || tier) && options.containsKey("seed")) {
+            long seed = Long.parseLong(options.get("seed"));
+            Simulation.Outcome outcome = tier ? TierSimulation.run(seed, swarm, transactions, true) : MirrorSimulation.run(seed, swarm, transactions, true);
             print(outcome);
             System.exit(outcome.violation() == null ? 0 : 1);
         }
@@ -53,6 +55,9 @@ public final class SimulationMain {
         System.out.println("first seed " + first + "; repeat with --first " + first);
         long minutes = Long.parseLong(options.getOrDefault("minutes", "0"));
         long seeds = Long.parseLong(options.getOrDefault("seeds", minutes > 0 ? "1000000000" : "100"));
+        if (tier) {
+            System.exit(TierSimulation.campaign(first, seeds, minutes * 60_000, swarm, transactions, System.out::println) ? 0 : 1);
+        }
         if (mirror) {
             System.exit(
                     MirrorSimulation.campaign(first, seeds, minutes * 60_000, swarm, transactions, System.out::println)
@@ -107,9 +112,13 @@ public final class SimulationMain {
                 System.exit(2);
             }
         }
+        if (options.containsKey("tier") && Stream.of("mirror", "replay", "shrink").anyMatch(options::containsKey)) {
+            System.err.println("--tier cannot be combined with --mirror, --replay or --shrink");
+            System.exit(2);
+        }
         String threads = options.get("threads");
-        if (threads != null && (!threads.matches("[1-9][0-9]{0,2}") || options.containsKey("mirror"))) {
-            System.err.println("--threads takes a number from 1 to 999, and cannot be combined with --mirror");
+        if (threads != null && (!threads.matches("[1-9][0-9]{0,2}") || options.containsKey("mirror") || options.containsKey("tier"))) {
+            System.err.println("--threads takes a number from 1 to 999, and cannot be combined with --mirror or --tier");
             System.exit(2);
         }
         return options;

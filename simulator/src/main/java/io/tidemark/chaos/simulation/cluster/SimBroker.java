@@ -24,6 +24,8 @@ import io.tidemark.engine.runtime.StopReport;
 import io.tidemark.engine.runtime.TopicDefaults;
 import io.tidemark.engine.runtime.TopicSettings;
 import io.tidemark.engine.runtime.VolumeStamp;
+import io.tidemark.engine.runtime.internal.tier.TierService;
+import io.tidemark.engine.runtime.internal.tier.TierSetup;
 import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.command.ClusterCommand.RegisterBroker;
 import io.tidemark.metadata.command.RequestStop;
@@ -111,6 +113,23 @@ public final class SimBroker extends SimProcess {
                 threads);
         requests = SimRequests.of(engine.directory(), metadata, topics, METRICS, machine.clock());
         coordinators = config.transactions() ? new SimCoordinators(this, stage.network(), engine.directory()) : null;
+    }
+
+    /** Connects the broker to an object store, as its extension would. */
+    public void attachTier(SimStore store, TierSetup.Sizes sizes, long deleteDelayMs) {
+        Prng keys = new Prng(identity.incarnationId().getLeastSignificantBits());
+        TierSetup setup = new TierSetup(
+                new SimPool(this, store::latencyMicros),
+                new SimPool(this, store::latencyMicros),
+                new SimThread(this, store::latencyMicros),
+                keys::nextLong,
+                sizes,
+                deleteDelayMs);
+        tier().attach(store.reachedBy(this), setup);
+    }
+
+    public TierService tier() {
+        return engine.directory().part(TierService.class);
     }
 
     /** Recovers the logs once the image is known, then begins the broker's incarnation. */

@@ -83,6 +83,16 @@ public final class SimQuorum {
         return images.get((int) index);
     }
 
+    /** Puts the tables back to an earlier index, as a quorum that is recovered from a lagging voter has them. */
+    public void rewindTables(long toIndex) {
+        ClusterImage before = image();
+        ClusterDelta delta = ClusterDelta.empty(before.index(), images.size())
+                .withTables(before.tables().diff(imageAt(toIndex).tables()));
+        images.add(ClusterImages.apply(before, delta));
+        deltas.add(delta);
+        voters.forEach(voter -> voter.applied(image()));
+    }
+
     ClusterDelta deltaTo(long index) {
         return deltas.get((int) index);
     }

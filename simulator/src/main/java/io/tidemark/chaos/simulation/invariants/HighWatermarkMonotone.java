@@ -4,6 +4,7 @@ package io.tidemark.chaos.simulation.invariants;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.PartitionTruncation;
 import java.util.HashMap;
 import java.util.Map;
@@ -35,8 +36,8 @@ final class HighWatermarkMonotone implements Invariant {
         if (before == null || lastEpoch == null || before.role() == ReplicaState.Role.OFFLINE) {
             return null;
         }
-        boolean fell = now.highWatermark() < before.highWatermark() || now.logStartOffset() < before.logStartOffset();
-        if (fell && mayHaveMissedTombstones(step, before)) {
+        boolean fell = now.highWatermark() < before.highWatermark() || (now.logStartOffset() < before.logStartOffset() && !hasLearnedOfTier(step, before));
+ if (fell && mayHaveMissedTombstones(step, before)) {
             step.stage().world().reached("follower copies again after missed tombstones");
             return null;
         }
@@ -57,6 +58,13 @@ final class HighWatermarkMonotone implements Invariant {
         return wasReset
                 || now.highWatermark() >= kept
                 || step.truth().originals().compactedEndOffset() > kept;
+    }
+
+    /** A follower's log can be reset before its image shows the tier below it. {@link TierModel} checks the start itself. */
+    private static boolean hasLearnedOfTier(ReplicaStep step, ReplicaState before) {
+        return before.role() != ReplicaState.Role.LEADER
+                && step.stage().quorum().image().rows(Tiers.TABLE).containsKey(step.key())
+                && before.logStartOffset() <= step.log().logStartOffset();
     }
 
     private static boolean wasFailedBack(ReplicaStep step, int lastEpoch) {

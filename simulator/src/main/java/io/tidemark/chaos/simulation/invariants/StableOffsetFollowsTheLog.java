@@ -2,6 +2,7 @@
 package io.tidemark.chaos.simulation.invariants;
 
 import io.tidemark.engine.replication.ReplicaState;
+import io.tidemark.engine.replication.internal.tier.TierInputs;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +23,7 @@ record StableOffsetFollowsTheLog(TransactionModel model) implements Invariant {
             return null;
         }
         long stable = step.host().replica().transactions().lastStableOffset();
-        long expected = Math.max(now.logStartOffset(), partition.stableOffsetAt(now.highWatermark()));
+        long expected = Math.max(TierInputs.of(step.host().replica()).localStartOffset(), partition.stableOffsetAt(now.highWatermark()));
         // A copy of a compacted log has the outcome of a transaction before it has the marker.
         boolean isExact = now.highWatermark() == now.logEndOffset()
                 && expected >= step.truth().originals().compactedEndOffset();

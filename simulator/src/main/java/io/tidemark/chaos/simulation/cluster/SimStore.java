@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.chaos.simulation.cluster;
+
+import io.tidemark.engine.tier.internal.TierException;
+import io.tidemark.engine.tier.internal.TierStore;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** The object store of a run. It outlives every process. */
+public final class SimStore implements TierStore {
+    private final NavigableMap<String, byte[]> objects = new TreeMap<>();
+    private final Prng prng;
+    private double failureChance;
+    private long latencyMicros = 20_000;
+    private long deletions;
+    private Consumer<String> afterPut = key -> {};
+
+    public SimStore(Prng prng) {
+        this.prng = prng;
+    }
+
+    /** How often a broker's call fails; 1 is an outage. A write that fails may still take effect, except in an outage. */
+    public void setFailureChance(double chance) {
+        failureChance = chance;
+    }
+
+    /** How long a step of an upload, or the load of a block, takes at most. It takes at least half as long. */
+    public void setLatencyMs(long ms) {
+        latencyMicros = ms * 1000;
+    }
+
+    long latencyMicros() {
+        return prng.between(latencyMicros / 2, latencyMicros);
+    }
+
+    /** Runs after each write of a broker has taken effect. */
+    public void afterPut(Consumer<String> action) {
+        afterPut = action;
+    }
+
+    public SortedSet<String> keys() {
+        return Collections.unmodifiableSortedSet(objects.navigableKeySet());
+    }
+
+    public long deletions() {
+        return deletions;
+    }
+
+    @Override
+    public void put(String key, byte[] content) {
+        objects.put(key, content);
+    }
+
+    @Override
+    public byte[] get(String key) throws TierException {
+        byte[] content = objects.get(key);
+        if (content == null) {
+            throw TierException.missing(key);
+        }
+        return content;
+    }
+
+    @Override
+    public byte[] get(String key, long position, int length) throws TierException {
+        return Arrays.copyOfRange(get(key), (int) position, (int) position + length);
+    }
+
+    @Override
+    public void list(String prefix, KeyVisitor visitor) throws TierException {
+        for (String key : List.copyOf(objects.subMap(prefix, prefix + Character.MAX_VALUE).keySet())) {
+            visitor.accept(key);
+        }
+    }
+
+    @Override
+    public void delete(String key) {
+        deletions += objects.remove(key) == null ? 0 : 1;
+    }
+
+    /** The store as a broker reaches it, with its failures. */
+    TierStore reachedBy(SimProcess broker) {
+        return new Remote(broker);
+    }
+
+    private final class Remote implements TierStore {
+        private final SimProcess broker;
+
+        Remote(SimProcess broker) {
+            this.broker = broker;
+        }
+
+        private SimStore reach() throws TierException {
+            if (!broker.isAlive() || (failureChance > 0 && prng.chance(failureChance))) {
+                broker.world().reached("tier store fails");
+                throw TierException.unavailable("a simulated failure", null);
+            }
+            return SimStore.this;
+        }
+
+        @Override
+        public void put(String key, byte[] content) throws TierException {
+            reach().put(key, content);
+            afterPut.accept(key);
+            SimStore unused = reach();
+        }
+
+        @Override
+        public byte[] get(String key) throws TierException {
+            return reach().get(key);
+        }
+
+        @Override
+        public byte[] get(String key, long position, int length) throws TierException {
+            return reach().get(key, position, length);
+        }
+
+        @Override
+        public void list(String prefix, KeyVisitor visitor) throws TierException {
+            reach().list(prefix, visitor);
+        }
+
+        @Override
+        public void delete(String key) throws TierException {
+            reach().delete(key);
+        }
+    }
+}
