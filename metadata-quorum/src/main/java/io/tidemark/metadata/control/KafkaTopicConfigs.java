@@ -164,6 +164,7 @@ public final class KafkaTopicConfigs {
         return key != null
                 && (value.equals(key.defaultText())
                         || name.equals("compression.type")
+                        || (TierConfigs.NAMES.contains(name) && !name.equals(Tiers.ENABLE))
                         || KafkaConfigKeys.reasonForNoEffect(name) != null);
     }
 }

@@ -61,6 +61,7 @@ final class Samples {
         commands.put("begin-shutdown", new ClusterCommand.BeginShutdown(LIFE));
         commands.put("request-stop", new RequestStop(3, 41, 5, List.of(1, 3, 4), 25_000));
         BalancerSamples.addTo(commands);
+        TierSamples.addTo(commands);
         commands.put(
                 "create-topic",
                 new ClusterCommand.CreateTopic(

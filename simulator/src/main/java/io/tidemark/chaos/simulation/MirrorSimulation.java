@@ -87,7 +87,13 @@ final class MirrorSimulation {
     }
 
     /** The same for any kind of run. It reports the coverage counters that begin with the subject. */
-    static boolean campaign(long first, long seeds, long limitMs, String subject, LongFunction<Simulation.Outcome> runs, Consumer<String> out) {
+    static boolean campaign(
+            long first,
+            long seeds,
+            long limitMs,
+            String subject,
+            LongFunction<Simulation.Outcome> runs,
+            Consumer<String> out) {
         long startNs = System.nanoTime();
         SortedMap<String, Long> reached = new TreeMap<>();
         long failures = 0;

@@ -73,7 +73,8 @@ final class SimTier {
     private void step() {
         stage.world().after(STEP_MICROS, null, World.TICK, () -> {
             if (Tiers.id(stage.quorum().image()).isEmpty()) {
-                submit(new TierCommands.Identify(TierIdentity.newBuilder().setTierId("simulated").build()));
+                submit(new TierCommands.Identify(
+                        TierIdentity.newBuilder().setTierId("simulated").build()));
             }
             for (Machine machine : stage.machines()) {
                 SimBroker broker = machine.broker();

@@ -24,7 +24,17 @@ import java.util.stream.Stream;
 public final class SimulationMain {
     private static final int SHRINK_RUNS = 400;
     private static final List<String> NAMES = List.of(
-            "seeds", "minutes", "first", "swarm", "seed", "shrink", "replay", "mirror", "threads", "transactions", "tier");
+            "seeds",
+            "minutes",
+            "first",
+            "swarm",
+            "seed",
+            "shrink",
+            "replay",
+            "mirror",
+            "threads",
+            "transactions",
+            "tier");
 
     private SimulationMain() {}
 
@@ -41,7 +51,9 @@ public final class SimulationMain {
         boolean tier = options.containsKey("tier");
         if ((mirror || tier) && options.containsKey("seed")) {
             long seed = Long.parseLong(options.get("seed"));
-            Simulation.Outcome outcome = tier ? TierSimulation.run(seed, swarm, transactions, true) : MirrorSimulation.run(seed, swarm, transactions, true);
+            Simulation.Outcome outcome = tier
+                    ? TierSimulation.run(seed, swarm, transactions, true)
+                    : MirrorSimulation.run(seed, swarm, transactions, true);
             print(outcome);
             System.exit(outcome.violation() == null ? 0 : 1);
         }
@@ -56,7 +68,10 @@ public final class SimulationMain {
         long minutes = Long.parseLong(options.getOrDefault("minutes", "0"));
         long seeds = Long.parseLong(options.getOrDefault("seeds", minutes > 0 ? "1000000000" : "100"));
         if (tier) {
-            System.exit(TierSimulation.campaign(first, seeds, minutes * 60_000, swarm, transactions, System.out::println) ? 0 : 1);
+            System.exit(
+                    TierSimulation.campaign(first, seeds, minutes * 60_000, swarm, transactions, System.out::println)
+                            ? 0
+                            : 1);
         }
         if (mirror) {
             System.exit(
@@ -112,13 +127,18 @@ public final class SimulationMain {
                 System.exit(2);
             }
         }
-        if (options.containsKey("tier") && Stream.of("mirror", "replay", "shrink").anyMatch(options::containsKey)) {
+        if (options.containsKey("tier")
+                && Stream.of("mirror", "replay", "shrink").anyMatch(options::containsKey)) {
             System.err.println("--tier cannot be combined with --mirror, --replay or --shrink");
             System.exit(2);
         }
         String threads = options.get("threads");
-        if (threads != null && (!threads.matches("[1-9][0-9]{0,2}") || options.containsKey("mirror") || options.containsKey("tier"))) {
-            System.err.println("--threads takes a number from 1 to 999, and cannot be combined with --mirror or --tier");
+        if (threads != null
+                && (!threads.matches("[1-9][0-9]{0,2}")
+                        || options.containsKey("mirror")
+                        || options.containsKey("tier"))) {
+            System.err.println(
+                    "--threads takes a number from 1 to 999, and cannot be combined with --mirror or --tier");
             System.exit(2);
         }
         return options;

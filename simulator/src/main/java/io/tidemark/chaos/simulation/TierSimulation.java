@@ -122,7 +122,9 @@ final class TierSimulation {
             long offset = prng.between(content.getStartOffset(), content.getEndOffset() - 1);
             FetchRequest.Builder request = SimTier.rawRead(key, offset, prng.below(3) * 100);
             request.getPartitionsBuilder(0)
-                    .setCurrentLeaderEpoch(Objects.requireNonNull(stage.quorum().image().partition(key)).leaderEpoch());
+                    .setCurrentLeaderEpoch(
+                            Objects.requireNonNull(stage.quorum().image().partition(key))
+                                    .leaderEpoch());
             var unused = SimTier.fetch(leader, request.build())
                     .thenAccept(response -> judge(row, offset, response.getPartitions(0)));
         }
@@ -146,7 +148,9 @@ final class TierSimulation {
         for (ByteBuffer batch : SimTier.batchesOf(read)) {
             if (RecordBatch.baseOffset(batch) > next
                     || RecordBatch.endOffset(batch) <= next
-                    || (isKept && RecordBatch.endOffset(batch) <= row.getContent().getEndOffset() && !tier.model.agrees(key, batch))) {
+                    || (isKept
+                            && RecordBatch.endOffset(batch) <= row.getContent().getEndOffset()
+                            && !tier.model.agrees(key, batch))) {
                 world.violated("a reader gets the uploaded records", key + " at " + next);
             }
             next = RecordBatch.endOffset(batch);
@@ -181,7 +185,8 @@ final class TierSimulation {
                 world.reached("tiered partition read to its end");
                 return;
             }
-            CompletableFuture<FetchResponse> response = SimTier.fetch(leader, SimTier.rawRead(key, offset, 500).build());
+            CompletableFuture<FetchResponse> response =
+                    SimTier.fetch(leader, SimTier.rawRead(key, offset, 500).build());
             while (!response.isDone() && world.violation() == null) {
                 world.runUntil(world.nowMicros() + 5_000);
                 if (world.nowMs() > limitMs) {

@@ -39,7 +39,10 @@ class TierReadsTest {
 
         FetchedPartition read = orders.fetch(3, 0);
 
-        assertThat(SimTier.batchesOf(read)).first().extracting(RecordBatch::baseOffset).isEqualTo(2L);
+        assertThat(SimTier.batchesOf(read))
+                .first()
+                .extracting(RecordBatch::baseOffset)
+                .isEqualTo(2L);
         assertThat(read.getLogStartOffset()).isZero();
         assertThat(read.getHighWatermark()).isEqualTo(20);
     }
@@ -71,7 +74,9 @@ class TierReadsTest {
             long startMs = cluster.stage.world().nowMs();
             FetchResponse response = cluster.await(SimTier.fetch(cold.leader(), both));
 
-            assertThat(cluster.stage.world().nowMs() - startMs).as("simulated ms").isLessThan(100);
+            assertThat(cluster.stage.world().nowMs() - startMs)
+                    .as("simulated ms")
+                    .isLessThan(100);
             assertThat(response.getPartitions(1).getBatches()).isNotEmpty();
             for (ByteBuffer batch : SimTier.batchesOf(response.getPartitions(0))) {
                 coldOffset = RecordBatch.endOffset(batch);
@@ -87,12 +92,16 @@ class TierReadsTest {
 
         List<CompletableFuture<FetchResponse>> reading = new ArrayList<>();
         for (int reader = 0; reader < 200; reader++) {
-            FetchRequest request = SimTier.rawRead(orders.key, 2L * reader, 30_000).build();
+            FetchRequest request =
+                    SimTier.rawRead(orders.key, 2L * reader, 30_000).build();
             if (reader % 2 == 0) {
                 reading.add(SimTier.fetch(orders.leader(), request));
             } else {
                 // It never closes its response.
-                var unused = orders.leader().requests().fetch().fetch(SimRequests.from(reader), request, SimTier.into(new CompletableFuture<>()));
+                var unused = orders.leader()
+                        .requests()
+                        .fetch()
+                        .fetch(SimRequests.from(reader), request, SimTier.into(new CompletableFuture<>()));
             }
         }
 
@@ -100,7 +109,9 @@ class TierReadsTest {
             assertThat(service.readBytes()).isLessThanOrEqualTo(SimTier.SIZES.readBytes());
             return reading.stream().allMatch(CompletableFuture::isDone);
         });
-        assertThat(reading).allMatch(response -> !response.join().getPartitions(0).getBatches().isEmpty());
+        assertThat(reading)
+                .allMatch(response ->
+                        !response.join().getPartitions(0).getBatches().isEmpty());
     }
 
     @Test
@@ -108,15 +119,19 @@ class TierReadsTest {
         Partition orders = cluster.tiered("orders", EAGER);
         orders.tierUntil(20);
         cluster.store.setLatencyMs(3_600_000);
-        List<CompletableFuture<List<ListedOffset>>> lookUps =
-                Stream.generate(() -> orders.startLookUp(Spec.TIMESTAMP, 0)).limit(50).toList();
+        List<CompletableFuture<List<ListedOffset>>> lookUps = Stream.generate(
+                        () -> orders.startLookUp(Spec.TIMESTAMP, 0))
+                .limit(50)
+                .toList();
 
         orders.writeUntil(40);
 
         assertThat(lookUps).noneMatch(CompletableFuture::isDone);
-        assertThat(orders.lookUp(Spec.TIMESTAMP, cluster.wallMs() + 1).getError()).isEqualTo(ERROR_CODE_UNSPECIFIED);
+        assertThat(orders.lookUp(Spec.TIMESTAMP, cluster.wallMs() + 1).getError())
+                .isEqualTo(ERROR_CODE_UNSPECIFIED);
         assertThat(orders.fetch(0, 30_000).getError()).isEqualTo(ERROR_CODE_OFFSET_NOT_AVAILABLE);
-        assertThat(lookUps).allMatch(found -> cluster.await(found).get(0).getError() == ERROR_CODE_OFFSET_NOT_AVAILABLE);
+        assertThat(lookUps)
+                .allMatch(found -> cluster.await(found).get(0).getError() == ERROR_CODE_OFFSET_NOT_AVAILABLE);
     }
 
     @Test
@@ -168,8 +183,8 @@ class TierReadsTest {
         orders.failOver(100);
         SimBroker leader = orders.leader();
         leader.machine().disk().setSlow(true);
-        List<CompletableFuture<FetchResponse>> queued = Stream.generate(
-                        () -> SimTier.fetch(leader, SimTier.rawRead(orders.key, 0, 30_000).build()))
+        List<CompletableFuture<FetchResponse>> queued = Stream.generate(() -> SimTier.fetch(
+                        leader, SimTier.rawRead(orders.key, 0, 30_000).build()))
                 .limit(12)
                 .toList();
 
@@ -177,7 +192,9 @@ class TierReadsTest {
         cluster.await("the local trim", () -> orders.disk(0).logStartOffset() > 0);
 
         assertThat(queued).anyMatch(response -> !response.isDone());
-        assertThat(queued).allMatch(response -> !cluster.await(response).getPartitions(0).getBatches().isEmpty());
+        assertThat(queued)
+                .allMatch(response ->
+                        !cluster.await(response).getPartitions(0).getBatches().isEmpty());
     }
 
     @Test
@@ -186,7 +203,8 @@ class TierReadsTest {
         Partition twin = cluster.create("twin");
         Prng prng = new Prng(1);
         for (int i = 0; i < 60; i++) {
-            ByteBuffer batch = TieredCluster.batch(-1, 0, i == 3 ? 5_000 : prng.below(200 + 10 * i), prng.below(200 + 10 * i));
+            ByteBuffer batch =
+                    TieredCluster.batch(-1, 0, i == 3 ? 5_000 : prng.below(200 + 10 * i), prng.below(200 + 10 * i));
             tiered.write(batch);
             twin.write(batch);
             if (i == 25) {

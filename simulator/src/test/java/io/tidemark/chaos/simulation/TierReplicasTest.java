@@ -47,7 +47,8 @@ class TierReplicasTest {
         cluster.await("the stale replica leads", () -> orders.metadata().leader() == 2);
         orders.awaitLeader();
 
-        assertThat(orders.write(TieredCluster.batch(-1, 0, cluster.wallMs())).getBaseOffset()).isEqualTo(60);
+        assertThat(orders.write(TieredCluster.batch(-1, 0, cluster.wallMs())).getBaseOffset())
+                .isEqualTo(60);
         assertThat(orders.read(0, 61)).startsWith(before.toArray(ByteBuffer[]::new));
         cluster.await("the others rejoin", () -> orders.metadata().isr().size() == 3);
     }
@@ -146,10 +147,13 @@ class TierReplicasTest {
 
         orders.awaitTiered(10);
 
-        assertThat(leader.startedMs()).as("the restart").satisfiesAnyOf(
-                ms -> assertThat(ms).isGreaterThan(3_000), ms -> assertThat(leader.broker()).isNull());
+        assertThat(leader.startedMs())
+                .as("the restart")
+                .satisfiesAnyOf(ms -> assertThat(ms).isGreaterThan(3_000), ms -> assertThat(leader.broker())
+                        .isNull());
         assertThat(orders.read(0, 10)).hasSize(5);
-        cluster.await("the leftovers are deleted", () -> cluster.tier.model.garbage().isEmpty());
+        cluster.await(
+                "the leftovers are deleted", () -> cluster.tier.model.garbage().isEmpty());
     }
 
     @Test
@@ -179,13 +183,17 @@ class TierReplicasTest {
         long staleIndex = knownEndOffset == 0 ? beforeTheRow : cluster.image().index();
         orders.tierUntil(40);
         orders.tierUntil(60);
-        cluster.await("the old roots are deleted", () -> cluster.tier.model.garbage().isEmpty());
+        cluster.await(
+                "the old roots are deleted", () -> cluster.tier.model.garbage().isEmpty());
         List<ByteBuffer> before = orders.read(0, 60);
         cluster.tier.stopChecking();
 
         List.of(0, 1, 2).forEach(id -> cluster.stage.machines().get(id).crash(false, 2_000));
         cluster.stage.quorum().rewindTables(staleIndex);
-        cluster.await("the root is found", () -> orders.content().getEndOffset() == 60 && !orders.content().getRootKey().isEmpty());
+        cluster.await(
+                "the root is found",
+                () -> orders.content().getEndOffset() == 60
+                        && !orders.content().getRootKey().isEmpty());
         orders.awaitLeader();
         orders.tierUntil(70);
         cluster.pass(3 * SimTier.DELETE_DELAY_MS);
@@ -200,7 +208,8 @@ class TierReplicasTest {
         orders.tierUntil(60);
         List<ByteBuffer> before = orders.read(0, 60);
         TopicAlteration.Builder change = TopicAlteration.newBuilder().setTopicId(Uuids.toBytes(orders.key.topicId()));
-        cluster.submit(new TopicStateCommands.Alter(List.of(change.setState(TopicState.TOPIC_STATE_READ_ONLY).build())));
+        cluster.submit(new TopicStateCommands.Alter(
+                List.of(change.setState(TopicState.TOPIC_STATE_READ_ONLY).build())));
 
         ChangeMirror.Builder failback = ChangeMirror.newBuilder()
                 .setName("dr")
@@ -209,31 +218,40 @@ class TierReplicasTest {
                         .addForkOffsets(22)
                         .addTruncateInEpochs(orders.metadata().leaderEpoch()));
         failback.getLinkBuilder().getSpecBuilder().setName("dr");
-        assertThat(cluster.submit(new TopicStateCommands.ChangeLink(failback.build())).message()).isEmpty();
+        assertThat(cluster.submit(new TopicStateCommands.ChangeLink(failback.build()))
+                        .message())
+                .isEmpty();
 
         assertThat(orders.content().getEndOffset()).isEqualTo(22);
         orders.awaitLeader();
         ByteBuffer replacement = TieredCluster.batch(-1, 0, 1, 2, 3, 4, 5, 6);
         RecordBatch.setBaseOffset(replacement, 22);
         CompletableFuture<ImportResponse> imported = new CompletableFuture<>();
-        orders.leader().requests().imports().importBatches(
-                RequestContext.LOCAL,
-                ImportRequest.newBuilder()
-                        .setTopicId(change.getTopicId())
-                        .setOwner("copier")
-                        .setExpectedEndOffset(22)
-                        .setLogStartOffset(4)
-                        .setBatches(ByteString.copyFrom(replacement))
-                        .build(),
-                imported::complete);
+        orders.leader()
+                .requests()
+                .imports()
+                .importBatches(
+                        RequestContext.LOCAL,
+                        ImportRequest.newBuilder()
+                                .setTopicId(change.getTopicId())
+                                .setOwner("copier")
+                                .setExpectedEndOffset(22)
+                                .setLogStartOffset(4)
+                                .setBatches(ByteString.copyFrom(replacement))
+                                .build(),
+                        imported::complete);
         assertThat(cluster.await(imported).getError()).isEqualTo(ERROR_CODE_UNSPECIFIED);
         assertThat(orders.content().getStartOffset()).isEqualTo(4);
         orders.awaitTiered(28);
 
         List<ByteBuffer> after = orders.read(4, 28);
         assertThat(after.subList(0, 9)).isEqualTo(before.subList(2, 11));
-        assertThat(after.subList(9, after.size())).extracting(RecordBatch::maxTimestampMs).containsExactly(6L);
+        assertThat(after.subList(9, after.size()))
+                .extracting(RecordBatch::maxTimestampMs)
+                .containsExactly(6L);
         assertThat(orders.lookUp(Spec.EPOCH_END, 0).getOffset()).isEqualTo(22);
-        cluster.await("the voided objects are deleted", () -> cluster.tier.model.garbage().isEmpty());
+        cluster.await(
+                "the voided objects are deleted",
+                () -> cluster.tier.model.garbage().isEmpty());
     }
 }

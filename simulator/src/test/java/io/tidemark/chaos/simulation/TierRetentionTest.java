@@ -32,7 +32,9 @@ class TierRetentionTest {
         orders.tierUntil(240);
         cluster.await("the tier is within its limit", () -> orders.content().getSizeBytes() < 14_000);
 
-        assertThat(orders.read(orders.earliest(), 240).stream().mapToInt(ByteBuffer::remaining).sum())
+        assertThat(orders.read(orders.earliest(), 240).stream()
+                        .mapToInt(ByteBuffer::remaining)
+                        .sum())
                 .isBetween(12_000, 14_000);
     }
 
@@ -48,7 +50,8 @@ class TierRetentionTest {
         assertThat(orders.earliest()).isZero();
         assertThat(orders.status().getError()).contains("unavailable");
 
-        cluster.await("the disks are free", () -> Stream.of(0, 1, 2).allMatch(id -> orders.disk(id).logStartOffset() == 80));
+        cluster.await("the disks are free", () -> Stream.of(0, 1, 2)
+                .allMatch(id -> orders.disk(id).logStartOffset() == 80));
         assertThat(orders.earliest()).isEqualTo(80);
     }
 
@@ -59,17 +62,20 @@ class TierRetentionTest {
         cluster.store.setLatencyMs(4_000);
         orders.writeUntil(80);
         cluster.pass(1_000);
-        CompletableFuture<FetchResponse> overtaken =
-                SimTier.fetch(orders.leader(), SimTier.rawRead(orders.key, 2, 30_000).build());
+        CompletableFuture<FetchResponse> overtaken = SimTier.fetch(
+                orders.leader(), SimTier.rawRead(orders.key, 2, 30_000).build());
         cluster.pass(100);
 
         orders.deleteBefore(80);
 
-        assertThat(cluster.await(overtaken).getPartitions(0).getError()).isEqualTo(ErrorCode.ERROR_CODE_OFFSET_OUT_OF_RANGE);
+        assertThat(cluster.await(overtaken).getPartitions(0).getError())
+                .isEqualTo(ErrorCode.ERROR_CODE_OFFSET_OUT_OF_RANGE);
         cluster.store.setLatencyMs(20);
         orders.tierUntil(100);
         assertThat(orders.read(80, 100)).hasSize(10);
-        cluster.await("the trimmed objects are deleted", () -> cluster.tier.model.garbage().isEmpty());
+        cluster.await(
+                "the trimmed objects are deleted",
+                () -> cluster.tier.model.garbage().isEmpty());
     }
 
     @Test
@@ -95,7 +101,9 @@ class TierRetentionTest {
         Partition orders = cluster.tiered("orders", EAGER);
         orders.tierUntil(30);
 
-        cluster.await("the old row is forgotten", () -> !cluster.image().rows(Tiers.TABLE).containsKey(old.key));
+        cluster.await(
+                "the old row is forgotten",
+                () -> !cluster.image().rows(Tiers.TABLE).containsKey(old.key));
         assertThat(old.objects()).isEmpty();
         assertThat(orders.read(0, 30)).hasSize(15);
     }

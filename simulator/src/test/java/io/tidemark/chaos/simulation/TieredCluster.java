@@ -65,13 +65,32 @@ final class TieredCluster {
         stage = Simulation.empty(
                 1,
                 new SimulationConfig(
-                        4, 1, 1, 1, false, false, 1_000, 800, SEGMENT_BYTES, -1, -1, 3_600_000, 0, 512, false, false,
+                        4,
+                        1,
+                        1,
+                        1,
+                        false,
+                        false,
+                        1_000,
+                        800,
+                        SEGMENT_BYTES,
+                        -1,
+                        -1,
+                        3_600_000,
+                        0,
+                        512,
+                        false,
+                        false,
                         false),
                 new FaultPlan(List.of()));
         tier = new SimTier(stage);
         store = tier.store;
-        await("the brokers run", () -> !Tiers.id(image()).isEmpty() && stage.machines().stream()
-                .allMatch(machine -> machine.broker() != null && broker(machine.node()).isRunning()));
+        await(
+                "the brokers run",
+                () -> !Tiers.id(image()).isEmpty()
+                        && stage.machines().stream()
+                                .allMatch(machine -> machine.broker() != null
+                                        && broker(machine.node()).isRunning()));
     }
 
     ClusterImage image() {
@@ -94,7 +113,8 @@ final class TieredCluster {
     void await(String what, BooleanSupplier condition) {
         for (long limitMs = stage.world().nowMs() + 40_000; !condition.getAsBoolean(); pass(10)) {
             assertThat(stage.world().nowMs())
-                    .as(() -> "the time until " + what + ", with " + image().rows(Tiers.TABLE).values())
+                    .as(() -> "the time until " + what + ", with "
+                            + image().rows(Tiers.TABLE).values())
                     .isLessThan(limitMs);
         }
     }
@@ -111,7 +131,10 @@ final class TieredCluster {
 
     /** A tiered topic on brokers 0 to 2. */
     Partition tiered(String name, String... configs) {
-        return create(name, Stream.concat(Stream.of("remote.storage.enable=true"), Stream.of(configs)).toArray(String[]::new));
+        return create(
+                name,
+                Stream.concat(Stream.of("remote.storage.enable=true"), Stream.of(configs))
+                        .toArray(String[]::new));
     }
 
     Partition create(String name, String... configs) {
@@ -161,7 +184,9 @@ final class TieredCluster {
 
         void awaitLeader() {
             await("a broker leads", () -> {
-                SimBroker leader = metadata().hasLeader() ? stage.machines().get(metadata().leader()).broker() : null;
+                SimBroker leader = metadata().hasLeader()
+                        ? stage.machines().get(metadata().leader()).broker()
+                        : null;
                 ReplicaState state = leader == null ? null : leader.stateOf(key);
                 return state != null
                         && state.role() == ReplicaState.Role.LEADER
@@ -175,7 +200,8 @@ final class TieredCluster {
         }
 
         TierStatus status() {
-            return Objects.requireNonNull(host().snapshot(leader().machine().clock().monotonicMs()).tier());
+            return Objects.requireNonNull(
+                    host().snapshot(leader().machine().clock().monotonicMs()).tier());
         }
 
         PartitionLog disk(int brokerId) {
@@ -224,12 +250,16 @@ final class TieredCluster {
         }
 
         void awaitTiered(long endOffset) {
-            await("only the tier has the offsets below " + endOffset, () -> content().getEndOffset() >= endOffset
-                    && metadata().isr().stream().allMatch(id -> disk(id).logStartOffset() >= endOffset));
+            await(
+                    "only the tier has the offsets below " + endOffset,
+                    () -> content().getEndOffset() >= endOffset
+                            && metadata().isr().stream().allMatch(id -> disk(id).logStartOffset() >= endOffset));
         }
 
         FetchedPartition fetch(long offset, int maxWaitMs) {
-            return await(SimTier.fetch(leader(), SimTier.rawRead(key, offset, maxWaitMs).build())).getPartitions(0);
+            return await(SimTier.fetch(
+                            leader(), SimTier.rawRead(key, offset, maxWaitMs).build()))
+                    .getPartitions(0);
         }
 
         /** The batches of a range, which must be contiguous and readable without an error. */
@@ -285,8 +315,12 @@ final class TieredCluster {
         }
 
         void moveTo(Integer... replicas) {
-            submit(new ClusterCommand.ReassignPartitions(List.of(new ClusterCommand.ReplicaChange(key, List.of(replicas)))));
-            await("the move ends", () -> metadata().replicas().equals(List.of(replicas)) && !metadata().isMoving());
+            submit(new ClusterCommand.ReassignPartitions(
+                    List.of(new ClusterCommand.ReplicaChange(key, List.of(replicas)))));
+            await(
+                    "the move ends",
+                    () -> metadata().replicas().equals(List.of(replicas))
+                            && !metadata().isMoving());
             awaitLeader();
         }
 

@@ -72,7 +72,8 @@ public final class SimStore implements TierStore {
 
     @Override
     public void list(String prefix, KeyVisitor visitor) throws TierException {
-        for (String key : List.copyOf(objects.subMap(prefix, prefix + Character.MAX_VALUE).keySet())) {
+        for (String key :
+                List.copyOf(objects.subMap(prefix, prefix + Character.MAX_VALUE).keySet())) {
             visitor.accept(key);
         }
     }

@@ -36,8 +36,9 @@ final class HighWatermarkMonotone implements Invariant {
         if (before == null || lastEpoch == null || before.role() == ReplicaState.Role.OFFLINE) {
             return null;
         }
-        boolean fell = now.highWatermark() < before.highWatermark() || (now.logStartOffset() < before.logStartOffset() && !hasLearnedOfTier(step, before));
- if (fell && mayHaveMissedTombstones(step, before)) {
+        boolean fell = now.highWatermark() < before.highWatermark()
+                || (now.logStartOffset() < before.logStartOffset() && !hasLearnedOfTier(step, before));
+        if (fell && mayHaveMissedTombstones(step, before)) {
             step.stage().world().reached("follower copies again after missed tombstones");
             return null;
         }

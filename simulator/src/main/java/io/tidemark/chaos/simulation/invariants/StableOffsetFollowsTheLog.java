@@ -23,7 +23,8 @@ record StableOffsetFollowsTheLog(TransactionModel model) implements Invariant {
             return null;
         }
         long stable = step.host().replica().transactions().lastStableOffset();
-        long expected = Math.max(TierInputs.of(step.host().replica()).localStartOffset(), partition.stableOffsetAt(now.highWatermark()));
+        long expected = Math.max(
+                TierInputs.of(step.host().replica()).localStartOffset(), partition.stableOffsetAt(now.highWatermark()));
         // A copy of a compacted log has the outcome of a transaction before it has the marker.
         boolean isExact = now.highWatermark() == now.logEndOffset()
                 && expected >= step.truth().originals().compactedEndOffset();

@@ -72,7 +72,9 @@ public final class TierModel {
     }
 
     private static boolean isFailback(ClusterImage before, ClusterImage after, PartitionKey key) {
-        return !Objects.equals(MirrorLinks.truncations(before).get(key), MirrorLinks.truncations(after).get(key));
+        return !Objects.equals(
+                MirrorLinks.truncations(before).get(key),
+                MirrorLinks.truncations(after).get(key));
     }
 
     private void onRow(PartitionKey key, TierRecord old, TierRecord row, boolean isFailback) {
@@ -123,7 +125,8 @@ public final class TierModel {
     private void checkContiguous(TierContent content) throws TierException {
         long[] offset = {content.getStartOffset()};
         tree.forEachObject(tree.extents(content), content.getStartOffset(), object -> {
-            boolean continues = object.getBaseOffset() <= offset[0] && store.keys().contains(object.getKey());
+            boolean continues =
+                    object.getBaseOffset() <= offset[0] && store.keys().contains(object.getKey());
             offset[0] = continues ? object.getEndOffset() : offset[0];
             return continues;
         });

@@ -127,8 +127,9 @@ public final class TierCommits {
     }
 
     private static TierRecord replaced(TierRecord row, TierChange change) {
-        // A quorum that had lost the whole row opened it again at the leader's local start.
-        boolean wasLost = row.getVersion() == 0 && change.getRecoveredVersion() > 1;
+        // A quorum that had lost the opening of the row opened it again at the leader's local start.
+        boolean wasLost =
+                row.getContent().getRootKey().isEmpty() && change.getRecoveredVersion() > row.getVersion() + 1;
         long startOffset = wasLost ? 0 : row.getContent().getStartOffset();
         return row.toBuilder()
                 .setVersion(Math.max(row.getVersion() + 1, change.getRecoveredVersion()))

@@ -1,0 +1,225 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.tier.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.engine.log.HeapSlice;
+import io.tidemark.engine.log.TimestampedOffset;
+import io.tidemark.engine.replication.EpochHistory;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.record.ArrivalStamp;
+import io.tidemark.record.BatchBuilder;
+import io.tidemark.record.BatchRecords;
+import io.tidemark.record.Compression;
+import io.tidemark.record.Crc;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.record.RecordView;
+import io.tidemark.record.StampedBatch;
+import io.tidemark.v1.TierChange;
+import io.tidemark.v1.TierContent;
+import io.tidemark.v1.TierRecord;
+import io.tidemark.v1.TierRoot;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** Roots, pages and data objects, written and read over a store in memory. */
+class TierObjectsTest {
+    private static final PartitionKey KEY = new PartitionKey(new UUID(1, 2), 3);
+    private static final String PREFIX = TierKey.prefix("ours", KEY);
+
+    private final NavigableMap<String, byte[]> objects = new TreeMap<>();
+    private final TierStore store = new MapStore();
+    private final TierTree tree = new TierTree(store);
+    private final Garbage garbage = new Garbage(store, tree, "ours");
+    private TierRecord row =
+            Tiers.row(Map.of(), KEY).toBuilder().setClosed(false).build();
+    private long keys;
+
+    @Test
+    void everyOffsetAndTimeIsFoundThroughPages() throws TierException {
+        commit(RootWriter.PAGE_OBJECTS);
+        commit(RootWriter.PAGE_OBJECTS + 5);
+        long endOffset = row.getContent().getEndOffset();
+        TierTimes times = new TierTimes(tree, tree::block, row.getContent());
+
+        assertThat(tree.extents(row.getContent()))
+                .hasSize(7)
+                .filteredOn(TierTree::isPage)
+                .hasSize(2);
+        for (long offset = 0; offset < endOffset; offset += 97) {
+            assertThat(RecordBatch.baseOffset(batchAt(offset).batch())).isEqualTo(offset - offset % 2);
+            assertThat(ArrivalStamp.timeMs(batchAt(offset).stamp())).isEqualTo(5_000 + offset - offset % 2);
+            assertThat(times.firstAtOrAfter(offset)).isEqualTo(new TimestampedOffset(offset, offset));
+        }
+        assertThat(times.largest(-1)).isEqualTo(new TimestampedOffset(endOffset - 1, endOffset - 1));
+        assertThat(times.largest(endOffset)).isNull();
+    }
+
+    @Test
+    void aFailbackCanEndTheTierInsideAPageAnObjectAndABatch() throws TierException {
+        commit(RootWriter.PAGE_OBJECTS + 5);
+        row = row.toBuilder().setContent(Tiers.below(row.getContent(), 41)).build();
+
+        commit(1);
+
+        ByteBuffer cut = batchAt(40).batch();
+        assertThat(Crc.matches(cut)).isTrue();
+        assertThat(RecordBatch.endOffset(cut)).isEqualTo(41);
+        assertThat(BatchRecords.of(cut)).extracting(RecordView::offset).containsExactly(40L);
+        assertThat(RecordBatch.baseOffset(batchAt(41).batch())).isEqualTo(41);
+        assertThat(row.getContent().getSizeBytes()).isEqualTo(23L * batch(0).remaining());
+        garbage.collect(row);
+        assertThat(objects).hasSize(13);
+    }
+
+    @Test
+    void everyChangedByteIsReportedWithItsKey() throws TierException {
+        commit(1);
+
+        objects.forEach((key, bytes) -> {
+            for (int i = 0; i < bytes.length; i++) {
+                bytes[i] ^= 0x40;
+                assertThatThrownBy(() -> List.of(batchAt(0), batchAt(2)))
+                        .isInstanceOf(TierException.class)
+                        .hasMessageContaining(key + " is corrupt");
+                bytes[i] ^= 0x40;
+            }
+        });
+    }
+
+    @Test
+    void garbageIsWhatNoRootUpToTheRowsVersionNeeds() throws TierException {
+        commit(3);
+        row = row.toBuilder().setContent(Tiers.from(row.getContent(), 5)).build();
+        commit(1);
+        TierRecord aged = row;
+        commit(1);
+        objects.put(PREFIX + "notes.txt", new byte[1]);
+
+        garbage.collect(aged);
+
+        assertThat(objects.keySet()).hasSize(7).contains(aged.getContent().getRootKey(), PREFIX + "notes.txt");
+        assertThat(RecordBatch.baseOffset(batchAt(5).batch())).isEqualTo(4);
+        assertThat(RecordBatch.baseOffset(batchAt(19).batch())).isEqualTo(18);
+    }
+
+    @Test
+    void nothingIsDeletedWithoutTheRootOrUnderAnotherOwner() throws TierException {
+        commit(1);
+        TierRecord first = row;
+        commit(1);
+        objects.remove(first.getContent().getRootKey());
+        assertThatThrownBy(() -> garbage.collect(first)).hasMessageContaining("is missing");
+
+        objects.put(PREFIX + TierKey.OWNER, "theirs".getBytes(StandardCharsets.UTF_8));
+        assertThat(garbage.purge(row)).isFalse();
+        assertThat(objects).hasSize(4);
+
+        TierRecord adopted = row.toBuilder()
+                .addAdoptedPrefixes(PREFIX)
+                .setAdoptedEndOffset(4)
+                .build();
+        new Garbage(store, tree, "third").purge(adopted);
+        assertThat(objects).hasSize(4);
+        new Garbage(store, tree, "theirs").purge(adopted);
+        assertThat(objects).hasSize(3);
+    }
+
+    @Test
+    void aNewerRootCountsOnlyIfItIsCompleteAndAsFarAsTheLogAgrees() throws TierException {
+        commit(1);
+        TierRecord stale = row;
+        commit(2);
+        String complete = row.getContent().getRootKey();
+        commit(1);
+        EpochHistory epochs = new EpochHistory();
+        epochs.assign(0, 0);
+        assertThat(newer(stale, epochs).getContent()).isEqualTo(row.getContent());
+
+        objects.remove(objects.lowerKey(PREFIX + "page"));
+        assertThat(newer(stale, epochs).getContent().getRootKey()).isEqualTo(complete);
+        assertThat(newer(stale, epochs).getRecoveredVersion()).isEqualTo(3);
+
+        epochs.assign(1, 10);
+        assertThat(newer(stale, epochs).getContent().getEndOffset()).isEqualTo(10);
+    }
+
+    private TierChange newer(TierRecord known, EpochHistory epochs) throws TierException {
+        return Objects.requireNonNull(new NewerRoots(known, epochs, 6, 100).find(store, tree, PREFIX))
+                .build();
+    }
+
+    /** Each object has two blocks of one batch, whose two records have their offsets as timestamps. */
+    private void commit(int objectCount) throws TierException {
+        RootWriter root = new RootWriter(store, new IndexCache(0), PREFIX, row, () -> keys++);
+        for (int i = 0; i < objectCount; i++) {
+            ObjectWriter object = new ObjectWriter(root.endOffset());
+            for (int block = 0; block < 2; block++) {
+                long offset = object.endOffset();
+                StampedBatch batch =
+                        new StampedBatch(batch(offset), ArrivalStamp.of(5_000 + offset, ArrivalStamp.EXACT));
+                object.add(new HeapSlice(batch.batch().remaining(), offset + 2, List.of(batch)), List.of(), false);
+            }
+            root.upload(object.finish(root.newKey(TierKey.Kind.DATA, object.endOffset())));
+        }
+        TierContent content = root.finish(TierRoot.getDefaultInstance(), List.of(new EpochHistory.Start(0, 0)), 0);
+        row = row.toBuilder()
+                .setVersion(row.getVersion() + 1)
+                .setContent(content)
+                .build();
+    }
+
+    static ByteBuffer batch(long offset) {
+        BatchBuilder builder = new BatchBuilder(Compression.NONE);
+        builder.append(offset, null, new byte[8], List.of());
+        builder.append(offset + 1, null, new byte[8], List.of());
+        return builder.build(offset, 0);
+    }
+
+    private StampedBatch batchAt(long offset) throws TierException {
+        return tree.block(tree.blocksFrom(row.getContent(), offset).get(0))
+                .batches(offset, 1, Long.MAX_VALUE)
+                .get(0);
+    }
+
+    private final class MapStore implements TierStore {
+        @Override
+        public void put(String key, byte[] content) {
+            objects.put(key, content);
+        }
+
+        @Override
+        public byte[] get(String key) throws TierException {
+            return Optional.ofNullable(objects.get(key)).orElseThrow(() -> TierException.missing(key));
+        }
+
+        @Override
+        public byte[] get(String key, long position, int length) throws TierException {
+            return Arrays.copyOfRange(get(key), (int) position, (int) position + length);
+        }
+
+        @Override
+        public void list(String prefix, KeyVisitor visitor) throws TierException {
+            for (String key : List.copyOf(
+                    objects.subMap(prefix, prefix + Character.MAX_VALUE).keySet())) {
+                visitor.accept(key);
+            }
+        }
+
+        @Override
+        public void delete(String key) {
+            objects.remove(key);
+        }
+    }
+}

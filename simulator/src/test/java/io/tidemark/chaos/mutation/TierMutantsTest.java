@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.chaos.mutation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Each guard of tiered storage has a test that fails without it. */
+@Tag("full")
+class TierMutantsTest {
+    private static final String COMMITS = "metadata.control.internal.tier.TierCommits";
+    private static final String CORE = "engine.replication.ReplicaTier";
+    private static final String REPLICAS = "chaos.simulation.TierReplicasTest#";
+    private static final Change NO = new Change.Returns(false);
+
+    static Stream<Arguments> mutants() {
+        return Stream.of(
+                killedBy(
+                        REPLICAS + "theUploadOfALeaderThatAnUncleanElectionHasDeposedIsNeverCommitted",
+                        site(COMMITS, "isDeposed", NO)),
+                killedBy(
+                        "metadata.control.TierCommandsTest#aRootThatWasDerivedFromAnotherVersionIsRefused",
+                        site(COMMITS, "isOutdated", NO)),
+                killedBy(
+                        REPLICAS + "aLeaderWithoutAStoreKeepsItsRecordsAndSaysWhy",
+                        site(CORE, "uploadedPartOf", new Change.CallReturnsArgument("min", 0)),
+                        site("engine.runtime.HostTier", "check", new Change.CallReturnsArgument("min", 1))),
+                killedBy(REPLICAS + "anUncleanLeaderBelowTheTiersEndReusesNoOffset", site(CORE, "mustReset", NO)),
+                killedBy(REPLICAS + "aTrimNeedsNoStoreAndSurvivesAFailover", site(CORE, "awaitsStart", NO)),
+                killedBy(
+                        "engine.tier.internal.TierObjectsTest#garbageIsWhatNoRootUpToTheRowsVersionNeeds",
+                        site("engine.tier.internal.Garbage", "isReleased", new Change.Returns(true))));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("mutants")
+    void theTestFailsOnTheMutant(String test, Mutant mutant) throws Exception {
+        assertThat(MutatedTests.passes(mutant, test)).isFalse();
+    }
+
+    private static Arguments killedBy(String test, Site... sites) {
+        return Arguments.of(test, new Mutant("tier-" + sites[0].method(), "tier", List.of(sites)));
+    }
+
+    private static Site site(String className, String method, Change change) {
+        return new Site("io.tidemark." + className, method, change);
+    }
+}
