@@ -434,7 +434,9 @@ final class FetchCall {
 
         @Override
         public TierRead tierRead() {
-            return read.toTier(path.authorizer().shareOf(context), waits ? deadlineMs : TierRead.NO_WAIT);
+            // A caller that asks for no wait takes an empty response to mean that there are no records.
+            long untilMs = request.getMaxWaitMs() == 0 ? TierRead.UNTIL_LOADED : deadlineMs;
+            return read.toTier(path.authorizer().shareOf(context), waits ? untilMs : TierRead.NO_WAIT);
         }
 
         @Override

@@ -42,9 +42,6 @@ final class TierReads {
     /** A read that waits at all waits this long for its block, as with Kafka's {@code remote.fetch.max.wait.ms}. */
     private static final long WAIT_MIN_MS = 500;
 
-    /** For a reader inside the broker, which expects records or an error. */
-    private static final long INNER_WAIT_MS = 15_000;
-
     private static final long ERROR_MS = 60_000;
 
     private final PartitionHost host;
@@ -80,12 +77,14 @@ final class TierReads {
 
     void serve(Effect.ServeFetch effect, ReadReply reply) {
         long nowMs = host.shard.monotonicMs();
-        TierRead read = readOf(reply, nowMs + INNER_WAIT_MS);
+        TierRead read = readOf(reply, TierRead.UNTIL_LOADED);
         long untilMs = read.deadlineMs() == TierRead.NO_WAIT ? nowMs : Math.max(read.deadlineMs(), nowMs + WAIT_MIN_MS);
         Waiting fetch = new Waiting(effect, reply, read, untilMs);
         if (!respond(fetch, nowMs)) {
             waiting.put(reply, fetch);
-            host.shard.tickAt(host, untilMs);
+            if (untilMs != TierRead.UNTIL_LOADED) {
+                host.shard.tickAt(host, untilMs);
+            }
         }
     }
 

@@ -36,6 +36,7 @@ class TierReadsTest {
     void aFetchWithoutAWaitGetsItsRecords() {
         Partition orders = cluster.tiered("orders", EAGER);
         orders.tierUntil(20);
+        cluster.store.setLatencyMs(4_000);
 
         FetchedPartition read = orders.fetch(3, 0);
 

@@ -6,6 +6,9 @@ public final class TierRead {
     /** The deadline of a read that starts a load and responds at once. */
     public static final long NO_WAIT = Long.MIN_VALUE;
 
+    /** The deadline of a read that responds with records or with an error. */
+    public static final long UNTIL_LOADED = Long.MAX_VALUE;
+
     private final String user;
     private final long deadlineMs;
     private volatile boolean isLoading;
