@@ -54,6 +54,7 @@ class WireContractTest {
             Metadata.getDescriptor(),
             Mirror.getDescriptor(),
             MirrorRecord.getDescriptor(),
+            io.tidemark.v1.TierRecordOuterClass.getDescriptor(),
             TopicAdmin.getDescriptor(),
             TopicStateOuterClass.getDescriptor(),
             Drill.getDescriptor(),

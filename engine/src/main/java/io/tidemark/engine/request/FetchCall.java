@@ -249,7 +249,8 @@ final class FetchCall {
                 path.directory().startedMs()));
         attempts.remove(attempt);
         if (taken || counting) {
-            boolean reachedLimit = taken && read.hasMore() && passBytes - foundBytes <= read.maxBytes();
+            boolean reachedLimit =
+                    taken && read.hasMore() && !read.isFromTier() && passBytes - foundBytes <= read.maxBytes();
             foundBytes += sizeBytes;
             if (reachedLimit) {
                 // As in Kafka, later partitions do not get the room that was too small for this one's next batch.

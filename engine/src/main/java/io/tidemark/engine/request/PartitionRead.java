@@ -199,6 +199,11 @@ final class PartitionRead {
         return read;
     }
 
+    /** Such a read ends with its block, however much room is left. */
+    boolean isFromTier() {
+        return tier != null;
+    }
+
     /** Whether the last read was empty because its records are on their way from the tier. */
     boolean isLoading() {
         TierRead read = tier;

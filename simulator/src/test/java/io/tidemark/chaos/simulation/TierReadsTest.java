@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -85,6 +86,7 @@ class TierReadsTest {
         }
     }
 
+    @Tag("full")
     @Test
     void twoHundredReadersOfWhichHalfStallShareTheBudget() {
         Partition orders = cluster.tiered("orders", EAGER);
@@ -115,6 +117,7 @@ class TierReadsTest {
                         !response.join().getPartitions(0).getBatches().isEmpty());
     }
 
+    @Tag("full")
     @Test
     void aStoreThatHangsDelaysNoWriteAndItsReadersGetARetriableError() {
         Partition orders = cluster.tiered("orders", EAGER);
@@ -174,6 +177,7 @@ class TierReadsTest {
         assertThat(orders.metadata().leaderEpoch()).isZero();
     }
 
+    @Tag("full")
     @Test
     void aDiskReadThatALocalTrimOvertakesIsServedFromTheTier() {
         Partition orders = cluster.tiered("orders");
@@ -198,6 +202,7 @@ class TierReadsTest {
                         !cluster.await(response).getPartitions(0).getBatches().isEmpty());
     }
 
+    @Tag("full")
     @Test
     void lookUpsEqualThoseOfAnUntieredTwin() {
         Partition tiered = cluster.tiered("tiered", "local.retention.bytes=1000");

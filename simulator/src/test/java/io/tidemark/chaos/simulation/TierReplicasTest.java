@@ -24,6 +24,7 @@ import io.tidemark.v1.TopicState;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -90,6 +91,8 @@ class TierReplicasTest {
         Partition orders = cluster.tiered("orders", EAGER);
         orders.tierUntil(60);
         cluster.store.setFailureChance(1);
+        // Followers that have reported their local starts no longer hold up the response.
+        cluster.pass(3_000);
 
         orders.deleteBefore(31);
         orders.failOver(FOREVER_MS);
@@ -173,6 +176,7 @@ class TierReplicasTest {
         assertThat(orders.status().getBacklogBytes()).isEqualTo(orders.disk(0).sizeBytes());
     }
 
+    @Tag("full")
     @ParameterizedTest
     @ValueSource(longs = {0, 20})
     void aQuorumThatLostCommitsGetsThemBackFromTheStore(long knownEndOffset) {

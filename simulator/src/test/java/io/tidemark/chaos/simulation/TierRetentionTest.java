@@ -13,12 +13,14 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What leaves the disks and the store, and when. */
 class TierRetentionTest {
     private final TieredCluster cluster = new TieredCluster();
 
+    @Tag("full")
     @Test
     void failedUploadsExpireNothingBeforeTheSizeLimit() {
         Partition orders = cluster.tiered("orders", EAGER, "retention.bytes=12000");
@@ -90,6 +92,7 @@ class TierRetentionTest {
         assertThat(orders.earliest()).isOne();
     }
 
+    @Tag("full")
     @Test
     void aTopicThatIsRecreatedWhileABrokerIsDownLosesOnlyItsOldObjects() {
         Partition old = cluster.tiered("orders", EAGER);

@@ -61,9 +61,13 @@ final class HighWatermarkMonotone implements Invariant {
                 || step.truth().originals().compactedEndOffset() > kept;
     }
 
-    /** A follower's log can be reset before its image shows the tier below it. {@link TierModel} checks the start itself. */
+    /**
+     * A follower's log can be reset before its image shows the tier below it, and a leader can recover a row that its quorum had
+     * lost. {@link TierModel} checks the start itself.
+     */
     private static boolean hasLearnedOfTier(ReplicaStep step, ReplicaState before) {
-        return before.role() != ReplicaState.Role.LEADER
+        return (before.role() != ReplicaState.Role.LEADER
+                        || step.stage().oracle().isBeyondBudget(step.key()))
                 && step.stage().quorum().image().rows(Tiers.TABLE).containsKey(step.key())
                 && before.logStartOffset() <= step.log().logStartOffset();
     }

@@ -273,8 +273,7 @@ public final class BlockCache {
         final long createdMs = clock.monotonicMs();
         long askedMs = createdMs;
 
-        /** With room for a block's header. */
-        long bytes = blockBytes + blockBytes / 32;
+        long bytes = LoadedBlocks.estimate(blockBytes);
 
         boolean isAhead;
         boolean isShortOfMemory;
@@ -297,7 +296,7 @@ public final class BlockCache {
         }
 
         final TierBlock block(TierExtent extent) throws TierException {
-            if (!grow(this, extent.getLength())) {
+            if (!grow(this, LoadedBlocks.estimate(extent.getLength()))) {
                 throw TierException.unavailable("no memory for a block", null);
             }
             return tree.block(extent);

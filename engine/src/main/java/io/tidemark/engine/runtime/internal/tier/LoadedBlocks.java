@@ -76,6 +76,11 @@ final class LoadedBlocks {
         }
     }
 
+    /** The heap that a block of this length takes with its stamps. */
+    static long estimate(int length) {
+        return length + length / 7L + ENTRY_BYTES;
+    }
+
     long usedBytes() {
         return usedBytes;
     }
