@@ -207,4 +207,14 @@ public record PartitionAssignment(
         }
         return count >= minRacks;
     }
+
+    boolean isOlderThan(PartitionAssignment known) {
+        if (leaderEpoch != known.leaderEpoch) {
+            return leaderEpoch < known.leaderEpoch;
+        }
+        if (partitionEpoch != known.partitionEpoch) {
+            return partitionEpoch < known.partitionEpoch;
+        }
+        return metadataIndex < known.metadataIndex;
+    }
 }

@@ -274,10 +274,12 @@ public final class TopicRequests {
             } else {
                 repeated += seen.add(name) ? 0 : topic.partitions().size();
                 ControlLimits.check(repeated, ControlLimits.ENTRIES_MAX, "partitions in repeated topics");
-                response.addTopics(Descriptions.withMove(
+                response.addTopics(Descriptions.withMove(Descriptions.withTiers(
                         Descriptions.of(topic, rackBroken, ConfigNotes.of(topic, image.clusterConfigs(), limits)),
                         image,
-                        context.network()));
+                        context.network()),
+                        topic,
+                        image));
             }
         }
         return response.build();

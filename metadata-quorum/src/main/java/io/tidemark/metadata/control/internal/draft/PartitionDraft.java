@@ -36,6 +36,7 @@ public final class PartitionDraft {
     private boolean bumpLeaderEpoch;
     private boolean bumpPartitionEpoch;
     private int lowestLeaderEpoch;
+    private int leaderEpochFloor;
 
     public PartitionDraft(PartitionImage before) {
         this.before = before;
@@ -78,6 +79,12 @@ public final class PartitionDraft {
         lowestLeaderEpoch = leaderEpoch;
     }
 
+    /** As {@link #bumpLeaderEpoch}, to an epoch that is also above one of another cluster. */
+    public void bumpLeaderEpochAbove(int leaderEpoch) {
+        bumpLeaderEpoch = true;
+        leaderEpochFloor = leaderEpoch + 1;
+    }
+
     /** Makes an eligible leader replica the leader and the only member of the ISR. */
     public void electFromElr(int brokerId) {
         leader = brokerId;
@@ -99,7 +106,7 @@ public final class PartitionDraft {
 
     public PartitionImage result() {
         boolean newLeadership = leader != before.leader() || bumpLeaderEpoch || uncleanElection;
-        int leaderEpoch = Math.max(before.leaderEpoch() + (newLeadership ? 1 : 0), lowestLeaderEpoch);
+        int leaderEpoch = Math.max(Math.max(leaderEpochFloor, before.leaderEpoch() + (newLeadership ? 1 : 0), lowestLeaderEpoch));
         PartitionImage unnumbered = image(leaderEpoch, before.partitionEpoch());
         return bumpPartitionEpoch || !unnumbered.equals(before)
                 ? image(leaderEpoch, before.partitionEpoch() + 1)
