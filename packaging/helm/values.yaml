@@ -78,6 +78,15 @@ external:
   # Without TLS, anyone who reaches the listener has full access.
   allowPlaintext: false
 
+# Tiered storage. See docs/operations/tiering.md.
+tier:
+  # An s3://, azure:// or gs:// location.
+  url: ""
+  # A Secret of environment variables with the store's credentials.
+  envSecret: ""
+  # Annotations of the nodes' service account, which bind it to a cloud role.
+  serviceAccountAnnotations: {}
+
 # Resources of the Prometheus operator.
 monitoring:
   # With TLS, this opens /metrics to everyone who reaches a pod.

@@ -67,6 +67,9 @@ controller.quorum.voters: {{ range $id := until (int $root.Values.voters) }}
 {{- end }}
 metrics.listener: 0.0.0.0:9094
 controlled.shutdown.safe.wait.ms: "{{ mul $root.Values.safeStopSeconds 1000 }}"
+{{- with ($root.Values.tier).url }}
+remote.log.storage.url: {{ quote . }}
+{{- end }}
 {{- end }}
 
 {{/* Takes (list $ id). A node's properties file. */}}

@@ -37,6 +37,10 @@
   {{- end }}
 {{- end }}
 
+{{- if and ($v.tier).url (not (regexMatch "^(s3|azure|gs)://." ($v.tier).url)) }}
+  {{- fail "tier.url must be a store that all pods share; give an s3://, azure:// or gs:// location" }}
+{{- end }}
+
 {{- if and $v.backup.enabled (not (regexMatch "^(s3|azure|gs)://." $v.backup.repository)) }}
   {{- if not (and $v.backup.claim (regexMatch "^/backup(/|$)" (clean $v.backup.repository))) }}
     {{- fail "backup.repository must outlive its pod; give an s3://, azure:// or gs:// location, or a directory under /backup together with backup.claim" }}

@@ -1,10 +1,5 @@
 {{- if eq .Values.rackFrom "node" }}
 {{- $role := printf "tidemark:%s:%s" .Release.Namespace .Release.Name -}}
-apiVersion: v1
-kind: ServiceAccount
-metadata:
-  {{- include "tidemark.metadata" (list . "node" .Release.Name) | nindent 2 }}
----
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -53,8 +53,10 @@ spec:
               labelSelector:
                 matchLabels: {{ toJson $labels }}
       {{- end }}
-      {{- if $readsNode }}
+      {{- if or $readsNode (.Values.tier).serviceAccountAnnotations }}
       serviceAccountName: {{ .Release.Name }}
+      {{- end }}
+      {{- if $readsNode }}
       initContainers:
         - name: rack
           {{- include "tidemark.container" . | nindent 10 }}
@@ -81,6 +83,10 @@ spec:
             {{- with .Values.jvmOptions }}
             - {name: TIDEMARK_JVM_OPTIONS, value: {{ quote . }}}
             {{- end }}
+          {{- with (.Values.tier).envSecret }}
+          envFrom:
+            - secretRef: {name: {{ quote . }}}
+          {{- end }}
           ports:
             - {name: client, containerPort: 9092}
             - {name: raft, containerPort: 9093}

@@ -38,6 +38,7 @@ class ChartTest {
             settings.node.id=4                                            | the chart sets node.id itself
             settings.super.users={a,b}                                    | super.users is a list
             tls.certManager=true                                          | set tls.enabled=true
+            tier.url=/var/lib/tidemark/tier                               | a store that all pods share
             external.enabled=true                                         | external.host is not set
             external.enabled=true,external.host=k                         | external.host needs {id}
             external.enabled=true,external.host=k,external.type=NodePort  | gives everyone full access
@@ -85,6 +86,18 @@ class ChartTest {
                         "num.partitions=12",
                         "ssl.principal.mapping.rules=RULE:^CN=(\\\\w+)$/$1/")
                 .anyMatch(line -> line.endsWith(",EXTERNAL://k4.example.com:9095"));
+    }
+
+    @Test
+    void theTierReachesTheNodesWithItsCredentials() throws Exception {
+        String values = "tier.url=s3://logs/tier?region=eu-west-1,tier.envSecret=keys,tier.serviceAccountAnnotations.role=r";
+
+        assertThat(properties(1, "--set", values)).contains("remote.log.storage.url=s3://logs/tier?region=eu-west-1");
+        assertThat(render("statefulset", "--set", values))
+                .contains("secretRef: {name: \"keys\"}", "serviceAccountName: tm");
+        assertThat(render("serviceaccount", "--set", values)).contains("annotations: {\"role\":\"r\"}");
+        // An upgrade with --reuse-values from an older chart has no such values.
+        assertThat(render("statefulset", "--set", "tier=null")).isEqualTo(render("statefulset"));
     }
 
     @Test
