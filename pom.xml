@@ -23,6 +23,7 @@
     <module>console</module>
     <module>backup</module>
     <module>backup-stores</module>
+    <module>tier</module>
     <module>mirror</module>
     <module>simulator</module>
     <module>kafka</module>
@@ -125,6 +126,7 @@
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-pki</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-backup-stores</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-tier</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-mirror</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-kafka</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-cli</artifactId><version>${project.version}</version></dependency>

@@ -16,6 +16,7 @@
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-diagnostics</artifactId></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-engine</artifactId></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-backup</artifactId></dependency>
+    <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-tier</artifactId></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-mirror</artifactId></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-kafka</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>

@@ -7,6 +7,7 @@
   <dependencies>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-client</artifactId></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-engine</artifactId></dependency>
+    <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-tier</artifactId></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-mirror</artifactId></dependency>
     <!-- The application chooses its kafka-clients version. The brokers use the bundled jar; see KafkaClasses. -->
     <dependency>

@@ -187,6 +187,19 @@ class ArchitectureTest {
             .dependOnClassesThat(resideInAnyPackage("io.tidemark.client..", "io.tidemark.cli.."));
 
     @ArchTest
+    static final ArchRule theTierSeesOnlyTheStoresOfTheBackup = noClasses()
+            .that(resideInAPackage("io.tidemark.tier.."))
+            .should()
+            .dependOnClassesThat(resideInAPackage("io.tidemark.backup..")
+                    .and(DescribedPredicate.not(resideInAPackage("io.tidemark.backup.store.."))));
+
+    @ArchTest
+    static final ArchRule theEngineSeesNoObjectStore = noClasses()
+            .that(resideInAnyPackage("io.tidemark.engine..", "io.tidemark.metadata.."))
+            .should()
+            .dependOnClassesThat(resideInAnyPackage("io.tidemark.tier..", "io.tidemark.backup.."));
+
+    @ArchTest
     static final ArchRule theClientSeesOnlyTheContract = noClasses()
             .that(resideInAPackage("io.tidemark.client.."))
             .should()

@@ -34,6 +34,7 @@ final class JavaApi {
             "console",
             "backup",
             "backup-stores",
+            "tier",
             "mirror",
             "kafka",
             "testkit");

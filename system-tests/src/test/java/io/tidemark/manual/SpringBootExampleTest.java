@@ -21,8 +21,18 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("full")
 class SpringBootExampleTest {
-    private static final List<String> MODULES =
-            List.of("proto", "pki", "tls", "metadata-quorum", "engine", "client", "mirror", "kafka", "testkit");
+    private static final List<String> MODULES = List.of(
+            "proto",
+            "pki",
+            "tls",
+            "metadata-quorum",
+            "engine",
+            "client",
+            "backup",
+            "tier",
+            "mirror",
+            "kafka",
+            "testkit");
 
     private final String version = "0-test-" + UUID.randomUUID();
     /** Surefire sets this property. */

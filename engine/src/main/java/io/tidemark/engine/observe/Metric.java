@@ -315,7 +315,24 @@ public enum Metric {
     MIRROR_BUFFERED_BYTES(
             Section.MIRROR,
             "tidemark_mirror_buffered_bytes",
-            "Memory of batches that are requested or fetched and not yet committed");
+            "Memory of batches that are requested or fetched and not yet committed"),
+
+    TIER_STORE_UP(
+            Section.TIER,
+            "tidemark_tier_store_up",
+            "1 if the broker is connected to its cluster's store, and the last request succeeded"),
+    TIER_REMOTE_BYTES(Section.TIER, "tidemark_tier_remote_bytes", "Bytes in the store of the partitions led here"),
+    TIER_BACKLOG_BYTES(
+            Section.TIER,
+            "tidemark_tier_backlog_bytes",
+            "Bytes of the tiered partitions led here that are not uploaded yet"),
+    TIER_UPLOAD_OVERDUE_SECONDS(
+            Section.TIER,
+            "tidemark_tier_upload_overdue_seconds",
+            "The longest time that an upload has been due without success"),
+    TIER_UPLOADED_BYTES(Section.TIER, "tidemark_tier_uploaded_bytes_total", "Bytes written to the store"),
+    TIER_FETCHED_BYTES(Section.TIER, "tidemark_tier_fetched_bytes_total", "Bytes read from the store"),
+    TIER_STORE_ERRORS(Section.TIER, "tidemark_tier_store_errors_total", "Requests that the store did not serve");
 
     /** The sections of the reference page. */
     public enum Section {
@@ -328,7 +345,8 @@ public enum Metric {
         TRANSACTION,
         REQUEST,
         SECURITY,
-        MIRROR
+        MIRROR,
+        TIER
     }
 
     private final Section section;

@@ -2,6 +2,7 @@
 package io.tidemark.engine.observe;
 
 import io.tidemark.engine.replication.ReplicaState;
+import io.tidemark.v1.TierStatus;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -57,12 +58,34 @@ public final class ReplicaSamples {
                         .mapToLong(replica -> replica.snapshot().sizeBytes())
                         .sum());
         addLargestLags(replicas, out);
+        addTiers(replicas, out);
         replicas.stream()
                 .sorted(Comparator.comparing(Replica::snapshot, DETAIL_ORDER))
                 .limit(detailLimit)
                 .forEach(replica -> addDetail(replica, out));
         out.add(Metric.SCRAPE_OMITTED, Math.max(0, replicas.size() - detailLimit), "replicas");
         return out;
+    }
+
+    /** Absent on a broker without tiered replicas. */
+    private static void addTiers(List<Replica> replicas, Samples out) {
+        if (replicas.stream().allMatch(replica -> replica.snapshot().tier() == null)) {
+            return;
+        }
+        long remoteBytes = 0;
+        long backlogBytes = 0;
+        long overdueMs = 0;
+        for (Replica replica : replicas) {
+            TierStatus tier = replica.snapshot().tier();
+            if (tier != null && isLed(replica.snapshot().state())) {
+                remoteBytes += tier.getRow().getContent().getSizeBytes();
+                backlogBytes += tier.getBacklogBytes();
+                overdueMs = Math.max(overdueMs, tier.getOverdueMs());
+            }
+        }
+        out.add(Metric.TIER_REMOTE_BYTES, remoteBytes);
+        out.add(Metric.TIER_BACKLOG_BYTES, backlogBytes);
+        out.add(Metric.TIER_UPLOAD_OVERDUE_SECONDS, overdueMs / 1e3);
     }
 
     /** One unknown lag makes the maximum unknown, as {@link Math#max} returns NaN then. */

@@ -14,6 +14,7 @@ import io.tidemark.v1.NodeServiceGrpc;
 import io.tidemark.v1.ProduceServiceGrpc;
 import io.tidemark.v1.ReplicaServiceGrpc;
 import io.tidemark.v1.SecurityServiceGrpc;
+import io.tidemark.v1.TierServiceGrpc;
 import io.tidemark.v1.TopicStateServiceGrpc;
 import io.tidemark.v1.TransactionPeerServiceGrpc;
 import io.tidemark.v1.TransactionServiceGrpc;
@@ -113,6 +114,10 @@ final class RpcPermissions {
                 "ListTransactions",
                 "DescribeTransaction");
         declare(transaction, Permission.CLUSTER_ALTER, "AbortTransaction");
+
+        String tier = TierServiceGrpc.SERVICE_NAME;
+        declare(tier, Permission.CLUSTER_DESCRIBE, "DescribeTier");
+        declare(tier, Permission.CLUSTER_ALTER, "ListTierTopics", "MountTier", "TakeOverTier");
     }
 
     private RpcPermissions() {}

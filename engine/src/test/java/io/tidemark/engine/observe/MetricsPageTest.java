@@ -66,6 +66,8 @@ class MetricsPageTest {
             case SECURITY -> "Security\nEach of these exists only on a node that uses the feature.";
             case MIRROR ->
                 "Mirroring\nThe target's partition leaders report these once the cluster has a [link](../operations/mirroring.md).";
+            case TIER ->
+                "Tiered storage\nBrokers with a [store](../operations/tiering.md) report these. The sizes of logs count only local bytes.";
         };
     }
 }

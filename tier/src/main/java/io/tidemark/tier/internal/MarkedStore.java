@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.tier.internal;
+
+import io.tidemark.backup.store.ObjectKeys;
+import io.tidemark.backup.store.ObjectStore;
+import io.tidemark.backup.store.StoreException;
+import io.tidemark.engine.tier.internal.TierException;
+import io.tidemark.engine.tier.internal.TierStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * An object store that holds the marker of one tier. A volume that is not mounted looks like an empty store and accepts writes, so
+ * an upload, a listing and a missing object count only while the marker is there. Thread-safe.
+ */
+public final class MarkedStore implements TierStore {
+    /** Each tier in a location has one object under this prefix, named by its id. */
+    static final String MARKERS = "tiers/";
+
+    private final ObjectStore objects;
+    private final String tierId;
+    private volatile boolean isInDoubt;
+
+    public MarkedStore(ObjectStore objects, String tierId) {
+        this.objects = objects;
+        this.tierId = tierId;
+    }
+
+    /** Fails unless this is the store in which the tier was set up. */
+    public void requireMarker() throws TierException {
+        isInDoubt = true;
+        try {
+            if (objects.find(MARKERS + tierId).isEmpty()) {
+                throw TierException.unavailable(
+                        objects.location() + " lacks the object " + MARKERS + tierId
+                                + ", so it is not this cluster's store."
+                                + " Check that it is mounted, and that every broker has the same remote.log.storage.url.",
+                        null);
+            }
+        } catch (StoreException e) {
+            throw unavailable(e);
+        }
+        isInDoubt = false;
+    }
+
+    @Override
+    public void put(String key, byte[] content) throws TierException {
+        if (isInDoubt) {
+            requireMarker();
+        }
+        try {
+            if (!objects.createIfAbsent(key, content)) {
+                throw TierException.unavailable("the object " + key + " exists with other content", null);
+            }
+        } catch (StoreException e) {
+            throw unavailable(e);
+        }
+        requireMarker();
+    }
+
+    /** Overwrites the one kind of object that changes: the owner of a prefix. */
+    void replace(String key, byte[] content) throws TierException {
+        try {
+            objects.replace(key, content);
+        } catch (StoreException e) {
+            throw unavailable(e);
+        }
+    }
+
+    @Override
+    public byte[] get(String key) throws TierException {
+        return read(key, () -> objects.get(key));
+    }
+
+    @Override
+    public byte[] get(String key, long position, int length) throws TierException {
+        return read(key, () -> objects.get(key, position, length));
+    }
+
+    private byte[] read(String key, Supplier<byte[]> request) throws TierException {
+        try {
+            return request.get();
+        } catch (IllegalArgumentException e) {
+            throw TierException.corrupt(key, String.valueOf(e.getMessage()));
+        } catch (StoreException e) {
+            if (e.kind() == StoreException.Kind.OUT_OF_RANGE) {
+                throw TierException.corrupt(key, "it does not have the size that its index gives");
+            }
+            if (e.kind() != StoreException.Kind.NOT_FOUND) {
+                throw unavailable(e);
+            }
+            requireMarker();
+            throw TierException.missing(key);
+        }
+    }
+
+    @Override
+    public void list(String prefix, KeyVisitor visitor) throws TierException {
+        String token = null;
+        do {
+            ObjectStore.Page page;
+            try {
+                page = objects.list(prefix, token, ObjectStore.PAGE_MAX);
+            } catch (StoreException e) {
+                throw unavailable(e);
+            }
+            token = page.nextToken();
+            if (token == null) {
+                requireMarker();
+            }
+            for (ObjectStore.Entry entry : page.entries()) {
+                if (ObjectKeys.isValid(entry.key())) {
+                    visitor.accept(entry.key());
+                }
+            }
+        } while (token != null);
+    }
+
+    @Override
+    public void delete(String key) throws TierException {
+        try {
+            objects.delete(key);
+        } catch (StoreException e) {
+            throw unavailable(e);
+        }
+    }
+
+    /** The ids of all tiers in this location. */
+    List<String> tierIds() throws TierException {
+        List<String> ids = new ArrayList<>();
+        list(MARKERS, key -> ids.add(key.substring(MARKERS.length())));
+        return ids;
+    }
+
+    String tierId() {
+        return tierId;
+    }
+
+    static TierException unavailable(RuntimeException failure) {
+        return TierException.unavailable(String.valueOf(failure.getMessage()), failure);
+    }
+}

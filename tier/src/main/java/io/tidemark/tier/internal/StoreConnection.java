@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.tier.internal;
+
+import io.tidemark.backup.store.ObjectStore;
+import io.tidemark.backup.store.StoreException;
+import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.engine.broker.BrokerContext;
+import io.tidemark.engine.broker.StartupException;
+import io.tidemark.engine.broker.internal.config.ConfigKey;
+import io.tidemark.engine.broker.internal.config.NodeValues;
+import io.tidemark.engine.runtime.internal.tier.TierPort;
+import io.tidemark.engine.runtime.internal.tier.TierSetup;
+import io.tidemark.engine.tier.internal.TierException;
+import io.tidemark.metadata.command.internal.tier.TierCommands;
+import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.v1.TierIdentity;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens a broker's store, gives the cluster its tier id, and attaches the store once it has the marker of that id. Its thread then
+ * refreshes the mounts.
+ *
+ * <p>A store that rejects this broker stops it from starting only if it has never accepted it. A credential that expires later is an
+ * outage, which must not keep the broker from serving its local records.
+ */
+final class StoreConnection implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreConnection.class);
+
+    /** In the data directory: the last URL that worked. */
+    private static final String ACCEPTED_FILE = "tier.url";
+
+    private static final long STARTUP_WAIT_MS = 10_000;
+    private static final long RETRY_MS = 2_000;
+    private static final long REFRESH_MS = 60_000;
+
+    private final BrokerContext broker;
+    private final NodeValues settings;
+    private final TierPort port;
+    private final TierMetrics metrics;
+    private final Thread thread = new Thread(this::run, "tidemark-tier-store");
+    private final String candidateId = UUID.randomUUID().toString();
+
+    /** After the first attempt: why the URL or the credentials are wrong, or an empty text. */
+    private final CompletableFuture<String> rejection = new CompletableFuture<>();
+
+    private final CompletableFuture<Void> supported = new CompletableFuture<>();
+    private volatile @Nullable ObjectStore objects;
+    private volatile @Nullable MarkedStore attached;
+    private volatile String problem = "the broker is still connecting to its store";
+    private volatile boolean closed;
+
+    // Used only by the thread, once it has started.
+    private boolean wasAccepted;
+    private boolean hasCandidate;
+
+    StoreConnection(BrokerContext broker, NodeValues settings, TierPort port) {
+        this.broker = broker;
+        this.settings = settings;
+        this.port = port;
+        this.metrics = new TierMetrics(
+                broker.metrics().registry(),
+                port,
+                TierSetup.Sizes.of(broker.dataPath().memory().limits()));
+    }
+
+    void start() throws StartupException {
+        Path file = settings.dataDirectory().resolve(ACCEPTED_FILE);
+        boolean isNew;
+        try {
+            isNew = !Files.exists(file) || !Arrays.equals(Files.readAllBytes(file), utf8(url()));
+        } catch (IOException e) {
+            throw new StartupException("cannot read " + file + ": " + e + "; delete the file", e);
+        }
+        wasAccepted = !isNew;
+        port.explain(problem);
+        broker.metadata().addListener((before, after, delta) -> {
+            if (after.featureLevel() >= FeatureLevel.TIERED_STORAGE) {
+                supported.complete(null);
+            }
+        });
+        thread.setDaemon(true);
+        thread.start();
+        String reason = isNew
+                ? rejection
+                        .completeOnTimeout("", STARTUP_WAIT_MS, TimeUnit.MILLISECONDS)
+                        .join()
+                : "";
+        if (!reason.isEmpty()) {
+            throw new StartupException("remote.log.storage.url cannot be used: " + reason);
+        }
+    }
+
+    /** The store, without rate limits. */
+    MarkedStore store() throws TierException {
+        MarkedStore store = attached;
+        if (store == null) {
+            throw TierException.unavailable(problem, null);
+        }
+        return store;
+    }
+
+    private void run() {
+        try {
+            while (!closed && !tryToAttach()) {
+                Thread.sleep(RETRY_MS);
+            }
+            // A mount must move to a newer root before the other cluster deletes the old one.
+            long periodMs = Math.min(REFRESH_MS, settings.number(ConfigKey.TIER.deleteDelayMs) / 4);
+            while (!closed) {
+                Thread.sleep(periodMs);
+                maintain();
+            }
+        } catch (InterruptedException e) {
+            LOG.debug("Stopped the connection to the store");
+        }
+    }
+
+    private void maintain() throws InterruptedException {
+        try {
+            if (!metrics.isStoreUp()) {
+                store().requireMarker();
+                metrics.storeResponded(true);
+            }
+            new Mounts(broker, store()).refresh();
+        } catch (TierException | RuntimeException e) {
+            LOG.warn("Failed to check the store of tiered storage: {}", e.getMessage());
+        }
+    }
+
+    private boolean tryToAttach() throws InterruptedException {
+        try {
+            ObjectStore opened = open();
+            rejection.complete("");
+            MarkedStore store = new MarkedStore(opened, identify(opened));
+            store.requireMarker();
+            attach(store);
+            LOG.info("Tiered storage uses {}/{}", opened.location(), store.tierId());
+            return true;
+        } catch (TierException | IOException | RuntimeException e) {
+            String reason = String.valueOf(e.getMessage()).replace("tiered storage is unavailable: ", "");
+            boolean stopsBroker = !wasAccepted && isRejection(e) && rejection.complete(reason);
+            rejection.complete("");
+            if (!stopsBroker && !closed && !reason.equals(problem)) {
+                LOG.error(
+                        "Cannot use remote.log.storage.url; retrying while the broker serves its local records: {}",
+                        reason);
+            }
+            problem = reason;
+            port.explain(reason);
+            metrics.storeResponded(false);
+            return false;
+        }
+    }
+
+    private static boolean isRejection(Exception failure) {
+        return failure instanceof IllegalArgumentException
+                || (failure instanceof StoreException refused
+                        && (refused.kind() == StoreException.Kind.DENIED
+                                || refused.kind() == StoreException.Kind.MISCONFIGURED));
+    }
+
+    /** A new URL is tried with a listing and a write. The written marker is this broker's candidate for the tier id. */
+    private ObjectStore open() throws IOException {
+        ObjectStore opened = objects;
+        if (opened == null) {
+            opened = StoreLocation.open(url(), System.getenv());
+            objects = opened;
+        }
+        opened.list(MarkedStore.MARKERS, null, 1);
+        if (!wasAccepted) {
+            writeCandidate(opened);
+            Files.write(settings.dataDirectory().resolve(ACCEPTED_FILE), utf8(url()));
+            wasAccepted = true;
+        }
+        return opened;
+    }
+
+    private void writeCandidate(ObjectStore opened) {
+        opened.createIfAbsent(MarkedStore.MARKERS + candidateId, utf8(candidateId));
+        hasCandidate = true;
+    }
+
+    private String identify(ObjectStore opened) throws TierException, InterruptedException {
+        if (!supported.isDone()) {
+            // The store works, and the cluster has no use for it yet.
+            metrics.storeResponded(true);
+        }
+        Commands.await(supported);
+        if (Tiers.id(broker.metadata().image()).isEmpty()) {
+            if (!hasCandidate) {
+                writeCandidate(opened);
+            }
+            Commands.submit(
+                    broker,
+                    new TierCommands.Identify(
+                            TierIdentity.newBuilder().setTierId(candidateId).build()));
+        }
+        String id = Tiers.id(broker.metadata().image());
+        if (hasCandidate && !id.equals(candidateId)) {
+            hasCandidate = false;
+            opened.delete(MarkedStore.MARKERS + candidateId);
+        }
+        return id;
+    }
+
+    private synchronized void attach(MarkedStore store) {
+        if (!closed) {
+            RateLimit uploads = new RateLimit(settings.number(ConfigKey.TIER.copyBytesPerS), MonotonicClock::nowMs);
+            RateLimit reads = new RateLimit(settings.number(ConfigKey.TIER.fetchBytesPerS), MonotonicClock::nowMs);
+            port.attach(
+                    new MeteredStore(store, uploads, reads, metrics), settings.number(ConfigKey.TIER.deleteDelayMs));
+            metrics.storeResponded(true);
+            attached = store;
+        }
+    }
+
+    private String url() {
+        return settings.get(ConfigKey.TIER.url);
+    }
+
+    private static byte[] utf8(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public void close() {
+        synchronized (this) {
+            closed = true;
+        }
+        thread.interrupt();
+        port.detach();
+        try {
+            thread.join(RETRY_MS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        ObjectStore opened = objects;
+        if (opened != null) {
+            opened.close();
+        }
+    }
+}

@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.tier.internal;
+
+import io.tidemark.client.admin.internal.TierClient;
+import io.tidemark.engine.tier.internal.IndexCache;
+import io.tidemark.engine.tier.internal.TierException;
+import io.tidemark.engine.tier.internal.TierKey;
+import io.tidemark.engine.tier.internal.TierTree;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.Uuids;
+import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.v1.AdoptTier;
+import io.tidemark.v1.AdoptedPartition;
+import io.tidemark.v1.TakeOverTierRequest;
+import io.tidemark.v1.TierContent;
+import io.tidemark.v1.TierOffer;
+import io.tidemark.v1.TierRange;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds what the store has of a lost topic and, for a request that names a new topic, makes this cluster the owner of those objects.
+ * Objects have one owner, because it deletes them. A partition whose objects cannot be used gets a reason, and its restore then
+ * copies the records from the backup.
+ */
+final class Takeover {
+    /** The newest roots may belong to uploads that were never committed, and whose objects are gone. */
+    private static final int ROOTS_TRIED_MAX = 3;
+
+    private static final int PREFIXES_MAX = 16;
+
+    private final MarkedStore store;
+    private final ClusterImage image;
+    private final TakeOverTierRequest request;
+    private final TierTree tree;
+    private final AdoptTier.Builder adoption = AdoptTier.newBuilder();
+
+    Takeover(MarkedStore store, ClusterImage image, TakeOverTierRequest request) {
+        this.store = store;
+        this.image = image;
+        this.request = request;
+        this.tree = new TierTree(store, new IndexCache(1 << 20));
+        adoption.setTopicId(request.getTopicId());
+    }
+
+    /** One for each range. It fails only if the store is unavailable. */
+    List<TierOffer> offers() throws TierException {
+        List<String> tierIds = store.tierIds();
+        List<TierOffer> offers = new ArrayList<>();
+        for (TierRange range : request.getRangesList()) {
+            offers.add(offer(tierIds, range));
+        }
+        return offers;
+    }
+
+    /** The command for the ranges that {@link #offers} found without an obstacle. */
+    AdoptTier adoption() {
+        return adoption.build();
+    }
+
+    private TierOffer offer(List<String> tierIds, TierRange range) throws TierException {
+        PartitionKey source = new PartitionKey(Uuids.of(request.getSourceTopicId()), range.getPartition());
+        for (String tierId : tierIds) {
+            List<TierKey> roots = tree.roots(TierKey.prefix(tierId, source));
+            if (!roots.isEmpty()) {
+                return offer(tierId, roots.subList(0, Math.min(roots.size(), ROOTS_TRIED_MAX)), range);
+            }
+        }
+        return obstacle("the store has no objects of it");
+    }
+
+    private TierOffer offer(String sourceTierId, List<TierKey> roots, TierRange range) throws TierException {
+        String first = "";
+        for (TierKey root : roots) {
+            try {
+                return offer(sourceTierId, root, range);
+            } catch (TierException e) {
+                if (e.kind() == TierException.Kind.UNAVAILABLE) {
+                    throw e;
+                }
+                first = first.isEmpty() ? e.getMessage() : first;
+            }
+        }
+        return obstacle(first);
+    }
+
+    private TierOffer offer(String sourceTierId, TierKey root, TierRange range) throws TierException {
+        TierContent all = tree.content(root.toString(), Long.MAX_VALUE);
+        if (all.getStartOffset() > range.getStartOffset()) {
+            return obstacle("the store has deleted its records below offset " + all.getStartOffset());
+        }
+        Selection selection = new Selection(tree, all, range);
+        ByteBuffer last = selection.lastVisibleBatch();
+        if (last == null || (adopts() && selection.endOffset() != range.getEndOffset())) {
+            return obstacle(
+                    adopts()
+                            ? "its objects have changed"
+                            : "the store has no records of it from before the restored time");
+        }
+        SortedSet<String> prefixes = new TreeSet<>(selection.prefixes());
+        prefixes.add(root.prefix());
+        if (prefixes.size() > PREFIXES_MAX) {
+            return obstacle("its objects come from more than " + PREFIXES_MAX + " clusters");
+        }
+        for (String prefix : prefixes) {
+            String user = otherUser(prefix, sourceTierId);
+            if (user != null) {
+                return obstacle("its objects belong to " + user);
+            }
+        }
+        // A former owner that is still running stops deleting now, so the objects are counted afterwards.
+        for (String prefix : adopts() ? prefixes : Set.<String>of()) {
+            claim(prefix, sourceTierId);
+        }
+        selection.requirePresent(store);
+        TierContent content = Tiers.from(tree.content(root.toString(), selection.endOffset()), range.getStartOffset());
+        long sizeBytes = tree.sizeBytes(tree.extents(content), content.getStartOffset());
+        adoption.addPartitions(AdoptedPartition.newBuilder()
+                .setPartition(range.getPartition())
+                .setContent(content.toBuilder().setSizeBytes(sizeBytes))
+                .addAllPrefixes(prefixes));
+        return TierOffer.newBuilder()
+                .setEndOffset(selection.endOffset())
+                .setSizeBytes(sizeBytes)
+                .setLastBatchOffset(RecordBatch.baseOffset(last))
+                .setLastBatchSha256(TierClient.digest(last))
+                .build();
+    }
+
+    private boolean adopts() {
+        return !request.getTopicId().isEmpty();
+    }
+
+    /** Who, apart from the lost topic, may still need the objects under a prefix. */
+    private @Nullable String otherUser(String prefix, String sourceTierId) throws TierException {
+        if (prefix.startsWith(store.tierId() + "/")) {
+            return "this cluster";
+        }
+        boolean isAdopted = image.rows(Tiers.TABLE).values().stream()
+                .anyMatch(row -> !row.getMounted()
+                        && !row.getTopicId().equals(request.getTopicId())
+                        && row.getAdoptedPrefixesList().contains(prefix));
+        if (isAdopted) {
+            return "an earlier restore in this cluster";
+        }
+        String owner = owner(prefix);
+        return owner == null || owner.equals(store.tierId()) || owner.equals(sourceTierId)
+                ? null
+                : "an earlier restore in the cluster with the tier id " + owner;
+    }
+
+    /** Of two clusters that claim an unowned prefix at once, only one creates the object. */
+    private void claim(String prefix, String sourceTierId) throws TierException {
+        byte[] id = store.tierId().getBytes(StandardCharsets.UTF_8);
+        if (sourceTierId.equals(owner(prefix))) {
+            store.replace(prefix + TierKey.OWNER, id);
+        } else {
+            store.put(prefix + TierKey.OWNER, id);
+        }
+    }
+
+    private @Nullable String owner(String prefix) throws TierException {
+        try {
+            return new String(store.get(prefix + TierKey.OWNER), StandardCharsets.UTF_8);
+        } catch (TierException e) {
+            if (e.kind() != TierException.Kind.MISSING) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
+    private static TierOffer obstacle(String reason) {
+        return TierOffer.newBuilder().setObstacle(reason).build();
+    }
+}

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.tier.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class RateLimitTest {
+    private final AtomicLong nowMs = new AtomicLong(5_000);
+
+    @Test
+    void transfersWaitInTurnForThoseBeforeThem() {
+        RateLimit limit = new RateLimit(1_000, nowMs::get);
+
+        assertThat(List.of(limit.reserve(3_000), limit.reserve(500), limit.reserve(500)))
+                .containsExactly(0L, 2_000L, 2_500L);
+        nowMs.addAndGet(3_600_000);
+        assertThat(List.of(limit.reserve(3_000), limit.reserve(1))).containsExactly(0L, 2_000L);
+    }
+
+    @Test
+    void theDefaultNeverWaits() {
+        RateLimit limit = new RateLimit(Long.MAX_VALUE, nowMs::get);
+
+        assertThat(List.of(limit.reserve(16 << 20), limit.reserve(16 << 20))).containsOnly(0L);
+    }
+}
