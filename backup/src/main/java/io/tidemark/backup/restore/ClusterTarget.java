@@ -9,6 +9,7 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupAdmin;
+import io.tidemark.client.admin.internal.TierClient;
 import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
@@ -27,7 +28,10 @@ import io.tidemark.v1.ConfigSource;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.DescribeReplicasResponse;
+import io.tidemark.v1.DescribeTierResponse;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.TakeOverTierRequest;
+import io.tidemark.v1.TierOffer;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicStatus;
 import java.nio.ByteBuffer;
@@ -53,6 +57,7 @@ final class ClusterTarget implements RestoreTarget {
     private final Admin admin;
     private final GroupAdmin groups;
     private final TransferClient transfer;
+    private final TierClient tier;
     private final int stallTimeoutMs;
 
     ClusterTarget(ClientConfig config) {
@@ -60,6 +65,7 @@ final class ClusterTarget implements RestoreTarget {
         this.admin = Admin.create(config);
         this.groups = GroupAdmin.create(config);
         this.transfer = TransferClient.create(config);
+        this.tier = new TierClient(config);
     }
 
     @Override
@@ -75,7 +81,26 @@ final class ClusterTarget implements RestoreTarget {
                     .filter(group -> group.getMemberCount() > 0)
                     .forEach(group -> active.add(group.getGroupId()));
         }
-        return new TargetState(brokers.size(), usableBytes(brokers), defaults, admin.describeTopics(List.of()), active);
+        return new TargetState(
+                brokers.size(), usableBytes(brokers), defaults, admin.describeTopics(List.of()), active, hasTier());
+    }
+
+    /** If the caller may not ask, the creation of a tiered topic gives the answer. */
+    private boolean hasTier() {
+        try {
+            DescribeTierResponse store = tier.describe();
+            return !store.getUrl().isEmpty() && !store.getTierId().isEmpty();
+        } catch (TidemarkException e) {
+            if (e.code() != ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {
+                throw e;
+            }
+            return true;
+        }
+    }
+
+    @Override
+    public List<TierOffer> takeOverTier(TakeOverTierRequest request) {
+        return tier.takeOver(request);
     }
 
     private OptionalLong usableBytes(List<BrokerDescription> brokers) {
@@ -202,6 +227,7 @@ final class ClusterTarget implements RestoreTarget {
 
     @Override
     public void close() {
+        tier.close();
         transfer.close();
         groups.close();
         admin.close();

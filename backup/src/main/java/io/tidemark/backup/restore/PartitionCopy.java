@@ -20,8 +20,11 @@ final class PartitionCopy {
     private static final int BATCH_OVERHEAD_BYTES = 128;
 
     final TransferPartition partition;
-    final LogRange range;
 
+    /** What is left to copy. */
+    LogRange range;
+
+    private final long logStartOffset;
     private final long approximateEndOffset;
     private final ContentHash expected = new ContentHash();
     private final ContentHash actual = new ContentHash();
@@ -35,7 +38,22 @@ final class PartitionCopy {
     PartitionCopy(TransferPartition partition, LogRange range, long approximateEndOffset) {
         this.partition = partition;
         this.range = range;
+        this.logStartOffset = range.startOffset();
         this.approximateEndOffset = approximateEndOffset;
+    }
+
+    /** The log has its start and the records below this offset already, from tiered storage. */
+    void adoptedUntil(long offset) {
+        double share = (double) (range.endOffset() - offset) / Math.max(1, range.endOffset() - range.startOffset());
+        range = new LogRange(
+                range.timelineId(),
+                offset,
+                range.endOffset(),
+                range.maxTimestampMs(),
+                range.missingChunks(),
+                (long) (range.bytes() * share),
+                range.untilMs());
+        startSent = true;
     }
 
     void resumeAt(long logEndOffset) {
@@ -99,17 +117,20 @@ final class PartitionCopy {
     }
 
     void addReadBack(ByteBuffer batch) {
-        actual.add(batch);
+        if (RecordBatch.endOffset(batch) > range.startOffset() || logStartOffset == range.startOffset()) {
+            actual.add(batch);
+        }
     }
 
+    /** What to read back. The last adopted offset is included, which shows that the brokers can read the objects. */
     RestoreTarget.Bounds bounds() {
-        return new RestoreTarget.Bounds(range.startOffset(), range.endOffset());
+        return new RestoreTarget.Bounds(Math.max(logStartOffset, range.startOffset() - 1), range.endOffset());
     }
 
     RestoreResult.Partition verify(RestoreTarget.Bounds found) {
-        if (!found.equals(bounds())) {
+        if (!found.equals(new RestoreTarget.Bounds(logStartOffset, range.endOffset()))) {
             throw mismatch("it has offsets [" + found.startOffset() + ", " + found.endOffset() + ") instead of ["
-                    + range.startOffset() + ", " + range.endOffset() + ")");
+                    + logStartOffset + ", " + range.endOffset() + ")");
         }
         String expectedHash = expected.finish();
         String actualHash = actual.finish();
@@ -117,7 +138,7 @@ final class PartitionCopy {
             throw mismatch("its SHA-256 is " + actualHash + " instead of " + expectedHash);
         }
         return new RestoreResult.Partition(
-                partition.partition(), range.startOffset(), range.endOffset(), records, bytes, actualHash);
+                partition.partition(), logStartOffset, range.endOffset(), records, bytes, actualHash);
     }
 
     private BackupException mismatch(String difference) {

@@ -12,6 +12,7 @@ import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.restore.plan.RestoreOptions.Flag;
 import io.tidemark.backup.restore.plan.RestorePlan;
 import io.tidemark.backup.restore.plan.RestorePlanner;
+import io.tidemark.backup.restore.plan.TargetState;
 import io.tidemark.backup.restore.plan.TopicPlan;
 import io.tidemark.backup.source.TopicIds;
 import io.tidemark.client.TopicPartition;
@@ -60,6 +61,7 @@ public final class Restore {
     private final RestoreOptions options;
     private final RestorePlan plan;
     private final List<String> nextSteps;
+    private final TierTakeover tier;
     private final Map<UUID, ByteString> targetIds = new HashMap<>();
     private boolean started;
 
@@ -68,14 +70,21 @@ public final class Restore {
         RepositoryContents contents = new RepositoryContents(repository, options.timeMs());
         this.target = target;
         this.options = options;
-        RestorePlan planned = RestorePlanner.plan(contents, target.describe(!options.has(Flag.SKIP_GROUPS)), options);
+        TargetState state = target.describe(!options.has(Flag.SKIP_GROUPS));
+        RestorePlan planned = RestorePlanner.plan(contents, state, options);
+        this.tier = new TierTakeover(target, state, planned);
+        if (options.has(Flag.FROM_TIER) && planned.problems().isEmpty()) {
+            tier.plan(planned, contents.lastSelected());
+        }
         this.nextSteps = planned.problems().isEmpty() ? Standbys.steps(planned.pending(), target) : List.of();
         this.plan = new RestorePlan(
                 planned.timeMs(),
                 planned.topics(),
                 planned.groups(),
                 planned.problems(),
-                Stream.concat(planned.warnings().stream(), nextSteps.stream()).toList(),
+                Stream.of(planned.warnings(), tier.warnings(), nextSteps)
+                        .flatMap(List::stream)
+                        .toList(),
                 planned.omissions());
         this.backup = contents.lastSelected();
     }
@@ -93,6 +102,11 @@ public final class Restore {
     /** The plan's warnings about what has to be done on other clusters after the restore. */
     public List<String> nextSteps() {
         return nextSteps;
+    }
+
+    /** The approximate size of the records that {@link #run()} took over from tiered storage. Its result does not count them. */
+    public long adoptedBytes() {
+        return tier.bytes();
     }
 
     /** Carries out the plan. It can be called once. */
@@ -150,6 +164,7 @@ public final class Restore {
                     new TransferPartition(destination.workingName(), id, timeline.partition(), destination.owner());
             copies.add(new PartitionCopy(partition, range, timeline.approximateEndOffset()));
         }
+        tier.adopt(topic, id, copies);
         return copies;
     }
 
@@ -213,7 +228,7 @@ public final class Restore {
         return Stream.of(aside, opened);
     }
 
-    private static <T> List<List<T>> slices(List<T> all, int size) {
+    static <T> List<List<T>> slices(List<T> all, int size) {
         return IntStream.iterate(0, from -> from < all.size(), from -> from + size)
                 .mapToObj(from -> all.subList(from, Math.min(all.size(), from + size)))
                 .toList();

@@ -11,6 +11,8 @@ import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.DescribeBackupsResponse;
+import io.tidemark.v1.TakeOverTierRequest;
+import io.tidemark.v1.TierOffer;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicStatus;
 import java.nio.ByteBuffer;
@@ -42,6 +44,11 @@ public interface RestoreTarget extends AutoCloseable {
 
     /** Creates a topic and returns its id. */
     ByteString createTopic(CreateTopicRequest topic, TopicStatus status);
+
+    /** Finds the tiered records of a lost topic, and gives them to a restoring topic if the request names one. */
+    default List<TierOffer> takeOverTier(TakeOverTierRequest request) {
+        throw new UnsupportedOperationException("this target has no tiered storage");
+    }
 
     /** The committed log end. */
     CompletableFuture<Long> importedEnd(TransferPartition partition);

@@ -102,6 +102,13 @@ final class BackupRestore implements Callable<Integer> {
             description = "Start retention and compaction after the restore; they may delete old records at once.")
     private boolean releasesHold;
 
+    @Option(
+            names = "--from-tier",
+            description =
+                    "Take over the objects that a lost cluster left in this cluster's tiered storage, and copy only the"
+                            + " later records. The old cluster must never run again.")
+    private boolean fromTier;
+
     @Mixin
     private ConsentOptions consent = new ConsentOptions();
 
@@ -135,7 +142,12 @@ final class BackupRestore implements Callable<Integer> {
             }
             long startMs = MonotonicClock.nowMs();
             RestoreResult result = run(restore);
-            printer.result(result, MonotonicClock.nowMs() - startMs, !releasesHold, restore.nextSteps());
+            printer.result(
+                    result,
+                    MonotonicClock.nowMs() - startMs,
+                    !releasesHold,
+                    restore.nextSteps(),
+                    restore.adoptedBytes());
             return plan.omissions().isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY;
         }
     }
@@ -166,6 +178,7 @@ final class BackupRestore implements Callable<Integer> {
         }
         options = replaces ? options.with(Flag.REPLACE) : options;
         options = allowsGaps ? options.with(Flag.ALLOW_GAPS) : options;
+        options = fromTier ? options.with(Flag.FROM_TIER) : options;
         options = forced ? options.with(Flag.FILTER_COMPACTED) : options;
         return releasesHold ? options.with(Flag.RELEASE_HOLD) : options;
     }

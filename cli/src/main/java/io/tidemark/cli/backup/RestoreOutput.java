@@ -47,7 +47,8 @@ record RestoreOutput(Terminal terminal, OutputOptions output) {
             long bytes,
             long durationMs,
             boolean cleanupHeld,
-            Map<String, List<RestoreResult.Partition>> verified) {}
+            Map<String, List<RestoreResult.Partition>> verified,
+            long adoptedBytes) {}
 
     void plan(RestorePlan plan) {
         if (!output.isJson() && !plan.topics().isEmpty()) {
@@ -98,10 +99,11 @@ record RestoreOutput(Terminal terminal, OutputOptions output) {
         terminal.news("nothing was changed" + (plan.problems().isEmpty() ? ": pass --yes to restore" : ""));
     }
 
-    void result(RestoreResult result, long durationMs, boolean held, List<String> nextSteps) {
+    void result(RestoreResult result, long durationMs, boolean held, List<String> nextSteps, long adoptedBytes) {
         if (output.isJson()) {
             terminal.json(report(
-                    result.plan(), new Totals(result.records(), result.bytes(), durationMs, held, result.topics())));
+                    result.plan(),
+                    new Totals(result.records(), result.bytes(), durationMs, held, result.topics(), adoptedBytes)));
             return;
         }
         if (result.topics().isEmpty()) {
@@ -122,6 +124,11 @@ record RestoreOutput(Terminal terminal, OutputOptions output) {
                 BackupText.size(result.bytes()),
                 BackupText.count(result.plan().groups().size(), "group"),
                 durationMs / 1e3));
+        if (adoptedBytes > 0) {
+            terminal.line("Another " + BackupText.size(adoptedBytes)
+                    + " were taken over from the tier, and only each partition's"
+                    + " last batch was compared. 'tidemark tier verify' reads them.");
+        }
         result.plan().omissions().forEach(text -> terminal.line("Incomplete: " + text));
         if (held) {
             terminal.line(

@@ -81,9 +81,16 @@ final class Placement {
             findings.problem("The replication factor " + options.replicationFactor()
                     + " exceeds the number of brokers, " + target.brokerCount() + ". Choose a lower one.");
         }
+        if (options.has(RestoreOptions.Flag.FROM_TIER)
+                && !(target.hasTier() && options.scratchPrefix().isEmpty())) {
+            findings.problem(
+                    target.hasTier()
+                            ? "A drill cannot restore from the tier, because it would take the objects of the running cluster."
+                            : "--from-tier needs tiered storage. Give every broker the lost cluster's remote.log.storage.url.");
+        }
         long needed = topics.stream()
                 .filter(topic -> topic.destination().action() == Action.CREATE)
-                .mapToLong(topic -> topic.bytes() * topic.replicationFactor())
+                .mapToLong(topic -> TieredTopics.diskBytes(topic) * topic.replicationFactor())
                 .sum();
         long usable = target.usableBytes().orElse(Long.MAX_VALUE);
         if (needed > usable) {
@@ -180,6 +187,7 @@ final class Placement {
         SortedMap<String, String> configs = new TreeMap<>(source.inheritedConfigs());
         configs.entrySet().removeAll(target.defaults().entrySet());
         configs.putAll(source.configs());
+        TieredTopics.fit(source.name(), configs, target, findings);
         if (!options.scratchPrefix().isEmpty()) {
             configs.put("delete.grace.ms", "0");
         }

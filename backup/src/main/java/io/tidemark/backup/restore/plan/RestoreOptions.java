@@ -38,7 +38,9 @@ public final class RestoreOptions {
         /** Accepts that transactions may be restored in part. That is then a warning instead of an omission. */
         ALLOW_PARTIAL_TRANSACTIONS,
         /** Accepts a backup of a mirror, which may lack records and group offsets that its source had. */
-        ALLOW_MIRROR
+        ALLOW_MIRROR,
+        /** Takes over the objects that a lost cluster left in the target's tiered storage, and copies only the later records. */
+        FROM_TIER
     }
 
     private OptionalLong timeMs = OptionalLong.empty();

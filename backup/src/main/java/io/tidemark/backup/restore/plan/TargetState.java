@@ -14,10 +14,22 @@ import java.util.Set;
  * @param usableBytes disk space for records on all brokers together; empty if one did not report it
  * @param defaults the cluster-wide and broker defaults that replace built-in topic configs
  * @param activeGroups the groups that have members
+ * @param hasTier whether it can have tiered topics
  */
 public record TargetState(
         int brokerCount,
         OptionalLong usableBytes,
         Map<String, String> defaults,
         List<TopicDescription> topics,
-        Set<String> activeGroups) {}
+        Set<String> activeGroups,
+        boolean hasTier) {
+    /** A cluster without tiered storage. */
+    public TargetState(
+            int brokerCount,
+            OptionalLong usableBytes,
+            Map<String, String> defaults,
+            List<TopicDescription> topics,
+            Set<String> activeGroups) {
+        this(brokerCount, usableBytes, defaults, topics, activeGroups, false);
+    }
+}

@@ -1,0 +1,234 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore;
+
+import com.google.protobuf.ByteString;
+import io.tidemark.backup.catalog.ArrivedBatch;
+import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.catalog.Chunk;
+import io.tidemark.backup.restore.plan.BackupContents;
+import io.tidemark.backup.restore.plan.LogRange;
+import io.tidemark.backup.restore.plan.RestorePlan;
+import io.tidemark.backup.restore.plan.TargetState;
+import io.tidemark.backup.restore.plan.TopicPlan;
+import io.tidemark.backup.source.TopicIds;
+import io.tidemark.client.Outcome;
+import io.tidemark.client.TidemarkException;
+import io.tidemark.client.admin.internal.TierClient;
+import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.TakeOverTierRequest;
+import io.tidemark.v1.TierOffer;
+import io.tidemark.v1.TierRange;
+import io.tidemark.v1.TierRecord;
+import io.tidemark.v1.TopicDescription;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+
+/**
+ * The part of a restore that is taken over from a lost cluster's tiered storage instead of being copied. A partition's objects are
+ * used only if their last batch is the backup's; otherwise the whole partition is copied.
+ */
+final class TierTakeover {
+    private static final int WARNINGS_MAX = 20;
+    private static final long SETTLE_TIMEOUT_MS = 60_000;
+    private static final long SETTLE_PAUSE_NANOS = 20_000_000;
+
+    private final RestoreTarget target;
+    private final List<String> warnings = new ArrayList<>();
+
+    /** By timeline id: the checked offers, and the rows of partitions that an earlier attempt has adopted. */
+    private final Map<Integer, TierOffer> offers = new HashMap<>();
+
+    private final Map<Integer, TierRecord> adopted = new HashMap<>();
+    private long bytes;
+
+    /** A resumed restore keeps what it has adopted, with or without the flag. */
+    TierTakeover(RestoreTarget target, TargetState state, RestorePlan plan) {
+        this.target = target;
+        Map<UUID, TopicDescription> existing = new HashMap<>();
+        state.topics().forEach(topic -> existing.put(TopicIds.of(topic.getTopicId()), topic));
+        for (TopicPlan topic : plan.pending()) {
+            existing
+                    .getOrDefault(topic.destination().topicId(), TopicDescription.getDefaultInstance())
+                    .getTiersList()
+                    .stream()
+                    .filter(row -> row.getAdoptedEndOffset() > 0
+                            && row.getPartition() < topic.partitions().size())
+                    .forEach(row -> adopted.put(
+                            topic.partitions().get(row.getPartition()).timelineId(), row));
+        }
+        bytes = adopted.values().stream()
+                .mapToLong(row -> row.getContent().getSizeBytes())
+                .sum();
+    }
+
+    /** Asks what the store has, and compares it with the backup. Changes nothing. */
+    void plan(RestorePlan plan, BackupContents backup) {
+        Map<Integer, String> names = new TreeMap<>();
+        Map<Integer, String> obstacles = new TreeMap<>();
+        for (TopicPlan topic : plan.pending()) {
+            if (!Boolean.parseBoolean(topic.configs().get("remote.storage.enable"))) {
+                continue;
+            }
+            List<TierRange> wanted = ranges(
+                    topic,
+                    range -> !adopted.containsKey(range.timelineId()) && range.startOffset() < range.endOffset(),
+                    LogRange::endOffset);
+            ask(topic, ByteString.EMPTY, wanted).forEach((partition, offer) -> {
+                int timelineId = topic.partitions().get(partition).timelineId();
+                names.put(timelineId, topic.sourceName() + "-" + partition);
+                if (offer.getObstacle().isEmpty()) {
+                    offers.put(timelineId, offer);
+                } else {
+                    obstacles.put(timelineId, offer.getObstacle());
+                }
+            });
+        }
+        for (int timelineId : differing(backup)) {
+            offers.remove(timelineId);
+            obstacles.put(timelineId, "the last batch in the store is not the one in the backup");
+        }
+        obstacles.entrySet().stream()
+                .limit(WARNINGS_MAX)
+                .forEach(each -> warnings.add("Partition " + names.get(each.getKey())
+                        + " is copied from the backup, because " + each.getValue() + "."));
+        if (obstacles.size() > WARNINGS_MAX) {
+            warnings.add("So are " + (obstacles.size() - WARNINGS_MAX) + " more partitions.");
+        }
+        warnings.add(summary());
+    }
+
+    private String summary() {
+        if (offers.isEmpty()) {
+            return "Nothing " + (adopted.isEmpty() ? "" : "more ") + "can be taken from the tier.";
+        }
+        long offeredBytes =
+                offers.values().stream().mapToLong(TierOffer::getSizeBytes).sum();
+        return "This cluster takes over " + (offeredBytes >> 20) + " MiB of " + offers.size()
+                + " partitions in the tier, and"
+                + " deletes those objects with their topics. If the old cluster still runs, it loses them: use"
+                + " 'tidemark tier mount' or a restore without --from-tier instead.";
+    }
+
+    private Set<Integer> differing(BackupContents backup) {
+        Set<Integer> unmatched = new TreeSet<>(offers.keySet());
+        backup.read(backup.packs(), this::hasLastBatch, (chunk, batches) -> {
+            TierOffer offer = Objects.requireNonNull(offers.get(chunk.timelineId()));
+            if (batches.stream()
+                    .map(ArrivedBatch::batch)
+                    .anyMatch(batch -> RecordBatch.baseOffset(batch) == offer.getLastBatchOffset()
+                            && TierClient.digest(batch).equals(offer.getLastBatchSha256()))) {
+                unmatched.remove(chunk.timelineId());
+            }
+        });
+        return unmatched;
+    }
+
+    private boolean hasLastBatch(Chunk chunk) {
+        TierOffer offer = offers.get(chunk.timelineId());
+        return offer != null
+                && chunk.startOffset() <= offer.getLastBatchOffset()
+                && offer.getLastBatchOffset() < chunk.endOffset();
+    }
+
+    List<String> warnings() {
+        return warnings;
+    }
+
+    /** The size of what has been adopted so far. */
+    long bytes() {
+        return bytes;
+    }
+
+    /** Adopts the offers for a topic's empty partitions. {@code copies} are by partition number. */
+    void adopt(TopicPlan topic, ByteString topicId, List<PartitionCopy> copies) {
+        Set<Integer> empty = new HashSet<>();
+        for (PartitionCopy copy : copies) {
+            TierRecord row = adopted.get(copy.range.timelineId());
+            if (row != null) {
+                settle(copy, row.getAdoptedEndOffset());
+            } else if (offers.containsKey(copy.range.timelineId())
+                    && Await.result(target.importedEnd(copy.partition)) == 0) {
+                empty.add(copy.range.timelineId());
+            }
+        }
+        List<TierRange> wanted =
+                ranges(topic, range -> empty.contains(range.timelineId()), range -> Objects.requireNonNull(
+                                offers.get(range.timelineId()))
+                        .getEndOffset());
+        ask(topic, topicId, wanted).forEach((partition, taken) -> {
+            PartitionCopy copy = copies.get(partition);
+            TierOffer checked = Objects.requireNonNull(offers.get(copy.range.timelineId()));
+            if (!taken.getLastBatchSha256().equals(checked.getLastBatchSha256())) {
+                throw new BackupException(
+                        BackupException.Kind.REFUSED,
+                        "The tier of " + copy.partition + " has changed since the restore was planned"
+                                + (taken.getObstacle().isEmpty()
+                                        ? ". Delete the topic and restore again."
+                                        : ": " + taken.getObstacle() + ". Repeat the command."));
+            }
+            bytes += taken.getSizeBytes();
+            settle(copy, taken.getEndOffset());
+        });
+    }
+
+    /** Waits until the partition's leader has moved its log to the adopted end. */
+    private void settle(PartitionCopy copy, long endOffset) {
+        long deadlineMs = MonotonicClock.nowMs() + SETTLE_TIMEOUT_MS;
+        while (Await.result(target.importedEnd(copy.partition)) < endOffset) {
+            if (MonotonicClock.nowMs() > deadlineMs || Thread.currentThread().isInterrupted()) {
+                throw new TidemarkException(
+                        ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT,
+                        "the leader of " + copy.partition + " has not reached the adopted offset " + endOffset,
+                        Outcome.UNKNOWN);
+            }
+            LockSupport.parkNanos(SETTLE_PAUSE_NANOS);
+        }
+        copy.adoptedUntil(endOffset);
+    }
+
+    private static List<TierRange> ranges(TopicPlan topic, Predicate<LogRange> filter, ToLongFunction<LogRange> end) {
+        List<TierRange> ranges = new ArrayList<>();
+        for (int partition = 0; partition < topic.partitions().size(); partition++) {
+            LogRange range = topic.partitions().get(partition);
+            if (filter.test(range)) {
+                ranges.add(TierRange.newBuilder()
+                        .setPartition(partition)
+                        .setStartOffset(range.startOffset())
+                        .setEndOffset(end.applyAsLong(range))
+                        .setUntilMs(range.untilMs())
+                        .setMaxTimestampMs(range.maxTimestampMs())
+                        .build());
+            }
+        }
+        return ranges;
+    }
+
+    /** The responses by partition number. */
+    private Map<Integer, TierOffer> ask(TopicPlan topic, ByteString topicId, List<TierRange> ranges) {
+        Map<Integer, TierOffer> found = new TreeMap<>();
+        for (List<TierRange> slice : Restore.slices(ranges, TierClient.RANGES_MAX)) {
+            Iterator<TierOffer> responses = target.takeOverTier(TakeOverTierRequest.newBuilder()
+                            .setTopicId(topicId)
+                            .setSourceTopicId(TopicIds.bytes(topic.sourceId()))
+                            .addAllRanges(slice)
+                            .build())
+                    .iterator();
+            slice.forEach(range -> found.put(range.getPartition(), responses.next()));
+        }
+        return found;
+    }
+}
