@@ -25,6 +25,7 @@ import io.tidemark.mirror.sync.LinkFilter;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.mirror.sync.internal.Omissions;
+import io.tidemark.mirror.sync.internal.TieredCopies;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorProblem;
@@ -157,11 +158,13 @@ final class TopicFollower {
     }
 
     private ClusterCommand creation(MirrorLink link, String name, SourceTopic topic) {
+        Map<String, String> effective = source.configs(topic.name());
         CreateTopicRequest request = CreateTopicRequest.newBuilder()
                 .setName(name)
                 .setPartitionCount(topic.partitions())
                 .setReplicationFactor(link.getSpec().getReplicationFactor())
-                .putAllConfigs(configsOf(source.configs(topic.name())).accepted())
+                .putAllConfigs(
+                        TieredCopies.configs(effective, configsOf(effective).accepted(), target.image()))
                 .build();
         return new TopicStateCommands.Create(
                 new TopicStateRequests(target.broker().admin()).withDefaults(request, UUID.randomUUID()),

@@ -6,8 +6,10 @@ import io.tidemark.metadata.control.KafkaTopicConfigs;
 import io.tidemark.metadata.control.ReplicationThrottles;
 import io.tidemark.metadata.control.TopicConfigKey;
 import io.tidemark.metadata.control.TopicConfigs;
+import io.tidemark.metadata.control.internal.tier.TierConfigs;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Tiers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -59,16 +61,20 @@ public record ConfigSync(SortedMap<String, String> accepted, List<String> reject
                         : featureLevel >= FeatureLevel.KAFKA_CONFIGS && !value.equals(kafkaOnly.defaultText()));
     }
 
-    /** The changes that bring a topic up to date. */
+    /** The changes that bring a topic up to date. A tiered topic keeps its own tier configs, which describe this cluster's disks. */
     public List<ClusterCommand.ConfigChange> changesOf(TopicImage topic) {
         SortedMap<String, String> changed = new TreeMap<>(accepted);
         changed.entrySet().removeAll(topic.configs().entrySet());
+        List<String> kept = Tiers.isEnabled(topic) ? TierConfigs.NAMES : List.of();
+        changed.keySet().removeAll(kept);
         List<ClusterCommand.ConfigChange> changes = new ArrayList<>();
         KafkaTopicConfigs.forCommand(changed, FeatureLevel.LATEST)
                 .forEach((key, value) -> changes.add(new ClusterCommand.ConfigChange(topic.topicId(), key, value)));
         topic.configs().keySet().stream()
-                .filter(key ->
-                        KafkaTopicConfigs.key(key) != null && !NOT_COPIED.contains(key) && !accepted.containsKey(key))
+                .filter(key -> KafkaTopicConfigs.key(key) != null
+                        && !NOT_COPIED.contains(key)
+                        && !accepted.containsKey(key)
+                        && !kept.contains(key))
                 .forEach(key -> changes.add(new ClusterCommand.ConfigChange(topic.topicId(), key, null)));
         return changes;
     }

@@ -7,6 +7,8 @@ import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.ClientQuotaRules;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.SecurityTables;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.mirror.source.internal.Inventory;
 import io.tidemark.mirror.sync.LinkFilter;
@@ -67,11 +69,13 @@ public final class Omissions {
     /** The names of a source topic's effective configs that its copy does not get, although they make a difference. */
     public static List<String> configs(Map<String, String> effective, ClusterImage image, UUID copyId) {
         int minimum = TopicConfigs.of(image, copyId).minInSyncReplicas();
+        TopicImage copy = image.topics().get(copyId);
+        boolean isTiered = copy != null && Tiers.isEnabled(copy);
         return effective.entrySet().stream()
                 .filter(config -> switch (config.getKey()) {
                     case "min.insync.replicas" ->
                         !config.getValue().matches("\\d{1,10}") || Long.parseLong(config.getValue()) > minimum;
-                    case "remote.storage.enable" -> Boolean.parseBoolean(config.getValue());
+                    case "remote.storage.enable" -> Boolean.parseBoolean(config.getValue()) && !isTiered;
                     default -> !KafkaTopicConfigs.isKnown(config.getKey());
                 })
                 .map(Map.Entry::getKey)
