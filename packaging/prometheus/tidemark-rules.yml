@@ -281,3 +281,23 @@ groups:
         annotations:
           summary: "Logins keep failing on the {{ $labels.listener }} listener"
           runbook_url: docs/operations/alerts.md#tidemarkauthenticationfailures
+
+  - name: tidemark-tier
+    rules:
+      - alert: TidemarkTierStoreDown
+        expr: tidemark_tier_store_up == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot use the store of tiered storage"
+          runbook_url: docs/operations/alerts.md#tidemarktierstoredown
+
+      - alert: TidemarkTierUploadsOverdue
+        expr: tidemark_tier_upload_overdue_seconds > 5 * 60
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "An upload of {{ $labels.instance }} is {{ $value | humanizeDuration }} overdue"
+          runbook_url: docs/operations/alerts.md#tidemarktieruploadsoverdue

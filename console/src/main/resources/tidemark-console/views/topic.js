@@ -7,11 +7,12 @@ import { href } from "../lib/location.js";
 import { panel } from "../lib/panel.js";
 import { checklist } from "./protection.js";
 import { records } from "./records.js";
+import { sizeColumns } from "./topics.js";
 /** @import { OffsetRange, Partition } from "../lib/cluster.js" */
 /** @import { Page } from "../lib/components.js" */
 /** @import { Long } from "../lib/format.js" */
 /** @import { View } from "../lib/panel.js" */
-/** @import { Topic } from "./topics.js" */
+/** @import { TierSizes, Topic } from "./topics.js" */
 
 /** @type {Record<string, View>} */
 const TABS = {
@@ -36,18 +37,29 @@ export const topic = (params) => {
 };
 
 /** @param {Topic} topic */
-function summary({ state, mode, partitions, replicationFactor, minIsr, sizeBytes }) {
+function summary({ state, mode, partitions, replicationFactor, minIsr, sizeBytes, tier }) {
+  /** @type {[string, string][]} */
+  const sizes = tier
+    ? [
+        ["Local", bytes(sizeBytes)],
+        ["Remote", bytes(tier.remoteBytes)],
+        ["Backlog", bytes(tier.backlogBytes)],
+      ]
+    : [["Size", bytes(sizeBytes)]];
   return stats([
     ["Health", partitionBadge(state)],
     ["Mode", capitalize(mode)],
     ["Partitions", count(partitions)],
     ["Replicas", replicationFactor],
     ["Min ISR", minIsr],
-    ["Size", bytes(sizeBytes)],
+    ...sizes,
   ]);
 }
 
-/** @param {Page<{placement: Partition, range?: OffsetRange, lastStableOffset?: Long, sizeBytes?: Long}>} page */
+/**
+ * @param {Page<{placement: Partition, range?: OffsetRange, lastStableOffset?: Long, sizeBytes?: Long,
+ *   tier?: TierSizes}>} page
+ */
 function partitionTable(page) {
   const rows = table(page, "The topic has no partitions.", [
     ["Partition", ({ placement }) => recordsLink(placement)],
@@ -59,7 +71,7 @@ function partitionTable(page) {
     ["Log start", ({ range }) => count(range?.start), "number"],
     ["Last stable", ({ lastStableOffset }) => count(lastStableOffset), "number"],
     ["High watermark", ({ range }) => count(range?.end), "number"],
-    ["Size", ({ sizeBytes }) => bytes(sizeBytes), "number"],
+    ...sizeColumns(page),
   ]);
   return card("", rows);
 }

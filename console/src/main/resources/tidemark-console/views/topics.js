@@ -9,8 +9,9 @@ import { panel } from "../lib/panel.js";
 /** @import { View } from "../lib/panel.js" */
 
 /**
+ * @typedef {{remoteBytes: Long, backlogBytes: Long}} TierSizes
  * @typedef {{name: string, internal: boolean, mode: string, partitions: number, replicationFactor: number,
- *   minIsr: number, state: PartitionState, sizeBytes?: Long}} Topic
+ *   minIsr: number, state: PartitionState, sizeBytes?: Long, tier?: TierSizes}} Topic
  */
 
 /** @type {View} */
@@ -33,7 +34,24 @@ function render(page) {
     ["Partitions", (row) => count(row.partitions), "number"],
     ["Replicas", (row) => row.replicationFactor, "number"],
     ["Min ISR", (row) => row.minIsr, "number"],
-    ["Size", (row) => bytes(row.sizeBytes), "number"],
+    ...sizeColumns(page),
   ]);
   return card("", rows);
+}
+
+/**
+ * The size on disk, and those of the tier if a row has one.
+ * @template {{sizeBytes?: Long, tier?: TierSizes}} T
+ * @param {Page<T>} page
+ * @returns {[string, (row: T) => string, "number"][]}
+ */
+export function sizeColumns(page) {
+  if (!page.items.some((row) => row.tier)) {
+    return [["Size", (row) => bytes(row.sizeBytes), "number"]];
+  }
+  return [
+    ["Local", (row) => bytes(row.sizeBytes), "number"],
+    ["Remote", (row) => bytes(row.tier?.remoteBytes), "number"],
+    ["Backlog", (row) => bytes(row.tier?.backlogBytes), "number"],
+  ];
 }

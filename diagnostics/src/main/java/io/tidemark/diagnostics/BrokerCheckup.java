@@ -20,6 +20,7 @@ final class BrokerCheckup {
     private final List<Finding> findings = new ArrayList<>();
     private final SortedMap<Integer, Long> aheadMs = new TreeMap<>();
     private final WeakWrites weakWrites = new WeakWrites();
+    private final TierCheckup tiers = new TierCheckup();
     private long slackMs;
 
     private BrokerCheckup() {}
@@ -34,6 +35,7 @@ final class BrokerCheckup {
         }
         checkup.checkClocks();
         checkup.findings.addAll(checkup.weakWrites.findings(topics));
+        checkup.findings.addAll(checkup.tiers.findings(topics));
         return checkup.findings;
     }
 
@@ -56,6 +58,7 @@ final class BrokerCheckup {
             slackMs = Math.max(slackMs, afterMs - beforeMs);
         }
         weakWrites.add(report);
+        tiers.add(report);
         checkDisk(
                 broker.getBrokerId(),
                 Math.max(0, report.getDiskUsableBytes() - report.getDiskHeadroomBytes()),

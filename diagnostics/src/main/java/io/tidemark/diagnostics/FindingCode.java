@@ -104,7 +104,13 @@ public enum FindingCode {
     /** A transaction has been unfinished for more than ten minutes. */
     TRANSACTION_OPEN_LONG(Severity.WARNING),
     /** The topic that stores the outcomes of transactions is less durable than a user topic. */
-    TRANSACTION_STATE_LESS_DURABLE(Severity.WARNING);
+    TRANSACTION_STATE_LESS_DURABLE(Severity.WARNING),
+    /** How much of a tiered topic is local, in the store and waiting for its upload. */
+    TOPIC_TIERED(Severity.INFO),
+    /** An upload of a tiered topic has been due for more than five minutes. */
+    TIER_UPLOADS_OVERDUE(Severity.WARNING),
+    /** A broker cannot use the store of a tiered topic, or has found a missing or corrupt object. */
+    TIER_STORE_FAILING(Severity.WARNING);
 
     private final Severity severity;
 

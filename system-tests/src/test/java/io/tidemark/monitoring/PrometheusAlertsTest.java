@@ -167,6 +167,34 @@ class PrometheusAlertsTest {
         }
     }
 
+    @Test
+    void aStoreThatIsGoneRaisesTheAlertsOfTieredStorage(@TempDir Path directory) throws IOException {
+        int port = FreePorts.take(1).get(0);
+        Path store = directory.resolve("store");
+        try (EmbeddedCluster cluster = EmbeddedCluster.of(
+                        1,
+                        Map.of("metrics.listener", "127.0.0.1:" + port, "remote.log.storage.url", store.toString()));
+                Prometheus prometheus = new Prometheus(directory, List.of(port), "");
+                Admin admin = Admin.create(cluster.clientConfig());
+                Producer producer = Producer.create(cluster.clientConfig())) {
+            prometheus.await("tidemark_tier_store_up == 1");
+            admin.createTopic(
+                    "orders",
+                    1,
+                    1,
+                    Map.of("remote.storage.enable", "true", "local.retention.ms", "1", "segment.bytes", "65536"));
+            Path away = Files.move(store, directory.resolve("away"));
+            Files.createFile(store);
+            IntStream.range(0, 10).forEach(i -> producer.send(ProducerRecord.of("orders", null, new byte[50_000]))
+                    .join());
+
+            prometheus.awaitFiring("TierStoreDown", "TierUploadsOverdue");
+            Files.delete(store);
+            Files.move(away, store);
+            prometheus.await("absent(ALERTS{alertname=~'TidemarkTier.*'})");
+        }
+    }
+
     /** The state topic cannot be deleted, so its only replicas lose their logs and lead again. */
     private static void loseTransactionState(EmbeddedCluster cluster, Admin admin, Path trash) throws IOException {
         cluster.stop(1);

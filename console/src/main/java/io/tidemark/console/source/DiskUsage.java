@@ -8,6 +8,7 @@ import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.DescribeReplicasResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ReplicaDescription;
+import io.tidemark.v1.TierStatus;
 import io.tidemark.v1.TopicDescription;
 import java.util.HashMap;
 import java.util.List;
@@ -20,15 +21,22 @@ import org.jspecify.annotations.Nullable;
  *
  * @param disks by broker id
  * @param sizes the bytes in each partition's leader
+ * @param tiers what the leaders of tiered partitions report
  */
-public record DiskUsage(Map<Integer, Disk> disks, Map<TopicPartition, Long> sizes) {
+public record DiskUsage(
+        Map<Integer, Disk> disks, Map<TopicPartition, Long> sizes, Map<TopicPartition, TierStatus> tiers) {
+    /** Without tiered partitions. */
+    public DiskUsage(Map<Integer, Disk> disks, Map<TopicPartition, Long> sizes) {
+        this(disks, sizes, Map.of());
+    }
+
     /** A broker's data volume. */
     public record Disk(long usableBytes, long totalBytes) {}
 
     static final DiskUsage UNKNOWN = new DiskUsage(Map.of(), Map.of());
 
     static DiskUsage read(Admin admin, List<BrokerDescription> brokers) {
-        DiskUsage usage = new DiskUsage(new TreeMap<>(), new HashMap<>());
+        DiskUsage usage = new DiskUsage(new TreeMap<>(), new HashMap<>(), new HashMap<>());
         for (BrokerDescription broker : brokers) {
             try {
                 if (!broker.getFenced()) {
@@ -48,6 +56,9 @@ public record DiskUsage(Map<Integer, Disk> disks, Map<TopicPartition, Long> size
         for (ReplicaDescription replica : report.getReplicasList()) {
             if (replica.getLeads() && replica.hasSizeBytes()) {
                 sizes.put(new TopicPartition(replica.getTopic(), replica.getPartition()), replica.getSizeBytes());
+            }
+            if (replica.getLeads() && replica.hasTier()) {
+                tiers.put(new TopicPartition(replica.getTopic(), replica.getPartition()), replica.getTier());
             }
         }
     }

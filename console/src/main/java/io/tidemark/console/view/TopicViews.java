@@ -32,13 +32,15 @@ final class TopicViews {
             int replicationFactor,
             int minIsr,
             PartitionRow.State state,
-            @Nullable Long sizeBytes) {}
+            @Nullable Long sizeBytes,
+            @Nullable TierSizes tier) {}
 
     record Partition(
             PartitionRow placement,
             @Nullable OffsetRange range,
             @Nullable Long lastStableOffset,
-            @Nullable Long sizeBytes) {}
+            @Nullable Long sizeBytes,
+            @Nullable TierSizes tier) {}
 
     record Config(String name, String value, String source, String documentation) {}
 
@@ -91,7 +93,8 @@ final class TopicViews {
                     PartitionRow.of(name, partition),
                     range,
                     range == null || stable == null ? null : range.clamp(stable.end()),
-                    usage.sizes().get(key));
+                    usage.sizes().get(key),
+                    TierSizes.of(name, List.of(partition), usage));
         });
     }
 
@@ -121,6 +124,7 @@ final class TopicViews {
                         .map(PartitionRow.State::of)
                         .max(Comparator.naturalOrder())
                         .orElse(PartitionRow.State.IN_SYNC),
-                usage.sizeOf(topic));
+                usage.sizeOf(topic),
+                TierSizes.of(topic.getName(), partitions, usage));
     }
 }

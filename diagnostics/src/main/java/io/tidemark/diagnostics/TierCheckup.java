@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.diagnostics;
+
+import io.tidemark.v1.DescribeReplicasResponse;
+import io.tidemark.v1.ReplicaDescription;
+import io.tidemark.v1.TierStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Collects what brokers report about tiered topics. No finding counts the store as a backup, because it follows deletions. Pure. */
+final class TierCheckup {
+    private static final long OVERDUE_MAX_MS = 300_000;
+
+    private final SortedMap<String, Topic> topics = new TreeMap<>();
+
+    private static final class Topic {
+        final SortedMap<Integer, String> errorsByBroker = new TreeMap<>();
+        long localBytes;
+        long remoteBytes;
+        long backlogBytes;
+        long overdueMs;
+    }
+
+    void add(DescribeReplicasResponse report) {
+        for (ReplicaDescription replica : report.getReplicasList()) {
+            if (!replica.hasTier()) {
+                continue;
+            }
+            Topic topic = topics.computeIfAbsent(replica.getTopic(), unused -> new Topic());
+            TierStatus status = replica.getTier();
+            if (!status.getError().isEmpty()) {
+                topic.errorsByBroker.putIfAbsent(report.getBrokerId(), status.getError());
+            }
+            if (replica.getLeads()) {
+                topic.localBytes += replica.getSizeBytes();
+                topic.remoteBytes += status.getRow().getContent().getSizeBytes();
+                topic.backlogBytes += status.getBacklogBytes();
+                topic.overdueMs = Math.max(topic.overdueMs, status.getOverdueMs());
+            }
+        }
+    }
+
+    /** @param names the topics to report; empty for all */
+    List<Finding> findings(List<String> names) {
+        List<Finding> findings = new ArrayList<>();
+        topics.forEach((name, topic) -> {
+            if (names.isEmpty() || names.contains(name)) {
+                add(Resource.topic(name), topic, findings);
+            }
+        });
+        return findings;
+    }
+
+    private static void add(Resource resource, Topic topic, List<Finding> findings) {
+        findings.add(new Finding(
+                FindingCode.TOPIC_TIERED,
+                resource,
+                "is tiered: its leaders report " + size(topic.localBytes) + " local, " + size(topic.remoteBytes)
+                        + " remote and " + size(topic.backlogBytes)
+                        + " not uploaded; the store is no backup, and may hold"
+                        + " the only copy of older records",
+                ""));
+        if (topic.overdueMs > OVERDUE_MAX_MS) {
+            findings.add(new Finding(
+                    FindingCode.TIER_UPLOADS_OVERDUE,
+                    resource,
+                    "has an upload that is " + topic.overdueMs / 60_000 + " minutes overdue, so its disks keep filling",
+                    "check the store and remote.log.manager.copy.max.bytes.per.second"));
+        }
+        if (!topic.errorsByBroker.isEmpty()) {
+            findings.add(new Finding(
+                    FindingCode.TIER_STORE_FAILING,
+                    resource,
+                    "has a tier problem on broker(s) " + topic.errorsByBroker.keySet() + ": "
+                            + topic.errorsByBroker.get(topic.errorsByBroker.firstKey()),
+                    "check the store, its credentials and remote.log.storage.url, then run 'tidemark tier verify'"));
+        }
+    }
+
+    private static String size(long bytes) {
+        return bytes < 1_000_000_000
+                ? String.format(Locale.ROOT, "%.1f MB", bytes / 1e6)
+                : String.format(Locale.ROOT, "%.1f GB", bytes / 1e9);
+    }
+}
