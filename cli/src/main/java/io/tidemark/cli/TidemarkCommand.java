@@ -33,6 +33,7 @@ import io.tidemark.cli.server.ServerCommand;
 import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.WatchedClients;
+import io.tidemark.cli.tier.TierCommand;
 import io.tidemark.cli.topic.TopicCommand;
 import io.tidemark.cli.transaction.TransactionCommand;
 import java.io.PrintWriter;
@@ -102,6 +103,7 @@ final class TidemarkCommand {
                 .addSubcommand(new Produce(watched))
                 .addSubcommand(new Consume(watched))
                 .addSubcommand(BackupCommand.commandLine(session))
+                .addSubcommand(TierCommand.commandLine(session))
                 .addSubcommand(PerfCommand.commandLine(session))
                 .addSubcommand(LogCommand.commandLine(session))
                 .addSubcommand(new ServerCommand(session))

@@ -4,6 +4,8 @@ package io.tidemark.cli.cluster;
 import io.tidemark.cli.terminal.Clients;
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.Home;
+import io.tidemark.cli.terminal.TemporaryDirectory;
+import io.tidemark.metadata.ratis.DirectoryFormat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -73,6 +75,18 @@ public final class LocalCluster {
     /** How it is now. */
     public ClusterStatus status() {
         return watch.now();
+    }
+
+    /** Saves settings for every node. None may be running. */
+    public void configure(Map<String, String> settings) throws IOException {
+        new NodeSettings(settings).saveIn(layout.nodes());
+    }
+
+    /** Kills a node and gives it an empty data directory, as a new machine has. */
+    public void replaceDisk(LocalNode node) throws IOException {
+        kill(List.of(node));
+        TemporaryDirectory.delete(node.dataDirectory());
+        DirectoryFormat.format(node.dataDirectory(), layout.clusterId(), node.nodeId());
     }
 
     /** Starts every node that does not run; returns how many that were. */

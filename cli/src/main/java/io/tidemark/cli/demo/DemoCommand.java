@@ -33,6 +33,7 @@ import picocli.CommandLine.Spec;
             "  tidemark demo --scenario backup      undo bad writes and a deletion",
             "  tidemark demo --scenario mirror      lose a whole cluster and fail over",
             "  tidemark demo --scenario bank        keep transactions whole through disasters",
+            "  tidemark demo --scenario tier        keep more than the disks hold",
             "  tidemark demo --input /var/log/syslog --records 100000",
             "  tidemark demo --victim controller -o json",
             "  tidemark demo --failovers 10 --median-below 1000"
@@ -110,7 +111,7 @@ public final class DemoCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         DemoPlan plan = plan();
         Narrator narrator = new Narrator(session.terminal(), output.isJson());
-        if (scenario != Scenario.bank) {
+        if (scenario != Scenario.bank && scenario != Scenario.tier) {
             narrator.tell(
                     "input", String.format(Locale.ROOT, "%s, %,d lines to write", plan.input(), plan.recordCount()));
         }
@@ -121,6 +122,7 @@ public final class DemoCommand implements Callable<Integer> {
                     case backup -> new BackupDemo(plan, session, narrator, cluster).run(output.isJson());
                     case bank -> new BankDemo(plan, session, narrator).run(cluster, output.isJson());
                     case mirror -> new MirrorDemo(plan, session, narrator).run(cluster, output.isJson());
+                    case tier -> new TierDemo(plan, session, narrator, cluster).run(output.isJson());
                 };
             } catch (CommandException | TidemarkException e) {
                 if (cluster.isInterrupted()) {
@@ -166,6 +168,14 @@ public final class DemoCommand implements Callable<Integer> {
                     && spec.commandLine().getParseResult().hasMatchedOption(option)) {
                 throw CommandException.usage(
                         option + " does not apply to --scenario bank, which generates its payments");
+            }
+        }
+        for (String option : List.of("--records", "--pace")) {
+            if (scenario == Scenario.tier
+                    && spec != null
+                    && spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                throw CommandException.usage(
+                        option + " does not apply to --scenario tier, which writes a fixed amount");
             }
         }
     }

@@ -10,5 +10,7 @@ enum Scenario {
     /** A whole cluster is killed under load, and its mirror takes over. */
     mirror,
     /** Transactions stay whole through a killed broker, a lost site and a restore. */
-    bank
+    bank,
+    /** A topic outgrows what its nodes keep on disk, and one node is lost with its disk. */
+    tier
 }

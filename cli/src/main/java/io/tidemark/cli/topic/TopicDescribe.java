@@ -6,6 +6,7 @@ import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Units;
+import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.diagnostics.ReplicaReasons;
 import io.tidemark.diagnostics.ReplicaReports;
@@ -27,7 +28,8 @@ import picocli.CommandLine.Parameters;
         description =
                 "Print each partition's leader, replicas, in-sync replicas and eligible leader replicas, and why others"
                         + " are not in sync: down, fenced, disk failed, catching up with rate and time left, slow. With"
-                        + " filters, prints only partitions that match at least one.",
+                        + " filters, prints only partitions that match at least one. A tiered partition also has its local and remote"
+                        + " sizes and the bytes that are not uploaded yet.",
         footer = {"", "Use -o wide to see epochs and -o json to see configs."})
 final class TopicDescribe implements Callable<Integer> {
     private final Session session;
@@ -64,13 +66,15 @@ final class TopicDescribe implements Callable<Integer> {
             all.forEach(TopicText::requireFound);
             List<TopicDescription> topics = filter.apply(all);
             ReplicaReasons why = reasons(admin, topics);
+            Map<TopicPartition, TierUse> tiers = TierUse.query(admin, topics, session.terminal());
             if (output.isJson()) {
-                List<TopicJson> described =
-                        topics.stream().map(topic -> TopicJson.of(topic, why)).toList();
+                List<TopicJson> described = topics.stream()
+                        .map(topic -> TopicJson.of(topic, why, tiers))
+                        .toList();
                 session.terminal().json(Map.of("topics", described));
             } else {
                 for (TopicDescription topic : topics) {
-                    TopicText.lines(topic, why, output.isWide()).forEach(session.terminal()::line);
+                    TopicText.lines(topic, why, tiers, output.isWide()).forEach(session.terminal()::line);
                     TopicText.configNotes(topic).forEach(session.terminal()::line);
                 }
             }

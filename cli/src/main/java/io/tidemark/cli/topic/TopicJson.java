@@ -3,6 +3,7 @@ package io.tidemark.cli.topic;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.cli.terminal.Json;
+import io.tidemark.client.TopicPartition;
 import io.tidemark.diagnostics.ReplicaReasons;
 import io.tidemark.metadata.image.TopicStates;
 import io.tidemark.metadata.image.Uuids;
@@ -55,7 +56,8 @@ record TopicJson(
             String recovery,
             int lastUncleanLeaderEpoch,
             boolean rackBroken,
-            @Json.OmitNull @Nullable Map<Integer, String> behind) {}
+            @Json.OmitNull @Nullable Map<Integer, String> behind,
+            @Json.OmitNull @Nullable TierUse tier) {}
 
     /** An entry of {@code topic list}. */
     record Listing(String name, String topicId, int partitions, int replicationFactor) {
@@ -66,6 +68,10 @@ record TopicJson(
     }
 
     static TopicJson of(TopicDescription topic, @Nullable ReplicaReasons reasons) {
+        return of(topic, reasons, Map.of());
+    }
+
+    static TopicJson of(TopicDescription topic, @Nullable ReplicaReasons reasons, Map<TopicPartition, TierUse> tiers) {
         List<Partition> partitions = topic.getPartitionsList().stream()
                 .map(each -> new Partition(
                         each.getPartition(),
@@ -80,7 +86,8 @@ record TopicJson(
                         each.getRecovery().name().replace("RECOVERY_STATE_", ""),
                         each.getLastUncleanLeaderEpoch(),
                         topic.getRackBrokenList().contains(each.getPartition()),
-                        reasons == null ? null : reasons.of(topic.getName(), each)))
+                        reasons == null ? null : reasons.of(topic.getName(), each),
+                        tiers.get(new TopicPartition(topic.getName(), each.getPartition()))))
                 .toList();
         return new TopicJson(
                 topic.getName(),

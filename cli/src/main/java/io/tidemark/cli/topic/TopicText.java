@@ -3,6 +3,7 @@ package io.tidemark.cli.topic;
 
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.Printable;
+import io.tidemark.client.TopicPartition;
 import io.tidemark.diagnostics.ReplicaReasons;
 import io.tidemark.metadata.image.TopicStates;
 import io.tidemark.v1.ErrorCode;
@@ -13,6 +14,7 @@ import io.tidemark.v1.TopicStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The forms in which topics are printed. */
 public final class TopicText {
@@ -26,12 +28,14 @@ public final class TopicText {
     }
 
     /** The same, with why replicas are not in sync, and when {@code isWide} with what decisions go by. */
-    static List<String> lines(TopicDescription topic, ReplicaReasons why, boolean isWide) {
+    static List<String> lines(
+            TopicDescription topic, ReplicaReasons why, Map<TopicPartition, TierUse> tiers, boolean isWide) {
         return topic.getPartitionsList().stream()
                 .map(partition -> line(topic.getName(), partition)
                         + (isWide ? wide(partition) : "")
                         + status(topic.getStatus())
                         + racks(topic, partition)
+                        + tier(tiers.get(new TopicPartition(topic.getName(), partition.getPartition())))
                         + behind(why.of(topic.getName(), partition)))
                 .toList();
     }
@@ -50,6 +54,10 @@ public final class TopicText {
         }
         String owner = status.getOwner().isEmpty() ? "" : "  Owner: " + Printable.inline(status.getOwner());
         return "  State: " + TopicStates.label(status.getState()) + owner + text;
+    }
+
+    private static String tier(@Nullable TierUse use) {
+        return use == null ? "" : use.text();
     }
 
     private static String wide(PartitionRecord partition) {
