@@ -7,6 +7,7 @@ import io.tidemark.chaos.overload.Overload;
 import io.tidemark.chaos.runner.internal.Runner;
 import io.tidemark.chaos.runner.internal.Workload;
 import io.tidemark.chaos.soak.Soak;
+import io.tidemark.chaos.tier.TierChaos;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -24,6 +25,7 @@ final class Chaos {
                 new Soak(),
                 new GrayFailover(),
                 new MirrorChaos(),
+                new TierChaos(),
                 new Overload());
         for (Workload workload : workloads) {
             if (arguments.length > 0 && arguments[0].equals(name(workload))) {

@@ -90,7 +90,8 @@ class ChartTest {
 
     @Test
     void theTierReachesTheNodesWithItsCredentials() throws Exception {
-        String values = "tier.url=s3://logs/tier?region=eu-west-1,tier.envSecret=keys,tier.serviceAccountAnnotations.role=r";
+        String values =
+                "tier.url=s3://logs/tier?region=eu-west-1,tier.envSecret=keys,tier.serviceAccountAnnotations.role=r";
 
         assertThat(properties(1, "--set", values)).contains("remote.log.storage.url=s3://logs/tier?region=eu-west-1");
         assertThat(render("statefulset", "--set", values))

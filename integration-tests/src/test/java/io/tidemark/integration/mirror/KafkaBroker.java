@@ -14,7 +14,7 @@ import org.apache.kafka.common.Uuid;
 
 /** One Apache Kafka process from the installation of {@code build/install-kafka}. */
 public final class KafkaBroker implements AutoCloseable {
-    private static final Path HOME = Path.of(
+    public static final Path HOME = Path.of(
             System.getenv().getOrDefault("TEST_KAFKA_DIR", System.getProperty("user.home") + "/.cache/tidemark/kafka"));
 
     private final List<Integer> ports = FreePorts.take(2);
