@@ -108,7 +108,13 @@ public enum FindingCode {
     /** A node responds but knows no controller, while the other nodes have one. */
     NODE_CUT_OFF(Severity.WARNING),
     /** A topic's min.insync.racks needs every rack that a partition is in, so the loss of one stops writes with acks=all. */
-    TOPIC_MIN_RACKS_ALL(Severity.WARNING);
+    TOPIC_MIN_RACKS_ALL(Severity.WARNING),
+    /** How much of a tiered topic is local, in the store and waiting for its upload. */
+    TOPIC_TIERED(Severity.INFO),
+    /** An upload of a tiered topic has been due for more than five minutes. */
+    TIER_UPLOADS_OVERDUE(Severity.WARNING),
+    /** A broker cannot use the store of a tiered topic, or has found a missing or corrupt object. */
+    TIER_STORE_FAILING(Severity.WARNING);
 
     private final Severity severity;
 

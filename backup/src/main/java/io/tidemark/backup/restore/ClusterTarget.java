@@ -9,6 +9,7 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupAdmin;
+import io.tidemark.client.admin.internal.TierClient;
 import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
@@ -27,7 +28,10 @@ import io.tidemark.v1.ConfigSource;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.DescribeReplicasResponse;
+import io.tidemark.v1.DescribeTierResponse;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.TakeOverTierRequest;
+import io.tidemark.v1.TierOffer;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicStatus;
 import java.nio.ByteBuffer;
@@ -54,6 +58,7 @@ final class ClusterTarget implements RestoreTarget {
     private final Admin admin;
     private final GroupAdmin groups;
     private final TransferClient transfer;
+    private final TierClient tier;
     private final int stallTimeoutMs;
 
     ClusterTarget(ClientConfig config) {
@@ -61,6 +66,7 @@ final class ClusterTarget implements RestoreTarget {
         this.admin = Admin.create(config);
         this.groups = GroupAdmin.create(config);
         this.transfer = TransferClient.create(config);
+        this.tier = new TierClient(config);
     }
 
     @Override
@@ -85,7 +91,25 @@ final class ClusterTarget implements RestoreTarget {
                 rackCount(brokers));
     }
 
-    private int rackCount(List<BrokerDescription> brokers) {
+    private int rackCount(List<BrokerDescription> brokers, hasTier());
+    }
+
+    /** If the caller may not ask, the creation of a tiered topic gives the answer. */
+    private boolean hasTier() {
+        try {
+            DescribeTierResponse store = tier.describe();
+            return !store.getUrl().isEmpty() && !store.getTierId().isEmpty();
+        } catch (TidemarkException e) {
+            if (e.code() != ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {
+                throw e;
+            }
+            return true;
+        }
+    }
+
+    @Override
+    public List<TierOffer> takeOverTier(TakeOverTierRequest request) {
+        return tier.takeOver(request) {
         long racks = brokers.stream()
                 .filter(broker -> !broker.getDecommissioned())
                 .map(BrokerDescription::getRack)
@@ -224,6 +248,7 @@ final class ClusterTarget implements RestoreTarget {
 
     @Override
     public void close() {
+        tier.close();
         transfer.close();
         groups.close();
         admin.close();

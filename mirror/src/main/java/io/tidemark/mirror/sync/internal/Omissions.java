@@ -7,6 +7,8 @@ import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.ClientQuotaRules;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.SecurityTables;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.mirror.source.internal.Inventory;
 import io.tidemark.mirror.sync.LinkFilter;
@@ -67,11 +69,13 @@ public final class Omissions {
     /** The names of a source topic's effective configs that its copy does not get, although they make a difference. */
     public static List<String> configs(Map<String, String> effective, ClusterImage image, UUID copyId) {
         TopicConfigs copy = TopicConfigs.of(image, copyId);
+        TopicImage copy = image.topics().get(copyId);
+        boolean isTiered = copy != null && Tiers.isEnabled(copy);
         return effective.entrySet().stream()
                 .filter(config -> switch (config.getKey()) {
                     case "min.insync.replicas" -> exceeds(config.getValue(), copy.minInSyncReplicas());
                     case "min.insync.racks" -> exceeds(config.getValue(), copy.get(TopicConfigs.MIN_IN_SYNC_RACKS));
-                    case "remote.storage.enable" -> Boolean.parseBoolean(config.getValue());
+                    case "remote.storage.enable" -> Boolean.parseBoolean(config.getValue()) && !isTiered;
                     default -> !KafkaTopicConfigs.isKnown(config.getKey());
                 })
                 .map(Map.Entry::getKey)
