@@ -19,6 +19,7 @@ import io.tidemark.v1.Drill;
 import io.tidemark.v1.Errors;
 import io.tidemark.v1.Fetch;
 import io.tidemark.v1.Group;
+import io.tidemark.v1.GroupConfig;
 import io.tidemark.v1.GroupRecord;
 import io.tidemark.v1.Lag;
 import io.tidemark.v1.Metadata;
@@ -57,6 +58,7 @@ class WireContractTest {
             TopicAdmin.getDescriptor(),
             TopicStateOuterClass.getDescriptor(),
             Drill.getDescriptor(),
+            GroupConfig.getDescriptor(),
             Produce.getDescriptor(),
             io.tidemark.v1.Node.getDescriptor(),
             Transfer.getDescriptor(),

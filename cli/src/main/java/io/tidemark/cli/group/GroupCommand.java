@@ -5,10 +5,10 @@ import io.tidemark.cli.terminal.Session;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** {@code tidemark group}: the commands on consumer groups. */
+/** {@code tidemark group}: the commands on groups. */
 @Command(
         name = "group",
-        description = "List, describe, reset and delete consumer groups.",
+        description = "List, describe, configure, reset and delete consumer groups and share groups.",
         footer = {
             "",
             "Examples:",
@@ -24,6 +24,8 @@ public final class GroupCommand {
         return new CommandLine(new GroupCommand())
                 .addSubcommand(new GroupList(session))
                 .addSubcommand(new GroupDescribe(session))
+                .addSubcommand(new GroupConfigList(session))
+                .addSubcommand(new GroupAlter(session))
                 .addSubcommand(new GroupReset(session))
                 .addSubcommand(new GroupDelete(session));
     }

@@ -4,8 +4,11 @@ package io.tidemark.client.admin;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.GroupListing;
+import io.tidemark.v1.ListGroupConfigsResponse;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
@@ -58,6 +61,23 @@ public interface GroupAdmin extends AutoCloseable {
 
     /** Sets the committed offsets of a group without members, creating the group if necessary. */
     void alterGroupOffsets(String groupId, Map<TopicPartition, OffsetAndMetadata> offsets);
+
+    /**
+     * Sets configs of a group and returns others to their defaults, atomically. The group need not exist. Needs feature level 11.
+     */
+    default void alterGroupConfigs(String groupId, Map<String, String> set, Collection<String> remove) {
+        throw new UnsupportedOperationException("this implementation has no group configs");
+    }
+
+    /** A group's effective configs, ordered by name. The group need not exist. */
+    default List<ConfigEntry> describeGroupConfigs(String groupId) {
+        throw new UnsupportedOperationException("this implementation has no group configs");
+    }
+
+    /** The configs that are set on groups. Brokers up to release 0.3.0 have none. */
+    default ListGroupConfigsResponse listGroupConfigs() {
+        return ListGroupConfigsResponse.getDefaultInstance();
+    }
 
     @Override
     void close();

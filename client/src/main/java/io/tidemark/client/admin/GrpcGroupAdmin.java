@@ -18,6 +18,7 @@ import io.tidemark.client.metadata.ClusterMetadata;
 import io.tidemark.client.metadata.Connections;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.v1.CommittedOffset;
+import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.DeleteGroupRequest;
 import io.tidemark.v1.DeleteGroupResponse;
 import io.tidemark.v1.DescribeGroupRequest;
@@ -26,10 +27,12 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.GroupListing;
 import io.tidemark.v1.GroupServiceGrpc;
 import io.tidemark.v1.LeaderHint;
+import io.tidemark.v1.ListGroupConfigsResponse;
 import io.tidemark.v1.ListGroupsRequest;
 import io.tidemark.v1.ListGroupsResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -139,6 +142,21 @@ final class GrpcGroupAdmin implements GroupAdmin {
         offsetsOf
                 .computeIfAbsent(groupId, id -> new GroupOffsets(id, calls(id)))
                 .commit(offsets, () -> GroupOffsets.Committer.NO_MEMBER, timeoutMs);
+    }
+
+    @Override
+    public void alterGroupConfigs(String groupId, Map<String, String> set, Collection<String> remove) {
+        new GroupConfigCalls(anyNode, timeoutMs).alter(groupId, set, remove);
+    }
+
+    @Override
+    public List<ConfigEntry> describeGroupConfigs(String groupId) {
+        return new GroupConfigCalls(anyNode, timeoutMs).describe(groupId);
+    }
+
+    @Override
+    public ListGroupConfigsResponse listGroupConfigs() {
+        return new GroupConfigCalls(anyNode, timeoutMs).list();
     }
 
     @Override

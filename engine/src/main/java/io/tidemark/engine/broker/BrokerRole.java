@@ -202,7 +202,7 @@ final class BrokerRole {
                                 new TransactionService(context.transactions(), context.groups()),
                                 new ReplicaFetchService(shared)),
                         List.of(
-                                new AdminService(new AdminRequests(context.admin())),
+                                new AdminService(context.admin()),
                                 new SecurityService(new AdminRequests(context.admin()).security()),
                                 new DrillService(new DrillRequests(context.admin())),
                                 new TopicStateService(new TopicStateRequests(context.admin()))))
@@ -232,7 +232,7 @@ final class BrokerRole {
                 directory.clusterId(),
                 (int) config.number(ConfigKey.NUM_PARTITIONS),
                 (int) config.number(ConfigKey.DEFAULT_REPLICATION_FACTOR),
-                config.explicitTopicDefaults(),
+                ConfigKey.GROUP_CONFIGS.withTopicDefaults(config.values(), config.explicitTopicDefaults()),
                 this::snapshot,
                 shared.authorizer(),
                 directory.path().toFile()::getTotalSpace,

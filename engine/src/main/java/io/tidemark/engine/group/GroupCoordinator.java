@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,6 +102,12 @@ public final class GroupCoordinator {
     /** The leader epoch rose, and no other broker led in between. */
     public void onLeaderEpoch(int next) {
         leaderEpoch = next;
+    }
+
+    /** Takes the session timeout of each consumer group from a function of its id. A change applies from the next heartbeat. */
+    public GroupCoordinator withSessionTimeouts(ToIntFunction<String> timeoutMs) {
+        sessions.useTimeouts(timeoutMs);
+        return this;
     }
 
     /** Every broker can coordinate a group that has both classic and KIP-848 members. */

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * timeouts.
  */
 final class Sessions {
-    private final int timeoutMs;
+    private ToIntFunction<String> timeoutMs;
     private final SortedMap<MemberKey, Session> sessions = new TreeMap<>();
 
     /** A member of a group. */
@@ -44,7 +45,11 @@ final class Sessions {
     }
 
     Sessions(int timeoutMs) {
-        this.timeoutMs = timeoutMs;
+        this.timeoutMs = groupId -> timeoutMs;
+    }
+
+    void useTimeouts(ToIntFunction<String> byGroupId) {
+        timeoutMs = byGroupId;
     }
 
     /** Restarts the sessions of all members of these groups. */
@@ -63,7 +68,9 @@ final class Sessions {
     void heard(Group group, String memberId, long nowMs) {
         Member member = group.members().get(memberId);
         sessions.computeIfAbsent(new MemberKey(group.groupId(), memberId), absent -> new Session()).endMs = nowMs
-                + (member != null && member.isClassic() ? member.asClassic().sessionTimeoutMs() : timeoutMs);
+                + (member != null && member.isClassic()
+                        ? member.asClassic().sessionTimeoutMs()
+                        : timeoutMs.applyAsInt(group.groupId()));
         follow(group, memberId, nowMs);
     }
 

@@ -46,7 +46,11 @@ public enum Permission {
     /** Start a producer with a transactional id, and write in its transactions. */
     TRANSACTIONAL_ID_WRITE(Resource.TRANSACTIONAL_ID),
     /** See a transactional id and its coordinator. */
-    TRANSACTIONAL_ID_DESCRIBE(Resource.TRANSACTIONAL_ID);
+    TRANSACTIONAL_ID_DESCRIBE(Resource.TRANSACTIONAL_ID),
+    /** Change a group's configs. */
+    GROUP_ALTER_CONFIGS(Resource.GROUP),
+    /** See a group's configs. */
+    GROUP_DESCRIBE_CONFIGS(Resource.GROUP);
 
     /** The kinds of resource. */
     public enum Resource {

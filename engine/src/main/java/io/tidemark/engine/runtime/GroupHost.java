@@ -9,6 +9,7 @@ import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.group.GroupSettings;
 import io.tidemark.engine.group.GroupTopics;
 import io.tidemark.engine.group.Groups;
+import io.tidemark.engine.group.internal.config.ConsumerTimes;
 import io.tidemark.engine.memory.internal.Budget;
 import io.tidemark.engine.memory.internal.Ledger;
 import io.tidemark.engine.runtime.internal.coordinator.CoordinatorThread;
@@ -136,7 +137,15 @@ public final class GroupHost implements ImageListener {
                 image.topic(OffsetsTopic.NAME),
                 parts.brokerId(),
                 (key, leaderEpoch) -> new HostedGroups(
-                        parts, key, leaderEpoch, new GroupCoordinator(leaderEpoch, settings.groups(), topics, budget)));
+                        parts,
+                        key,
+                        leaderEpoch,
+                        new GroupCoordinator(leaderEpoch, settings.groups(), topics, budget)
+                                .withSessionTimeouts(this::sessionTimeoutMs)));
+    }
+
+    private int sessionTimeoutMs(String groupId) {
+        return ConsumerTimes.of(metadata.image(), groupId, settings.groups()).sessionTimeoutMs();
     }
 
     private void tick() {

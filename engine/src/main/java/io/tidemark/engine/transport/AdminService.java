@@ -2,12 +2,16 @@
 package io.tidemark.engine.transport;
 
 import io.grpc.stub.StreamObserver;
+import io.tidemark.engine.request.admin.AdminBackend;
 import io.tidemark.engine.request.admin.AdminRequests;
+import io.tidemark.engine.request.admin.internal.GroupConfigRequests;
 import io.tidemark.v1.AdminServiceGrpc;
 import io.tidemark.v1.AlterBalancerRequest;
 import io.tidemark.v1.AlterBalancerResponse;
 import io.tidemark.v1.AlterConfigsRequest;
 import io.tidemark.v1.AlterConfigsResponse;
+import io.tidemark.v1.AlterGroupConfigsRequest;
+import io.tidemark.v1.AlterGroupConfigsResponse;
 import io.tidemark.v1.AlterReassignmentsRequest;
 import io.tidemark.v1.AlterReassignmentsResponse;
 import io.tidemark.v1.CreatePartitionsRequest;
@@ -24,6 +28,8 @@ import io.tidemark.v1.DescribeClusterRequest;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeConfigsRequest;
 import io.tidemark.v1.DescribeConfigsResponse;
+import io.tidemark.v1.DescribeGroupConfigsRequest;
+import io.tidemark.v1.DescribeGroupConfigsResponse;
 import io.tidemark.v1.DescribeReplicasRequest;
 import io.tidemark.v1.DescribeReplicasResponse;
 import io.tidemark.v1.DescribeTopicsRequest;
@@ -32,6 +38,8 @@ import io.tidemark.v1.DrainBrokerRequest;
 import io.tidemark.v1.DrainBrokerResponse;
 import io.tidemark.v1.ElectLeadersRequest;
 import io.tidemark.v1.ElectLeadersResponse;
+import io.tidemark.v1.ListGroupConfigsRequest;
+import io.tidemark.v1.ListGroupConfigsResponse;
 import io.tidemark.v1.ListTopicsRequest;
 import io.tidemark.v1.ListTopicsResponse;
 import io.tidemark.v1.PlanReassignmentsRequest;
@@ -42,14 +50,23 @@ import io.tidemark.v1.UndeleteTopicRequest;
 import io.tidemark.v1.UndeleteTopicResponse;
 import io.tidemark.v1.UnregisterBrokerRequest;
 import io.tidemark.v1.UnregisterBrokerResponse;
+import org.jspecify.annotations.Nullable;
 
 /** The gRPC adapter of {@link AdminRequests}. */
 public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     private final AdminRequests requests;
+    private final @Nullable GroupConfigRequests groupConfigs;
 
-    /** Serves the given operations. */
+    /** Serves the given operations, which do not include the configs of groups. */
     public AdminService(AdminRequests requests) {
         this.requests = requests;
+        this.groupConfigs = null;
+    }
+
+    /** Serves all operations of a broker. */
+    public AdminService(AdminBackend backend) {
+        this.requests = new AdminRequests(backend);
+        this.groupConfigs = new GroupConfigRequests(backend);
     }
 
     /**
@@ -110,6 +127,35 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     @Override
     public void alterConfigs(AlterConfigsRequest request, StreamObserver<AlterConfigsResponse> observer) {
         UnaryCalls.later(request, observer, requests.configs()::alterConfigs);
+    }
+
+    @Override
+    public void alterGroupConfigs(
+            AlterGroupConfigsRequest request, StreamObserver<AlterGroupConfigsResponse> observer) {
+        if (groupConfigs == null) {
+            super.alterGroupConfigs(request, observer);
+        } else {
+            UnaryCalls.later(request, observer, groupConfigs::alter);
+        }
+    }
+
+    @Override
+    public void describeGroupConfigs(
+            DescribeGroupConfigsRequest request, StreamObserver<DescribeGroupConfigsResponse> observer) {
+        if (groupConfigs == null) {
+            super.describeGroupConfigs(request, observer);
+        } else {
+            UnaryCalls.now(request, observer, groupConfigs::describe);
+        }
+    }
+
+    @Override
+    public void listGroupConfigs(ListGroupConfigsRequest request, StreamObserver<ListGroupConfigsResponse> observer) {
+        if (groupConfigs == null) {
+            super.listGroupConfigs(request, observer);
+        } else {
+            UnaryCalls.now(request, observer, groupConfigs::list);
+        }
     }
 
     @Override

@@ -80,6 +80,8 @@ final class RpcPermissions {
         declare(admin, Permission.TOPIC_DESCRIBE, "ListTopics", "DescribeTopics");
         declare(admin, Permission.TOPIC_ALTER_CONFIGS, "AlterConfigs");
         declare(admin, Permission.TOPIC_DESCRIBE_CONFIGS, "DescribeConfigs");
+        declare(admin, Permission.GROUP_ALTER_CONFIGS, "AlterGroupConfigs");
+        declare(admin, Permission.GROUP_DESCRIBE_CONFIGS, "DescribeGroupConfigs", "ListGroupConfigs");
         declare(admin, Permission.CLUSTER_DESCRIBE, "RecordBackups", "DescribeBackups");
         declare(admin, Permission.CLUSTER_DESCRIBE, "DescribeReplicas", "PlanReassignments", "DescribeBalancer");
         declare(

@@ -28,6 +28,7 @@ import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
@@ -40,9 +41,10 @@ public final class AdminApis {
     /** The APIs of one broker. */
     public static List<KafkaApi> of(BrokerContext broker, KafkaEndpoints endpoints) {
         AdminCalls calls = new AdminCalls(broker);
-        ConfigDescriptions described = new ConfigDescriptions(broker, calls);
+        GroupConfigApis groups = new GroupConfigApis(broker, calls);
+        ConfigDescriptions described = new ConfigDescriptions(broker, calls, groups);
         TopicApis topics = new TopicApis(calls, described, KafkaSettings.defaultReplicationFactor(broker.config()));
-        AlterConfigsApis configs = new AlterConfigsApis(calls);
+        AlterConfigsApis configs = new AlterConfigsApis(calls, groups);
         ClusterApis cluster = new ClusterApis(broker, calls, endpoints);
         ReplicaApis replicas = new ReplicaApis(calls);
         TopicPartitionsApi partitions = new TopicPartitionsApi(calls, endpoints);
@@ -66,6 +68,7 @@ public final class AdminApis {
                         1,
                         IncrementalAlterConfigsRequestData.class,
                         configs::alter),
+                KafkaApi.of(ApiKeys.LIST_CONFIG_RESOURCES, 0, 1, ListConfigResourcesRequestData.class, groups::list),
                 KafkaApi.of(ApiKeys.DESCRIBE_CLUSTER, 0, 2, DescribeClusterRequestData.class, cluster::describe),
                 KafkaApi.of(ApiKeys.DESCRIBE_LOG_DIRS, 1, 4, DescribeLogDirsRequestData.class, cluster::logDirs),
                 KafkaApi.of(ApiKeys.DESCRIBE_QUORUM, 0, 2, DescribeQuorumRequestData.class, cluster::quorum),

@@ -30,15 +30,17 @@ import org.jspecify.annotations.Nullable;
 /** AlterConfigs and IncrementalAlterConfigs. The changes to one resource are atomic. */
 final class AlterConfigsApis {
     private final AdminCalls calls;
+    private final GroupConfigApis groups;
 
-    private record Change(
+    record Change(
             String name,
             @Nullable OpType operation,
             @Nullable String value) {}
 
-    private record Edit(ConfigTarget target, List<Change> changes, boolean replacesAll) {}
+    record Edit(ConfigTarget target, List<Change> changes, boolean replacesAll) {}
 
-    AlterConfigsApis(AdminCalls calls) {
+    AlterConfigsApis(AdminCalls calls, GroupConfigApis groups) {
+        this.groups = groups;
         this.calls = calls;
     }
 
@@ -92,7 +94,9 @@ final class AlterConfigsApis {
     }
 
     private CompletionStage<Result> apply(KafkaCall call, Edit edit, boolean validateOnly) {
-        if (edit.target.isTopic()) {
+        if (edit.target.isGroup()) {
+            return groups.alter(call, edit, validateOnly);
+        } else if (edit.target.isTopic()) {
             calls.authorizer()
                     .require(call.context(), Permission.TOPIC_ALTER_CONFIGS, Entries.boundedName(edit.target.name()));
         } else {

@@ -43,8 +43,10 @@ final class ConfigDescriptions {
 
     private final BrokerContext broker;
     private final AdminCalls calls;
+    private final GroupConfigApis groups;
 
-    ConfigDescriptions(BrokerContext broker, AdminCalls calls) {
+    ConfigDescriptions(BrokerContext broker, AdminCalls calls, GroupConfigApis groups) {
+        this.groups = groups;
         this.broker = broker;
         this.calls = calls;
     }
@@ -83,7 +85,9 @@ final class ConfigDescriptions {
     }
 
     private List<DescribeConfigsResourceResult> configs(KafkaCall call, ConfigTarget target, List<String> names) {
-        if (target.isTopic()) {
+        if (target.isGroup()) {
+            return groups.describe(call, target.name());
+        } else if (target.isTopic()) {
             calls.authorizer()
                     .require(call.context(), Permission.TOPIC_DESCRIBE_CONFIGS, Entries.boundedName(target.name()));
         }

@@ -32,8 +32,10 @@ public final class AuthorizedOperations {
             case TOPIC_DELETE, GROUP_DELETE -> Stream.of(AclOperation.DELETE);
             case TOPIC_ALTER, CLUSTER_ALTER -> Stream.of(AclOperation.ALTER);
             case TOPIC_DESCRIBE, GROUP_DESCRIBE, CLUSTER_DESCRIBE -> Stream.of(AclOperation.DESCRIBE);
-            case TOPIC_ALTER_CONFIGS, CLUSTER_ALTER_CONFIGS -> Stream.of(AclOperation.ALTER_CONFIGS);
-            case TOPIC_DESCRIBE_CONFIGS, CLUSTER_DESCRIBE_CONFIGS -> Stream.of(AclOperation.DESCRIBE_CONFIGS);
+            case TOPIC_ALTER_CONFIGS, GROUP_ALTER_CONFIGS, CLUSTER_ALTER_CONFIGS ->
+                Stream.of(AclOperation.ALTER_CONFIGS);
+            case TOPIC_DESCRIBE_CONFIGS, GROUP_DESCRIBE_CONFIGS, CLUSTER_DESCRIBE_CONFIGS ->
+                Stream.of(AclOperation.DESCRIBE_CONFIGS);
 
             case CLUSTER_IDEMPOTENT_WRITE -> Stream.of(AclOperation.IDEMPOTENT_WRITE);
             case CLUSTER_ACTION -> Stream.of(AclOperation.CLUSTER_ACTION);

@@ -48,7 +48,7 @@ final class ConsumerHeartbeatApi {
             Outcome refusal = authorizer.check(context, Permission.GROUP_READ, request.groupId()) == null
                     ? new Outcome(null, Errors.forException(invalid), invalid.getMessage())
                     : new Outcome(null, Errors.GROUP_AUTHORIZATION_FAILED, null);
-            return CompletableFuture.completedFuture(response(refusal, ""));
+            return CompletableFuture.completedFuture(response(refusal, request.groupId(), ""));
         }
         // From version 1, the client chooses its id.
         String memberId = call.version() == 0
@@ -71,7 +71,7 @@ final class ConsumerHeartbeatApi {
                 owned(request),
                 regex -> TopicRegex.compile(regex).and(isVisible));
         return Outcome.of(request.groupId(), () -> groups.submit(context, heartbeat))
-                .thenApplyAsync(outcome -> response(outcome, memberId), call.responseExecutor());
+                .thenApplyAsync(outcome -> response(outcome, request.groupId(), memberId), call.responseExecutor());
     }
 
     private static void validate(ConsumerGroupHeartbeatRequestData request, Predicate<String> isVisible) {
@@ -124,7 +124,7 @@ final class ConsumerHeartbeatApi {
         return owned;
     }
 
-    private ConsumerGroupHeartbeatResponseData response(Outcome outcome, String memberId) {
+    private ConsumerGroupHeartbeatResponseData response(Outcome outcome, String groupId, String memberId) {
         ConsumerGroupHeartbeatResponseData response = new ConsumerGroupHeartbeatResponseData();
         if (!(outcome.reply() instanceof GroupReply.Reconciled member)) {
             return response.setErrorCode(outcome.code(Errors.INCONSISTENT_GROUP_PROTOCOL, Errors.GROUP_ID_NOT_FOUND))
@@ -141,6 +141,6 @@ final class ConsumerHeartbeatApi {
         }
         return response.setMemberId(memberId)
                 .setMemberEpoch(member.memberEpoch())
-                .setHeartbeatIntervalMs(member.memberEpoch() < 0 ? 0 : groups.heartbeatIntervalMs());
+                .setHeartbeatIntervalMs(member.memberEpoch() < 0 ? 0 : groups.heartbeatIntervalMs(groupId));
     }
 }

@@ -13,6 +13,7 @@ final class MetadataSchema {
             BackupCommands.FAMILY,
             DemotionCommands.FAMILY,
             DrillCommands.FAMILY,
+            GroupConfigCommands.FAMILY,
             RequestStop.FAMILY,
             BalancerCommands.FAMILY,
             ListenerCommands.FAMILY,

@@ -35,6 +35,7 @@ import io.tidemark.metadata.command.SecurityCommands;
 import io.tidemark.metadata.command.SetDemotion;
 import io.tidemark.metadata.command.SetListeners;
 import io.tidemark.metadata.command.TopicStateCommands;
+import io.tidemark.metadata.command.internal.group.AlterGroupConfigs;
 import io.tidemark.metadata.control.internal.broker.BrokerRemoval;
 import io.tidemark.metadata.control.internal.broker.ControlledShutdown;
 import io.tidemark.metadata.control.internal.broker.Demoting;
@@ -45,6 +46,7 @@ import io.tidemark.metadata.control.internal.broker.ListenerRegistration;
 import io.tidemark.metadata.control.internal.cluster.BackupRecording;
 import io.tidemark.metadata.control.internal.cluster.ClusterFormat;
 import io.tidemark.metadata.control.internal.cluster.FeatureUpgrade;
+import io.tidemark.metadata.control.internal.cluster.GroupConfigChanges;
 import io.tidemark.metadata.control.internal.cluster.LifetimeRecording;
 import io.tidemark.metadata.control.internal.cluster.ProducerIdBlocks;
 import io.tidemark.metadata.control.internal.cluster.SecurityChanges;
@@ -110,6 +112,7 @@ public final class ClusterController {
             on(ElectLeaders.class, RequestedElections::decide),
             on(AlterConfigs.class, ConfigDecider::decide),
             on(RecordBackups.class, BackupRecording::decide),
+            on(AlterGroupConfigs.class, GroupConfigChanges::decide),
             on(SecurityCommands.AlterUsers.class, SecurityChanges::alterUsers),
             on(SecurityCommands.AlterAcls.class, SecurityChanges::alterAcls),
             on(SecurityCommands.AlterQuotas.class, SecurityChanges::alterQuotas),

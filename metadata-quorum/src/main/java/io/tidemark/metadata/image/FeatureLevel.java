@@ -98,6 +98,9 @@ public final class FeatureLevel {
     /** A link's cut has the log ends that it needs. */
     public static final int CUT_ENDS = 11;
 
+    /** Groups have configs. */
+    public static final int GROUP_CONFIGS = 11;
+
     /** The highest level that this software supports. */
     public static final int LATEST = OWNED_NAMES;
 

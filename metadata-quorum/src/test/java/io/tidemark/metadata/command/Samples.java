@@ -5,6 +5,7 @@ import io.tidemark.metadata.command.ClusterCommand.BrokerLife;
 import io.tidemark.metadata.command.ClusterCommand.ConfigChange;
 import io.tidemark.metadata.command.ClusterCommand.ElectionKind;
 import io.tidemark.metadata.command.ClusterCommand.IsrProposal;
+import io.tidemark.metadata.command.internal.group.AlterGroupConfigs;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
@@ -15,8 +16,10 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.RecoveryState;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.v1.ChangeGroupConfigs;
 import io.tidemark.v1.DrillAction;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.GroupConfigRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -120,6 +123,14 @@ final class Samples {
         commands.put(
                 "change-drill",
                 new DrillCommands.ChangeDrill(DrillAction.DRILL_ACTION_PREPARE, key.topicId(), 2, 5_000));
+        commands.put(
+                "change-group-configs",
+                new AlterGroupConfigs(ChangeGroupConfigs.newBuilder()
+                        .setSet(GroupConfigRecord.newBuilder()
+                                .setGroupId("workers")
+                                .putConfigs("share.auto.offset.reset", "earliest"))
+                        .addRemove("share.isolation.level")
+                        .build()));
         commands.put("drain-broker", new ClusterCommand.DrainBroker(LIFE, true));
         commands.put("set-demotion", new SetDemotion(LIFE, new Demotion(Demotion.State.STALLED, 2)));
         commands.put("lift-demotion", new SetDemotion(LIFE, null));

@@ -6,6 +6,7 @@ import io.tidemark.engine.group.GroupReply;
 import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.group.GroupSettings;
 import io.tidemark.engine.group.KafkaGroupRequest;
+import io.tidemark.engine.group.internal.config.ConsumerTimes;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.Refusal;
@@ -124,10 +125,14 @@ public final class GroupRequests {
         admit(context, Permission.GROUP_READ, request.getGroupId());
         GroupValidation.check(request);
         request.getTopicsList().forEach(topic -> authorizer.require(context, Permission.TOPIC_DESCRIBE, topic));
-        return submit(context, GroupWire.heartbeat(request)).thenApply(reply -> {
+        ConsumerTimes times = ConsumerTimes.of(image.get(), request.getGroupId(), settings);
+        ConsumerHeartbeatRequest timely = request.getMaxWaitMs() <= times.heartbeatIntervalMs()
+                ? request
+                : request.toBuilder().setMaxWaitMs(times.heartbeatIntervalMs()).build();
+        return submit(context, GroupWire.heartbeat(timely)).thenApply(reply -> {
             ConsumerHeartbeatResponse.Builder response = ConsumerHeartbeatResponse.newBuilder()
-                    .setHeartbeatIntervalMs(settings.heartbeatIntervalMs())
-                    .setSessionTimeoutMs(settings.sessionTimeoutMs());
+                    .setHeartbeatIntervalMs(times.heartbeatIntervalMs())
+                    .setSessionTimeoutMs(times.sessionTimeoutMs());
             if (reply instanceof GroupReply.Assigned assigned) {
                 response.setMemberEpoch(assigned.memberEpoch())
                         .setAssignmentVersion(assigned.version())

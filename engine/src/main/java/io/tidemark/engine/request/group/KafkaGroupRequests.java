@@ -8,6 +8,7 @@ import io.tidemark.engine.group.GroupReply;
 import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.group.GroupSettings;
 import io.tidemark.engine.group.KafkaGroupRequest;
+import io.tidemark.engine.group.internal.config.ConsumerTimes;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.ControlLimits;
 import io.tidemark.engine.request.Permission;
@@ -50,6 +51,11 @@ public final class KafkaGroupRequests {
     /** The interval between the heartbeats of a KIP-848 member. */
     public int heartbeatIntervalMs() {
         return settings.heartbeatIntervalMs();
+    }
+
+    /** The same for one group, whose configs may override it. */
+    public int heartbeatIntervalMs(String groupId) {
+        return ConsumerTimes.of(image.get(), groupId, settings).heartbeatIntervalMs();
     }
 
     /** When an offset expires that is committed with this retention time, which is -1 for the broker's. */

@@ -12,6 +12,7 @@ import com.google.protobuf.Message;
 import io.tidemark.metadata.control.KafkaTopicConfigs;
 import io.tidemark.metadata.control.ReplicationThrottles;
 import io.tidemark.metadata.image.Uuids;
+import io.tidemark.metadata.image.internal.GroupConfigs;
 import io.tidemark.text.ControlCharacters;
 import java.util.List;
 
@@ -60,6 +61,7 @@ final class RequestJson {
         if (message instanceof MapEntry<?, ?> config) {
             return field.getName().equals("value")
                     && !KafkaTopicConfigs.isKnown(String.valueOf(config.getKey()))
+                    && GroupConfigs.named(String.valueOf(config.getKey())) == null
                     && !ReplicationThrottles.isRate(String.valueOf(config.getKey()));
         }
         return field.getName().equals("source")

@@ -69,6 +69,9 @@ final class AccessCluster implements AutoCloseable {
                 .contains("error"));
         await(() -> !root.call("GroupService/CommitOffsets", "group_id: 'billing' offsets { topic: 'orders' }")
                 .contains("error"));
+        root.call(
+                "AdminService/AlterGroupConfigs",
+                "group_id: 'billing' set { key: 'share.isolation.level' value: 'read_committed' }");
     }
 
     /** Replaces a user's ACLs. {@code TOPIC:READ} allows reading the topics that start with "orders"; {@code !TOPIC:READ} denies it. */

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.client.admin;
+
+import io.tidemark.client.TidemarkException;
+import io.tidemark.client.metadata.AnyNodeCalls;
+import io.tidemark.client.metadata.AnyNodeCalls.Question;
+import io.tidemark.v1.AdminServiceGrpc;
+import io.tidemark.v1.AlterGroupConfigsRequest;
+import io.tidemark.v1.AlterGroupConfigsResponse;
+import io.tidemark.v1.ConfigEntry;
+import io.tidemark.v1.DescribeGroupConfigsRequest;
+import io.tidemark.v1.DescribeGroupConfigsResponse;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.ListGroupConfigsRequest;
+import io.tidemark.v1.ListGroupConfigsResponse;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+
+/** The admin calls on the configs of groups. */
+record GroupConfigCalls(AnyNodeCalls calls, int timeoutMs) {
+    void alter(String groupId, Map<String, String> set, Collection<String> remove) {
+        String what = "alter the configs of group " + groupId;
+        AlterGroupConfigsRequest request = AlterGroupConfigsRequest.newBuilder()
+                .setGroupId(groupId)
+                .putAllSet(set)
+                .addAllRemove(remove)
+                .build();
+        AlterGroupConfigsResponse response = calls.ask(
+                        new Question<>(
+                                what,
+                                AdminServiceGrpc.getAlterGroupConfigsMethod(),
+                                request,
+                                AlterGroupConfigsResponse::getError),
+                        timeoutMs)
+                .value();
+        AdminErrors.check(what, response.getError(), response.getErrorMessage());
+    }
+
+    List<ConfigEntry> describe(String groupId) {
+        String what = "describe the configs of group " + groupId;
+        DescribeGroupConfigsRequest request =
+                DescribeGroupConfigsRequest.newBuilder().setGroupId(groupId).build();
+        DescribeGroupConfigsResponse response = calls.ask(
+                        new Question<>(
+                                what,
+                                AdminServiceGrpc.getDescribeGroupConfigsMethod(),
+                                request,
+                                DescribeGroupConfigsResponse::getError),
+                        timeoutMs)
+                .value();
+        AdminErrors.check(what, response.getError(), response.getErrorMessage());
+        return response.getEntriesList();
+    }
+
+    ListGroupConfigsResponse list() {
+        String what = "list the configs of groups";
+        Question<ListGroupConfigsRequest, ListGroupConfigsResponse> question = new Question<>(
+                what,
+                AdminServiceGrpc.getListGroupConfigsMethod(),
+                ListGroupConfigsRequest.getDefaultInstance(),
+                ListGroupConfigsResponse::getError);
+        try {
+            ListGroupConfigsResponse response = calls.ask(question, timeoutMs).value();
+            AdminErrors.check(what, response.getError(), response.getErrorMessage());
+            return response;
+        } catch (TidemarkException e) {
+            // The request has no fields, so only a node that predates the RPC finds it invalid.
+            if (e.code() == ErrorCode.ERROR_CODE_INVALID_REQUEST) {
+                return ListGroupConfigsResponse.getDefaultInstance();
+            }
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,224 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.request.admin.internal;
+
+import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.request.ControlLimits;
+import io.tidemark.engine.request.Permission;
+import io.tidemark.engine.request.RejectedRequestException;
+import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.request.admin.AdminBackend;
+import io.tidemark.metadata.command.CommandAnswer;
+import io.tidemark.metadata.command.CommandContext;
+import io.tidemark.metadata.command.internal.group.AlterGroupConfigs;
+import io.tidemark.metadata.control.ClusterController;
+import io.tidemark.metadata.control.internal.cluster.GroupConfigChanges;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.internal.GroupConfigKey;
+import io.tidemark.metadata.image.internal.GroupConfigs;
+import io.tidemark.v1.AlterGroupConfigsRequest;
+import io.tidemark.v1.AlterGroupConfigsResponse;
+import io.tidemark.v1.ChangeGroupConfigs;
+import io.tidemark.v1.ConfigEntry;
+import io.tidemark.v1.ConfigSource;
+import io.tidemark.v1.DescribeGroupConfigsRequest;
+import io.tidemark.v1.DescribeGroupConfigsResponse;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.GroupConfigRecord;
+import io.tidemark.v1.ListGroupConfigsRequest;
+import io.tidemark.v1.ListGroupConfigsResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and changes the configs of groups. Thread-safe; a call may block briefly. A request that is malformed or not permitted
+ * throws {@link RejectedRequestException}.
+ */
+public final class GroupConfigRequests {
+    private final AdminBackend backend;
+    private final Authorizer authorizer;
+
+    public GroupConfigRequests(AdminBackend backend) {
+        this.backend = backend;
+        this.authorizer = backend.authorizer();
+    }
+
+    /** The effective configs, and those without effect that are set. */
+    public DescribeGroupConfigsResponse describe(RequestContext context, DescribeGroupConfigsRequest request) {
+        admit(context, Permission.GROUP_DESCRIBE_CONFIGS, request.getGroupId());
+        DescribeGroupConfigsResponse.Builder response = DescribeGroupConfigsResponse.newBuilder();
+        if (isStarting()) {
+            return response.setError(ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE).build();
+        }
+        for (GroupConfigKey key : GroupConfigs.keys()) {
+            ConfigEntry inForce = levels(request.getGroupId(), key).get(0);
+            if (key.use() == GroupConfigKey.Use.EFFECTIVE || inForce.getSource() == ConfigSource.CONFIG_SOURCE_GROUP) {
+                response.addEntries(inForce);
+            }
+        }
+        return response.build();
+    }
+
+    /** A config's value at each level that sets it, starting with the one in force. The caller uses {@link #admit} first. */
+    public List<ConfigEntry> levels(String groupId, GroupConfigKey key) {
+        List<ConfigEntry> levels = new ArrayList<>();
+        BiConsumer<@Nullable String, ConfigSource> add = (value, source) -> {
+            if (value != null) {
+                levels.add(ConfigEntry.newBuilder()
+                        .setName(key.name())
+                        .setDocumentation(key.setting().documentation())
+                        .setValue(value)
+                        .setSource(source)
+                        .build());
+            }
+        };
+        add.accept(inForce(groupId).stored().getConfigsMap().get(key.name()), ConfigSource.CONFIG_SOURCE_GROUP);
+        if (key.nodeDefault() != null) {
+            add.accept(backend.nodeConfigs().get(key.nodeDefault()), ConfigSource.CONFIG_SOURCE_NODE);
+        }
+        add.accept(key.setting().defaultText(), ConfigSource.CONFIG_SOURCE_DEFAULT);
+        return levels;
+    }
+
+    /** The configs that are set, for the groups whose configs the caller may describe. */
+    public ListGroupConfigsResponse list(RequestContext context, ListGroupConfigsRequest request) {
+        ListGroupConfigsResponse.Builder response = ListGroupConfigsResponse.newBuilder();
+        if (isStarting()) {
+            return response.setError(ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE).build();
+        }
+        backend.metadata().image().rows(GroupConfigs.TABLE).forEach((groupId, row) -> {
+            if (authorizer.allows(context, Permission.GROUP_DESCRIBE_CONFIGS, groupId)) {
+                response.addGroups(row.toBuilder().clearUser());
+            } else if (authorizer.allows(context, Permission.GROUP_DESCRIBE, groupId)) {
+                response.addHiddenGroupIds(groupId);
+            }
+        });
+        return response.build();
+    }
+
+    /** An image from before this node started would make configs look removed. */
+    private boolean isStarting() {
+        return !authorizer.isReady() || backend.metadata().image().clusterId().isEmpty();
+    }
+
+    /** Sets and removes configs. Durations may have a unit. */
+    public CompletionStage<AlterGroupConfigsResponse> alter(RequestContext context, AlterGroupConfigsRequest request) {
+        AlterGroupConfigsRequest.Builder canonical = request.toBuilder();
+        request.getSetMap().forEach((name, value) -> {
+            GroupConfigKey key = GroupConfigs.named(name);
+            canonical.putSet(name, key == null ? value : key.setting().type().canonical(value));
+        });
+        return alter(context, canonical.build(), false, false)
+                .thenApply(answer -> AlterGroupConfigsResponse.newBuilder()
+                        .setError(answer.error())
+                        .setErrorMessage(answer.message())
+                        .build());
+    }
+
+    /**
+     * Sets and removes configs whose values are in canonical form.
+     *
+     * @param replaces whether the group's other configs are removed
+     */
+    public CompletionStage<CommandAnswer> alter(
+            RequestContext context, AlterGroupConfigsRequest request, boolean replaces, boolean validateOnly) {
+        admit(context, Permission.GROUP_ALTER_CONFIGS, request.getGroupId());
+        ControlLimits.check(
+                (long) request.getSetCount() + request.getRemoveCount(), ControlLimits.CONFIGS_MAX, "configs");
+        CompletionStage<CommandAnswer> done = submit(change(context, request, replaces), request, validateOnly);
+        return validateOnly ? done : authorizer.audit().recording(context, request, done, CommandAnswer::error);
+    }
+
+    /** Throws unless the caller has the permission and the group id is valid. */
+    public void admit(RequestContext context, Permission permission, String groupId) {
+        authorizer.require(context, permission, groupId);
+        if (groupId.isEmpty() || groupId.length() > ControlLimits.NAME_MAX_CHARS) {
+            throw RejectedRequestException.invalid(
+                    "INVALID_GROUP_ID", "the group id must have 1 to " + ControlLimits.NAME_MAX_CHARS + " characters");
+        }
+    }
+
+    private ChangeGroupConfigs change(RequestContext context, AlterGroupConfigsRequest request, boolean replaces) {
+        GroupConfigRecord.Builder set = GroupConfigRecord.newBuilder()
+                .setGroupId(request.getGroupId())
+                .putAllConfigs(new TreeMap<>(request.getSetMap()))
+                .setUser(authorizer.shareOf(context));
+        if (!context.isLocal() && !context.principal().isNode()) {
+            set.getDeadLetterAuthorBuilder().setUser(context.principal().name()).setHost(context.host());
+        }
+        return ChangeGroupConfigs.newBuilder()
+                .setSet(set)
+                .addAllRemove(request.getRemoveList().stream()
+                        .filter(name -> GroupConfigs.named(name) != null)
+                        .toList())
+                .setReplace(replaces)
+                .build();
+    }
+
+    private CompletionStage<CommandAnswer> submit(
+            ChangeGroupConfigs change, AlterGroupConfigsRequest request, boolean validateOnly) {
+        List<String> problems = problems(change, request);
+        if (!problems.isEmpty()) {
+            return CompletableFuture.completedFuture(
+                    CommandAnswer.failed(ErrorCode.ERROR_CODE_INVALID_CONFIG, String.join(" | ", problems), -1));
+        }
+        AlterGroupConfigs command = new AlterGroupConfigs(change);
+        ClusterImage image = backend.metadata().image();
+        CommandAnswer expected = ClusterController.decide(
+                        image, command, new CommandContext(image.index() + 1, 0, 0, 0))
+                .answer();
+        // A user that keeps asking beyond its share must not fill the metadata log.
+        return validateOnly || expected.error() == ErrorCode.ERROR_CODE_INVALID_CONFIG
+                ? CompletableFuture.completedFuture(expected)
+                : backend.submit(command);
+    }
+
+    private List<String> problems(ChangeGroupConfigs change, AlterGroupConfigsRequest request) {
+        List<String> problems = new ArrayList<>();
+        BiConsumer<String, String> check = (name, value) -> {
+            GroupConfigKey key = GroupConfigs.named(name);
+            String problem =
+                    key == null ? GroupConfigs.problem(name, value) : key.problem(value, backend.nodeConfigs());
+            if (problem != null) {
+                problems.add(problem);
+            }
+        };
+        change.getSet().getConfigsMap().forEach(check);
+        for (String name : request.getRemoveList()) {
+            if (GroupConfigs.named(name) == null) {
+                check.accept(name, "");
+            } else if (request.containsSet(name)) {
+                problems.add(name + " cannot be both set and removed");
+            }
+        }
+        if (problems.isEmpty()) {
+            GroupConfigs.InForce after = new GroupConfigs.InForce(
+                    GroupConfigChanges.apply(inForce(request.getGroupId()).stored(), change), backend.nodeConfigs());
+            requireLonger(
+                    after,
+                    GroupConfigs.CONSUMER_SESSION_TIMEOUT_MS,
+                    GroupConfigs.CONSUMER_HEARTBEAT_INTERVAL_MS,
+                    problems);
+            requireLonger(
+                    after, GroupConfigs.SHARE_SESSION_TIMEOUT_MS, GroupConfigs.SHARE_HEARTBEAT_INTERVAL_MS, problems);
+        }
+        return problems;
+    }
+
+    private static void requireLonger(
+            GroupConfigs.InForce configs, GroupConfigKey timeout, GroupConfigKey interval, List<String> problems) {
+        boolean isSet = configs.stored().containsConfigs(timeout.name())
+                || configs.stored().containsConfigs(interval.name());
+        if (isSet && configs.number(timeout) <= configs.number(interval)) {
+            problems.add(timeout.name() + " must be greater than " + interval.name());
+        }
+    }
+
+    private GroupConfigs.InForce inForce(String groupId) {
+        return GroupConfigs.inForce(backend.metadata().image(), groupId, backend.nodeConfigs());
+    }
+}
