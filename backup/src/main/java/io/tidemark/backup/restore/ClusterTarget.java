@@ -3,6 +3,7 @@ package io.tidemark.backup.restore;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.backup.catalog.TopicSettings;
+import io.tidemark.backup.restore.internal.GroupTarget;
 import io.tidemark.backup.restore.plan.TargetState;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
@@ -45,7 +46,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /** {@link RestoreTarget} on the client API. */
-final class ClusterTarget implements RestoreTarget {
+final class ClusterTarget implements RestoreTarget, GroupTarget {
     private static final Duration POLL = Duration.ofSeconds(1);
     /** Bounds the responses in flight, whatever the number of brokers. */
     private static final int PARTITIONS_READ_AT_ONCE = 16;
@@ -156,6 +157,11 @@ final class ClusterTarget implements RestoreTarget {
             }
         }
         return found;
+    }
+
+    @Override
+    public GroupAdmin groupAdmin() {
+        return groups;
     }
 
     @Override

@@ -59,6 +59,7 @@ public final class Restore {
     private final RestoreTarget target;
     private final RestoreOptions options;
     private final RestorePlan plan;
+    private final GroupRestore groups;
     private final List<String> nextSteps;
     private final Map<UUID, ByteString> targetIds = new HashMap<>();
     private boolean started;
@@ -68,7 +69,9 @@ public final class Restore {
         RepositoryContents contents = new RepositoryContents(repository, options.timeMs());
         this.target = target;
         this.options = options;
-        RestorePlan planned = RestorePlanner.plan(contents, target.describe(!options.has(Flag.SKIP_GROUPS)), options);
+        this.groups = new GroupRestore(target);
+        RestorePlan planned = withGroupConfigs(
+                repository, RestorePlanner.plan(contents, target.describe(!options.has(Flag.SKIP_GROUPS)), options));
         this.nextSteps = planned.problems().isEmpty() ? Standbys.steps(planned.pending(), target) : List.of();
         this.plan = new RestorePlan(
                 planned.timeMs(),
@@ -76,8 +79,14 @@ public final class Restore {
                 planned.groups(),
                 planned.problems(),
                 Stream.concat(planned.warnings().stream(), nextSteps.stream()).toList(),
-                planned.omissions());
+                planned.omissions(),
+                planned.shareStates(),
+                planned.groupConfigs());
         this.backup = contents.lastSelected();
+    }
+
+    private RestorePlan withGroupConfigs(Repository repository, RestorePlan planned) {
+        return groups.complete(planned, Map.of(), false);
     }
 
     /** Plans a restore without changing anything. */
@@ -118,6 +127,7 @@ public final class Restore {
             throw new IllegalStateException("this restore has already run; prepare a new one to resume");
         }
         started = true;
+        groups.configure(plan);
         List<PartitionCopy> copies = new ArrayList<>();
         plan.pending().forEach(topic -> copies.addAll(open(topic)));
         LogTransfer transfer = new LogTransfer(target, copies, progress);
@@ -134,7 +144,17 @@ public final class Restore {
                             .map(range -> Objects.requireNonNull(verified.get(range.timelineId())))
                             .toList());
         }
-        plan.groups().forEach((group, offsets) -> commit(group, offsets, workingNames));
+        for (Map.Entry<String, SortedMap<TopicPartition, OffsetAndMetadata>> group : plan.groups().entrySet()) {
+            boolean isRestored = plan.shareStates().containsKey(group.getKey())
+                    ? groups.commit(plan, group.getKey(), workingNames)
+                    : commit(group.getKey(), group.getValue(), workingNames);
+            if (!isRestored) {
+                throw new BackupException(
+                        BackupException.Kind.FENCED,
+                        "The offsets of group " + group.getKey()
+                                + " differ from those just restored. Stop whatever changes this group, then resume the restore.");
+            }
+        }
         return new RestoreResult(plan, Collections.unmodifiableSortedMap(topics));
     }
 
@@ -172,8 +192,8 @@ public final class Restore {
                         .build());
     }
 
-    /** Offsets belong to the topic id, so they follow the topic to its final name. */
-    private void commit(
+    /** Offsets belong to the topic id, so they follow the topic to its final name. Returns whether they read back equal. */
+    private boolean commit(
             String group, Map<TopicPartition, OffsetAndMetadata> planned, Map<String, String> workingNames) {
         List<Map.Entry<TopicPartition, OffsetAndMetadata>> offsets = new ArrayList<>();
         planned.forEach((partition, offset) -> offsets.add(Map.entry(
@@ -182,12 +202,7 @@ public final class Restore {
         for (List<Map.Entry<TopicPartition, OffsetAndMetadata>> slice : slices(offsets, OFFSETS_PER_COMMIT)) {
             target.commit(group, slice.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
         }
-        if (!target.committed(group).entrySet().containsAll(offsets)) {
-            throw new BackupException(
-                    BackupException.Kind.FENCED,
-                    "The offsets of group " + group
-                            + " differ from those just restored. Stop whatever changes this group, then resume the restore.");
-        }
+        return target.committed(group).entrySet().containsAll(offsets);
     }
 
     private Stream<TopicAlteration> publication(TopicPlan topic) {

@@ -8,6 +8,7 @@ import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.GroupListing;
 import io.tidemark.v1.ListGroupConfigsResponse;
+import io.tidemark.v1.OffsetToCommit;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +62,16 @@ public interface GroupAdmin extends AutoCloseable {
 
     /** Sets the committed offsets of a group without members, creating the group if necessary. */
     void alterGroupOffsets(String groupId, Map<TopicPartition, OffsetAndMetadata> offsets);
+
+    /**
+     * Sets start offsets of a share group without members, creating the group if necessary. All records from there are delivered
+     * again, except for those that an offset's share state marks as finished. Needs feature level 11.
+     *
+     * @param offsets each names its topic, partition and offset, and may have a state from {@link #describeGroup}
+     */
+    default void alterShareGroupOffsets(String groupId, List<OffsetToCommit> offsets) {
+        throw new UnsupportedOperationException("this implementation has no share groups");
+    }
 
     /**
      * Sets configs of a group and returns others to their defaults, atomically. The group need not exist. Needs feature level 11.

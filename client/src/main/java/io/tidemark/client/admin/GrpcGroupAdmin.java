@@ -30,6 +30,7 @@ import io.tidemark.v1.LeaderHint;
 import io.tidemark.v1.ListGroupConfigsResponse;
 import io.tidemark.v1.ListGroupsRequest;
 import io.tidemark.v1.ListGroupsResponse;
+import io.tidemark.v1.OffsetToCommit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -53,6 +54,7 @@ final class GrpcGroupAdmin implements GroupAdmin {
     private final ClusterMetadata metadata;
     private final AnyNodeCalls anyNode;
     private final int timeoutMs;
+    private final ShareOffsetCalls shareOffsets;
     /** One for each group, so that its commits have an order. */
     private final Map<String, GroupOffsets> offsetsOf = new ConcurrentHashMap<>();
 
@@ -62,6 +64,7 @@ final class GrpcGroupAdmin implements GroupAdmin {
         this.metadata = new ClusterMetadata(config, connections);
         this.anyNode = new AnyNodeCalls(metadata, connections);
         this.timeoutMs = config.get(ClientKeys.DEFAULT_API_TIMEOUT_MS);
+        this.shareOffsets = new ShareOffsetCalls(anyNode, timeoutMs);
     }
 
     @Override
@@ -142,6 +145,11 @@ final class GrpcGroupAdmin implements GroupAdmin {
         offsetsOf
                 .computeIfAbsent(groupId, id -> new GroupOffsets(id, calls(id)))
                 .commit(offsets, () -> GroupOffsets.Committer.NO_MEMBER, timeoutMs);
+    }
+
+    @Override
+    public void alterShareGroupOffsets(String groupId, List<OffsetToCommit> offsets) {
+        shareOffsets.set(groupId, calls(groupId), offsets);
     }
 
     @Override

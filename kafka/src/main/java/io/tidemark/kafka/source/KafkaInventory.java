@@ -83,12 +83,7 @@ final class KafkaInventory {
     }
 
     private List<String> configuredGroups() {
-        return source
-                .get(admin.listConfigResources(Set.of(ConfigResource.Type.GROUP), new ListConfigResourcesOptions())
-                        .all())
-                .stream()
-                .map(ConfigResource::name)
-                .toList();
+        return source.groupConfigs().getHiddenGroupIdsList();
     }
 
     private List<String> quotas() {

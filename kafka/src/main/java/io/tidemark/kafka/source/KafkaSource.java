@@ -10,6 +10,7 @@ import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.mirror.source.internal.InspectedSource;
 import io.tidemark.mirror.source.internal.Inventory;
 import io.tidemark.v1.Acl;
+import io.tidemark.v1.ListGroupConfigsResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads a Kafka cluster's metadata with its admin client. */
 final class KafkaSource implements MirrorSource, InspectedSource {
     private final Map<String, Object> config;
+    private final KafkaGroups groups = new KafkaGroups(this);
     private @Nullable Admin admin;
     private boolean closed;
 
@@ -106,17 +108,21 @@ final class KafkaSource implements MirrorSource, InspectedSource {
     @Override
     public List<String> groups() {
         // Brokers before 4.0 cannot filter by group type.
-        return get(admin().listGroups().all()).stream()
-                .filter(KafkaInventory::mayHaveOffsets)
-                .map(GroupListing::groupId)
-                .sorted()
-                .toList();
+        return groups.onListed(get(admin().listGroups().all()));
+    }
+
+    @Override
+    public ListGroupConfigsResponse groupConfigs() {
+        return groups.configs();
     }
 
     @Override
     public List<SourceOffset> groupOffsets(String groupId) {
         List<SourceOffset> offsets = new ArrayList<>();
         try {
+            if (groups.isShareGroup(groupId)) {
+                return groups.startOffsets(groupId);
+            }
             get(admin().listConsumerGroupOffsets(groupId).partitionsToOffsetAndMetadata())
                     .forEach((partition, committed) -> {
                         if (committed != null) {

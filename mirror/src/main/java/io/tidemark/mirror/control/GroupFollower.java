@@ -7,6 +7,7 @@ import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_LOCAL_GROUP;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.client.TidemarkException;
+import io.tidemark.client.transfer.internal.CommitChunks;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceException;
@@ -15,6 +16,7 @@ import io.tidemark.mirror.sync.GroupSync;
 import io.tidemark.mirror.sync.LinkFilter;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.TopicSync;
+import io.tidemark.mirror.sync.internal.GroupTypes;
 import io.tidemark.v1.CommitOffsetsResponse;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.MirrorLink;
@@ -37,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Copies the committed offsets of a link's groups. One thread at a time synchronizes, and another may refresh. */
+/** Copies the committed offsets and the configs of a link's groups. One thread at a time synchronizes, and another may refresh. */
 final class GroupFollower {
     private static final Logger LOG = LoggerFactory.getLogger(GroupFollower.class);
 
@@ -49,6 +51,7 @@ final class GroupFollower {
     private final TargetCluster target;
     private final MirrorSource source;
     private final CutFollower cut;
+    private final GroupConfigFollower configs;
     private final ExecutorService pool;
     private final ExecutorService refreshPool;
     private final Set<String> followed = new ConcurrentSkipListSet<>();
@@ -83,6 +86,7 @@ final class GroupFollower {
             ExecutorService pool,
             ExecutorService refreshPool) {
         this.cut = cut;
+        this.configs = new GroupConfigFollower(target, source);
         this.copying = cut.copying();
         this.refreshPool = refreshPool;
         this.target = target;
@@ -144,7 +148,7 @@ final class GroupFollower {
                 }
             }
         }
-        return complete;
+        return configs.sync(link, followed, report) && complete;
     }
 
     /** Copies the offsets of the groups that moved recently. The next {@link #sync} reports any failure. */
@@ -236,6 +240,10 @@ final class GroupFollower {
         }
         try {
             DescribeGroupResponse local = target.describeGroup(groupId);
+            String obstacle = GroupTypes.obstacle(read.offsets(), local, target.image().featureLevel());
+            if (!obstacle.isEmpty()) {
+                return failed(groupId, obstacle);
+            }
             GroupSync.Commits commits = sync.decide(read.offsets(), local);
             if (copiedRounds.merge(groupId, read.round(), Math::max) > read.round()) {
                 return new Work(groupId, List.of(), true, commits.usedLocally(), "");
@@ -251,7 +259,7 @@ final class GroupFollower {
 
     private Work commit(Work work) {
         try {
-            for (List<OffsetToCommit> chunk : Tasks.chunks(work.offsets(), CutCommits.OFFSETS_PER_COMMIT)) {
+            for (List<OffsetToCommit> chunk : CommitChunks.of(work.offsets())) {
                 CommitOffsetsResponse response = target.commit(work.groupId(), chunk);
                 if (response.getError() != ERROR_CODE_UNSPECIFIED) {
                     return failed(work.groupId(), response.getErrorMessage());

@@ -7,10 +7,12 @@ import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.source.SourceOffset;
+import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.CommittedOffset;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.OffsetToCommit;
+import io.tidemark.v1.ShareState;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,15 +34,14 @@ public final class GroupSync {
     public record Commits(List<OffsetToCommit> offsets, boolean usedLocally) {
         /** Whether a commit changes a position of the group, rather than setting its first or renewing it. */
         public boolean moves(DescribeGroupResponse local) {
-            Map<PartitionKey, Long> positions = new HashMap<>();
-            local.getOffsetsList()
-                    .forEach(each -> positions.put(
-                            new PartitionKey(Uuids.of(each.getTopicId()), each.getPartition()), each.getOffset()));
-            return offsets.stream()
-                    .anyMatch(each -> each.getOffset()
-                            != positions.getOrDefault(
-                                    new PartitionKey(Uuids.of(each.getTopicId()), each.getPartition()),
-                                    each.getOffset()));
+            Map<PartitionKey, CommittedOffset> positions = byPartition(local);
+            return offsets.stream().anyMatch(each -> {
+                CommittedOffset present =
+                        positions.get(new PartitionKey(Uuids.of(each.getTopicId()), each.getPartition()));
+                return present != null
+                        && (each.getOffset() != present.getOffset()
+                                || !each.getShare().equals(present.getShare()));
+            });
         }
     }
 
@@ -89,10 +90,7 @@ public final class GroupSync {
         if (local.getMembersCount() > 0) {
             return new Commits(List.of(), true);
         }
-        Map<PartitionKey, CommittedOffset> committed = new HashMap<>();
-        local.getOffsetsList()
-                .forEach(each ->
-                        committed.put(new PartitionKey(Uuids.of(each.getTopicId()), each.getPartition()), each));
+        Map<PartitionKey, CommittedOffset> committed = byPartition(local);
         List<OffsetToCommit> commits = new ArrayList<>();
         boolean usedLocally = false;
         for (SourceOffset source : offsets) {
@@ -105,29 +103,47 @@ public final class GroupSync {
             CommittedOffset present = committed.get(key);
             long fork = topic.forkOffset(source.partition());
             boolean yieldsToLocal = source.mirrored() && !mayBeOfDroppedTransaction(topic, present);
+            OffsetToCommit.Builder wanted = end == null ? null : capped(key, source, end);
             if (present != null && !present.getMirrored() && present.getOffset() > fork) {
                 usedLocally = true;
-            } else if (end != null && isOutdated(present, clamp(source.offset(), end), source, yieldsToLocal)) {
-                long offset = clamp(source.offset(), end);
-                commits.add(OffsetToCommit.newBuilder()
-                        .setTopicId(Uuids.toBytes(topic.topicId()))
-                        .setPartition(source.partition())
-                        .setOffset(offset)
-                        .setMetadata(source.metadata())
-                        .setMirrorReplacesUpTo(yieldsToLocal ? Math.min(fork, offset) : fork)
+            } else if (wanted != null && isOutdated(present, wanted, yieldsToLocal)) {
+                commits.add(wanted.setMirrorReplacesUpTo(yieldsToLocal ? Math.min(fork, wanted.getOffset()) : fork)
                         .build());
             } else if (present != null && present.getMirrored() && present.getCommitTimestampMs() < refreshBeforeMs) {
                 // The partition is not copying, but a failover still needs the last mirrored offset.
-                commits.add(OffsetToCommit.newBuilder()
-                        .setTopicId(present.getTopicId())
-                        .setPartition(present.getPartition())
-                        .setOffset(present.getOffset())
-                        .setMetadata(present.getMetadata())
-                        .setMirrorReplacesUpTo(-1)
-                        .build());
+                commits.add(renewal(present));
             }
         }
         return new Commits(commits, usedLocally);
+    }
+
+    private static Map<PartitionKey, CommittedOffset> byPartition(DescribeGroupResponse group) {
+        Map<PartitionKey, CommittedOffset> committed = new HashMap<>();
+        group.getOffsetsList()
+                .forEach(each ->
+                        committed.put(new PartitionKey(Uuids.of(each.getTopicId()), each.getPartition()), each));
+        return committed;
+    }
+
+    /** The source's position without what it says about records that this cluster lacks. */
+    private static OffsetToCommit.Builder capped(PartitionKey key, SourceOffset source, long end) {
+        OffsetToCommit.Builder commit = OffsetToCommit.newBuilder()
+                .setTopicId(Uuids.toBytes(key.topicId()))
+                .setPartition(key.partition())
+                .setOffset(clamp(source.offset(), end))
+                .setMetadata(source.metadata());
+        ShareState share = source.share();
+        return share == null ? commit : commit.setShare(ShareStates.clip(share, end));
+    }
+
+    private static OffsetToCommit renewal(CommittedOffset present) {
+        OffsetToCommit.Builder commit = OffsetToCommit.newBuilder()
+                .setTopicId(present.getTopicId())
+                .setPartition(present.getPartition())
+                .setOffset(present.getOffset())
+                .setMetadata(present.getMetadata())
+                .setMirrorReplacesUpTo(-1);
+        return (present.hasShare() ? commit.setShare(present.getShare()) : commit).build();
     }
 
     /** The commits that carry the source's position. The others renew a local one, which may be older than a cut's. */
@@ -148,16 +164,20 @@ public final class GroupSync {
     }
 
     private boolean isOutdated(
-            @Nullable CommittedOffset present, long offset, SourceOffset source, boolean yieldsToLocal) {
+            @Nullable CommittedOffset present, OffsetToCommit.Builder wanted, boolean yieldsToLocal) {
         if (present == null) {
             return true;
         }
         if (!present.getMirrored()) {
             // Committed while this cluster was the source, so it is newer only than a copy that no client has moved.
-            return !yieldsToLocal || offset >= present.getOffset();
+            return !yieldsToLocal
+                    || wanted.getOffset() > present.getOffset()
+                    || (wanted.getOffset() == present.getOffset()
+                            && present.getShare().getRangesCount() == 0);
         }
-        return offset != present.getOffset()
-                || !source.metadata().equals(present.getMetadata())
+        return wanted.getOffset() != present.getOffset()
+ || wanted.hasShare() != present.hasShare() || !wanted.getShare().equals(present.getShare())
+                || !wanted.getMetadata().equals(present.getMetadata())
                 || present.getCommitTimestampMs() < refreshBeforeMs;
     }
 }

@@ -6,6 +6,7 @@ import static io.tidemark.engine.group.CommittedOffset.MIRRORED;
 import com.google.protobuf.ByteString;
 import io.tidemark.client.transfer.internal.OffsetReplay;
 import io.tidemark.mirror.source.SourceOffset;
+import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.GroupOffsetKey;
 import io.tidemark.v1.GroupOffsetValue;
 import java.util.ArrayList;
@@ -89,7 +90,8 @@ public final class OffsetsAtCut {
                         key.getPartition(),
                         value.getOffset(),
                         value.getMetadata(),
-                        value.getLeaderEpoch() == MIRRORED));
+                        value.getLeaderEpoch() == MIRRORED,
+ value.hasShare() ? ShareStates.portable(value.getShare()) : null));
             }
         });
         return offsets;
@@ -101,6 +103,11 @@ public final class OffsetsAtCut {
             GroupOffsetValue current = groups.getOrDefault(key.getGroupId(), Collections.emptyMap())
                     .get(key);
             return current == null ? 0 : current.getOffset();
+        }
+
+        @Override
+        public boolean has(GroupOffsetKey key) {
+            return groups.getOrDefault(key.getGroupId(), Collections.emptyMap()).containsKey(key);
         }
 
         @Override

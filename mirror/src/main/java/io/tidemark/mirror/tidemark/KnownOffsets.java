@@ -27,15 +27,15 @@ final class KnownOffsets {
         groups.forEach(group -> listed.merge(group.getGroupId(), group.getOffsetsDigest(), (one, other) -> NO_DIGEST));
         reads.keySet().retainAll(listed.keySet());
         offsetCount =
-                reads.values().stream().mapToInt(read -> read.offsets().size()).sum();
+                reads.values().stream().mapToInt(read -> weight(read.offsets())).sum();
     }
 
     synchronized void onRead(String groupId, long digest, List<SourceOffset> offsets) {
         Read old = reads.remove(groupId);
-        offsetCount -= old == null ? 0 : old.offsets().size();
-        if (digest != NO_DIGEST && offsetCount + offsets.size() <= OFFSETS_MAX) {
+        offsetCount -= old == null ? 0 : weight(old.offsets());
+        if (digest != NO_DIGEST && offsetCount + weight(offsets) <= OFFSETS_MAX) {
             reads.put(groupId, new Read(digest, offsets));
-            offsetCount += offsets.size();
+            offsetCount += weight(offsets);
         }
     }
 
@@ -48,5 +48,12 @@ final class KnownOffsets {
             }
         });
         return unchanged;
+    }
+
+    /** A range of a share group takes about as much memory as an offset. */
+    private static int weight(List<SourceOffset> offsets) {
+        return offsets.stream()
+                .mapToInt(offset -> 1 + (offset.share() == null ? 0 : offset.share().getRangesCount()))
+                .sum();
     }
 }

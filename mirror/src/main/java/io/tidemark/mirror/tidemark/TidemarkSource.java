@@ -24,6 +24,7 @@ import io.tidemark.v1.AuthorizationMode;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.GroupListing;
+import io.tidemark.v1.ListGroupConfigsResponse;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicLifetimes;
 import io.tidemark.v1.TopicOrigin;
@@ -176,7 +177,8 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
                             offset.getPartition(),
                             offset.getOffset(),
                             offset.getMetadata(),
-                            offset.getMirrored()))
+                            offset.getMirrored(),
+ offset.hasShare() ? offset.getShare() : null))
                     .toList();
             known.onRead(groupId, group.getOffsetsDigest(), offsets);
             return offsets;
@@ -186,6 +188,11 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
             }
             throw unavailable(failure);
         }
+    }
+
+    @Override
+    public ListGroupConfigsResponse groupConfigs() {
+        return call(groups::listGroupConfigs);
     }
 
     @Override
@@ -244,7 +251,7 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
                         .filter(topic -> isUnlisted(topic.getStatus()))
                         .map(TopicDescription::getName)
                         .toList(),
-                Map.of(),
+                Map.of(Inventory.GroupKind.CONFIGURED, groupConfigs().getHiddenGroupIdsList()),
                 list("Users", "Describe", () -> admin.security().describeUsers(List.of()), notes).stream()
                         .map(UserDescription::getName)
                         .toList(),

@@ -15,9 +15,11 @@ import io.tidemark.client.transfer.OffsetsLog;
 import io.tidemark.client.transfer.internal.OffsetReplay;
 import io.tidemark.record.BatchRecords;
 import io.tidemark.record.RecordView;
+import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.GroupOffsetKey;
 import io.tidemark.v1.GroupOffsetValue;
 import io.tidemark.v1.GroupRecordKey;
+import io.tidemark.v1.ShareState;
 import java.nio.ByteBuffer;
 import java.util.Base64;
 import java.util.HashMap;
@@ -38,21 +40,25 @@ final class GroupReplay implements OffsetReplay.Offsets {
     private static final long BYTES_MAX = 64 << 20;
 
     private static final int ENTRY_BYTES = 128;
+    private static final int RANGE_BYTES = 48;
 
     /** The leader epoch that a group coordinator stores with a mirror's commit. */
     private static final int MIRRORED = -2;
 
     private final Map<ByteString, TopicPlan> topics = new HashMap<>();
     private final SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups = new TreeMap<>();
+    private final SortedMap<String, SortedMap<TopicPartition, ShareState>> shareStates = new TreeMap<>();
     private final Map<ByteString, UUID> unrestored = new HashMap<>();
     private final Map<LogRange, OffsetReplay> replays = new HashMap<>();
     private final Set<UUID> otherInputs = new HashSet<>();
     private final String groupPrefix;
+    private final boolean hasTransactions;
     private long bytes;
     private long lastMirroredMs;
     private long lastTransactionMs;
 
-    GroupReplay(Catalog catalog, List<TopicPlan> restored, String groupPrefix) {
+    GroupReplay(Catalog catalog, List<TopicPlan> restored, String groupPrefix, boolean hasTransactions) {
+        this.hasTransactions = hasTransactions;
         restored.forEach(topic -> topics.put(TopicIds.bytes(topic.sourceId()), topic));
         catalog.topics().forEach(topic -> unrestored.put(TopicIds.bytes(topic.id()), topic.id()));
         unrestored.keySet().removeAll(topics.keySet());
@@ -147,6 +153,11 @@ final class GroupReplay implements OffsetReplay.Offsets {
         return otherInputs;
     }
 
+    /** The states of the replayed share groups, clipped to the restored records. */
+    SortedMap<String, SortedMap<TopicPartition, ShareState>> shareStates() {
+        return shareStates;
+    }
+
     /** When a mirror last committed one of the replayed offsets; 0 if none did. */
     long lastMirroredMs() {
         return lastMirroredMs;
@@ -158,12 +169,26 @@ final class GroupReplay implements OffsetReplay.Offsets {
     }
 
     @Override
+    public boolean hasTransactions() {
+        return hasTransactions;
+    }
+
+    @Override
+    public boolean has(GroupOffsetKey key) {
+        return find(key) != null;
+    }
+
+    @Override
     public long get(GroupOffsetKey key) {
+        OffsetAndMetadata current = find(key);
+        return current == null ? 0 : current.offset();
+    }
+
+    private @Nullable OffsetAndMetadata find(GroupOffsetKey key) {
         Map<TopicPartition, OffsetAndMetadata> offsets = groups.get(TopicNames.prefixed(groupPrefix, key.getGroupId()));
-        OffsetAndMetadata current = offsets == null
+        return offsets == null
                 ? null
                 : offsets.get(new TopicPartition(topicOf(key).destination().name(), key.getPartition()));
-        return current == null ? 0 : current.offset();
     }
 
     private TopicPlan topicOf(GroupOffsetKey key) {
@@ -173,7 +198,7 @@ final class GroupReplay implements OffsetReplay.Offsets {
     @Override
     public void put(GroupOffsetKey key, @Nullable GroupOffsetValue value) {
         TopicPlan topic = topicOf(key);
-        lastTransactionMs = Math.max(lastTransactionMs, value == null ? 0 : value.getTransactionCommitMs());
+        lastTransactionMs = Math.max(lastTransactionMs, value == null || value.hasShare() ? 0 : value.getTransactionCommitMs());
         // A topic that an earlier attempt has completed keeps its offsets.
         if (topic.destination().action() == Destination.Action.DONE) {
             return;
@@ -185,11 +210,11 @@ final class GroupReplay implements OffsetReplay.Offsets {
         if (previous != null) {
             bytes -= ENTRY_BYTES + previous.metadata().length();
         }
+        long endOffset = topic.partitions().get(key.getPartition()).endOffset();
+        putShareState(group, partition, value != null && value.hasShare() ? ShareStates.clip(value.getShare(), endOffset) : null);
         // Kafka clients can commit a negative offset, which is no position.
         if (value != null && value.getOffset() >= 0) {
-            long offset = Math.min(
-                    value.getOffset(),
-                    topic.partitions().get(key.getPartition()).endOffset());
+            long offset = Math.min(value.getOffset(), endOffset);
             offsets.put(partition, new OffsetAndMetadata(offset, OptionalInt.empty(), value.getMetadata()));
             bytes += ENTRY_BYTES + value.getMetadata().length();
             if (value.getLeaderEpoch() == MIRRORED) {
@@ -204,5 +229,18 @@ final class GroupReplay implements OffsetReplay.Offsets {
                     "The group offsets of these topics exceed the limit of " + (BYTES_MAX >> 20)
                             + " MiB. Restore fewer topics at a time, or pass --skip-groups.");
         }
+    }
+
+    private void putShareState(String group, TopicPartition partition, @Nullable ShareState state) {
+        SortedMap<TopicPartition, ShareState> states = shareStates.computeIfAbsent(group, id -> new TreeMap<>());
+        ShareState previous = state == null ? states.remove(partition) : states.put(partition, state);
+        bytes += bytesOf(state) - bytesOf(previous);
+        if (states.isEmpty()) {
+            shareStates.remove(group);
+        }
+    }
+
+    private static long bytesOf(@Nullable ShareState state) {
+        return state == null ? 0 : ENTRY_BYTES + (long) RANGE_BYTES * state.getRangesCount();
     }
 }

@@ -3,7 +3,10 @@ package io.tidemark.backup.restore.plan;
 
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.OffsetAndMetadata;
+import io.tidemark.v1.ShareState;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 
 /**
@@ -14,6 +17,8 @@ import java.util.SortedMap;
  * @param problems why the plan cannot run, each with a remedy
  * @param warnings accepted losses, and differences from the source
  * @param omissions the warnings about something that was asked for, and is left out or inexact
+ * @param shareStates for those of {@code groups} that are share groups, the state above each offset
+ * @param groupConfigs the configs to set, by group id
  */
 public record RestorePlan(
         long timeMs,
@@ -21,7 +26,20 @@ public record RestorePlan(
         SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups,
         List<String> problems,
         List<String> warnings,
-        List<String> omissions) {
+        List<String> omissions,
+        SortedMap<String, SortedMap<TopicPartition, ShareState>> shareStates,
+        SortedMap<String, Map<String, String>> groupConfigs) {
+    /** A plan without share groups and group configs. */
+    public RestorePlan(
+            long timeMs,
+            List<TopicPlan> topics,
+            SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups,
+            List<String> problems,
+            List<String> warnings,
+            List<String> omissions) {
+        this(timeMs, topics, groups, problems, warnings, omissions, Collections.emptySortedMap(), Collections.emptySortedMap());
+    }
+
     /** A plan that leaves nothing out. */
     public RestorePlan(
             long timeMs,

@@ -66,7 +66,9 @@ public final class RestorePlanner {
             checkNamesInOptions(sources);
         }
         List<Source> all = Stream.concat(sources.stream(), groupLog.stream()).toList();
-        GroupSnapshot snapshot = groupLog.map(log -> snapshotOf(log, timeMs)).orElse(GroupSnapshot.EMPTY);
+        boolean transactional =
+                all.stream().flatMap(source -> source.timelines().stream()).anyMatch(Timeline::hasTransactions);
+        GroupSnapshot snapshot = groupLog.isEmpty() ? GroupSnapshot.EMPTY : snapshotAt(timeMs, transactional);
 
         BackupContents selected = select(all, timeMs, snapshot);
         Map<Integer, LogRange> ranges = new RangeScan(selected, options, findings, timeMs).run(all);
@@ -90,7 +92,7 @@ public final class RestorePlanner {
                     .ifPresent(findings::caveat);
         }
 
-        GroupReplay replay = new GroupReplay(backup.catalog(), topics, options.scratchPrefix());
+        GroupReplay replay = new GroupReplay(backup.catalog(), topics, options.scratchPrefix(), transactional);
         SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups = replay.run(
                 selected, snapshot, groupLog.map(log -> rangesOf(log, ranges)).orElse(List.of()));
         checkTransactions(sources, groupLog, replay, timeMs);
@@ -104,7 +106,9 @@ public final class RestorePlanner {
                 Collections.unmodifiableSortedMap(groups),
                 findings.problems(),
                 findings.warnings(),
-                findings.omissions());
+                findings.omissions(),
+                Collections.unmodifiableSortedMap(replay.shareStates()),
+                Collections.emptySortedMap());
     }
 
     private void checkTransactions(List<Source> sources, Optional<Source> groupLog, GroupReplay replay, long timeMs) {
@@ -120,9 +124,8 @@ public final class RestorePlanner {
         edges.checkMirroredOffsets(sources, replay.lastMirroredMs(), timeMs);
     }
 
-    /** By another broker's clock, an offset can have committed after it arrived. */
-    private GroupSnapshot snapshotOf(Source groupLog, long timeMs) {
-        boolean transactional = groupLog.timelines().stream().anyMatch(Timeline::hasTransactions);
+    /** By another broker's clock, an offset can have committed after it arrived, and so can the output of an accepted record. */
+    private GroupSnapshot snapshotAt(long timeMs, boolean transactional) {
         return backup.groupsAt(transactional ? timeMs - CommitTimes.CLOCK_ERROR_MS : timeMs);
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.transfer.internal;
 
+import io.tidemark.record.CommitTimes;
 import io.tidemark.v1.GroupOffsetKey;
 import io.tidemark.v1.GroupOffsetValue;
 import java.util.ArrayList;
@@ -11,11 +12,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Replays the records of an offsets topic up to a cut: a mirror's, or the time of a restore. An offset of a transaction waits until
- * the cut reaches its commit time, and so does a plain commit that continues from it. Not thread-safe.
+ * the cut reaches its commit time, and so does a plain commit that continues from it.
+ *
+ * <p>A share group's acknowledgements are not transactional: a worker commits its output, and then accepts the input. So its state
+ * waits too, until the cut has every transaction that can have committed before the state was stored. Not thread-safe.
  */
 public final class OffsetReplay {
     /** With more waiting offsets, only the latest of each key is kept. */
     private static final int WAITING_MAX = 200_000;
+
+    /** A share group stores its state all the time, and an older one only repeats work. So few states of a key wait. */
+    private static final int WAITING_STATES_MAX = 8;
+
+    /** The leader epoch that a group coordinator stores with a mirror's commit. */
+    private static final int MIRRORED = -2;
 
     private final Offsets offsets;
     private final Map<GroupOffsetKey, List<GroupOffsetValue>> waiting = new HashMap<>();
@@ -27,6 +37,14 @@ public final class OffsetReplay {
     public interface Offsets {
         /** The offset of a key; 0 if it has none. */
         long get(GroupOffsetKey key);
+
+        /** Whether a key has an offset. */
+        boolean has(GroupOffsetKey key);
+
+        /** Whether the cut can leave out transactions. Otherwise a share group's state need not wait. */
+        default boolean hasTransactions() {
+            return true;
+        }
 
         /** Sets an offset, or with a null value deletes it. */
         void put(GroupOffsetKey key, @Nullable GroupOffsetValue value);
@@ -51,6 +69,9 @@ public final class OffsetReplay {
         if (value == null || value.getTransactionCommitMs() != 0) {
             addDated(key, value, mayReplaceUnread);
             return;
+        } else if (value.hasShare()) {
+            addShareState(key, value, mayReplaceUnread);
+            return;
         }
         List<GroupOffsetValue> earlier = waiting.get(key);
         long earlierMs = earlier == null ? 0 : earlier.get(earlier.size() - 1).getTransactionCommitMs();
@@ -65,6 +86,24 @@ public final class OffsetReplay {
         } else {
             addDated(key, value, mayReplaceUnread);
         }
+    }
+
+    private void addShareState(GroupOffsetKey key, GroupOffsetValue value, boolean mayReplaceUnread) {
+        // The first state must not wait: a group without one would start at the end.
+        boolean finishesNothing = value.getShare().getRangesCount() == 0
+                && (offsets.has(key)
+                        ? value.getOffset() <= offsets.get(key)
+                        : !mayReplaceUnread && !waiting.containsKey(key) && value.getLeaderEpoch() != MIRRORED);
+        if (finishesNothing || !offsets.hasTransactions()) {
+            apply(key, value);
+            return;
+        }
+        List<GroupOffsetValue> earlier = waiting.get(key);
+        if (earlier != null && earlier.size() >= WAITING_STATES_MAX) {
+            earlier.remove(earlier.size() - 1);
+            waitingCount--;
+        }
+        addDated(key, dated(value, value.getCommitTimestampMs() + CommitTimes.CLOCK_ERROR_MS), mayReplaceUnread);
     }
 
     private static GroupOffsetValue dated(GroupOffsetValue value, long commitMs) {

@@ -32,12 +32,12 @@ public record Inventory(
             "the source does not reveal whether it hides topics or groups from the mirror's user; "
                     + "any that it hides are not copied";
 
-    /** What only Kafka has. */
+    /** The groups of which something is not carried. */
     public enum GroupKind {
-        SHARE("Share groups", "not supported, so their positions are not copied"),
+        SHARE("Share groups", "only their start offsets are copied, so finished records above them are delivered again"),
         STREAMS("Streams groups", "only their offsets are copied, and they need group.protocol=classic here"),
         UNKNOWN("Groups of unknown types", "not copied"),
-        CONFIGURED("Group configs", "not copied for these groups");
+        CONFIGURED("Group configs", "not copied for these groups, because the mirror's user lacks DescribeConfigs on them");
 
         private final String subject;
         private final String consequence;

@@ -13,6 +13,7 @@ import io.tidemark.metadata.command.internal.group.AlterGroupConfigs;
 import io.tidemark.metadata.control.ClusterController;
 import io.tidemark.metadata.control.internal.cluster.GroupConfigChanges;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.internal.GroupConfigKey;
 import io.tidemark.metadata.image.internal.GroupConfigs;
 import io.tidemark.v1.AlterGroupConfigsRequest;
@@ -90,7 +91,9 @@ public final class GroupConfigRequests {
         if (isStarting()) {
             return response.setError(ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE).build();
         }
-        backend.metadata().image().rows(GroupConfigs.TABLE).forEach((groupId, row) -> {
+        ClusterImage image = backend.metadata().image();
+        response.setSupported(image.featureLevel() >= FeatureLevel.GROUP_CONFIGS);
+        image.rows(GroupConfigs.TABLE).forEach((groupId, row) -> {
             if (authorizer.allows(context, Permission.GROUP_DESCRIBE_CONFIGS, groupId)) {
                 response.addGroups(row.toBuilder().clearUser());
             } else if (authorizer.allows(context, Permission.GROUP_DESCRIBE, groupId)) {

@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore;
+
+import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.restore.internal.GroupTarget;
+import io.tidemark.backup.restore.plan.RestorePlan;
+import io.tidemark.client.TidemarkException;
+import io.tidemark.client.TopicPartition;
+import io.tidemark.client.admin.GroupAdmin;
+import io.tidemark.client.consumer.OffsetAndMetadata;
+import io.tidemark.v1.CommittedOffset;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.GroupConfigRecord;
+import io.tidemark.v1.GroupListing;
+import io.tidemark.v1.ListGroupConfigsResponse;
+import io.tidemark.v1.OffsetToCommit;
+import io.tidemark.v1.ShareState;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The part of a restore that concerns share groups and group configs. */
+final class GroupRestore {
+    private static final int NAMES_SHOWN = 5;
+
+    private final @Nullable GroupAdmin admin;
+
+    GroupRestore(RestoreTarget target) {
+        this.admin = target instanceof GroupTarget groups ? groups.groupAdmin() : null;
+    }
+
+    /**
+     * Adds the configs to a plan, and removes the groups that the target cannot take.
+     *
+     * @param saved the configs of all groups at the plan's time
+     * @param wholeCluster whether groups without restored offsets get their configs too
+     */
+    RestorePlan complete(RestorePlan plan, Map<String, Map<String, String>> saved, boolean wholeCluster) {
+        SortedMap<String, Map<String, String>> configs = new TreeMap<>(saved);
+        configs.keySet().removeIf(group -> !wholeCluster && !plan.groups().containsKey(group));
+        SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups = new TreeMap<>(plan.groups());
+        SortedMap<String, SortedMap<TopicPartition, ShareState>> states = new TreeMap<>(plan.shareStates());
+        List<String> problems = new ArrayList<>(plan.problems());
+        List<String> warnings = new ArrayList<>(plan.warnings());
+        List<String> omissions = new ArrayList<>(plan.omissions());
+        ListGroupConfigsResponse present = admin == null || (groups.isEmpty() && configs.isEmpty())
+                ? ListGroupConfigsResponse.getDefaultInstance()
+                : admin.listGroupConfigs();
+        if (present.getSupported()) {
+            Map<String, GroupListing> existing = new HashMap<>();
+            Objects.requireNonNull(admin).listGroups().forEach(group -> existing.put(group.getGroupId(), group));
+            mention(
+                    problems,
+                    groups.keySet().stream().filter(group -> hasOtherType(existing.get(group), states.containsKey(group))),
+                    "have another type in this cluster than in the backup. Delete them, or pass --skip-groups.");
+            mention(
+                    warnings,
+                    keepPresent(configs, present, existing, groups.keySet()),
+                    "keep the configs that they have in this cluster, which may differ from those in the backup.");
+        } else {
+            mention(
+                    omissions,
+                    Stream.concat(states.keySet().stream(), configs.keySet().stream()),
+                    "lose their share state and configs, which need feature level 11. Upgrade this cluster first.");
+            warnings.addAll(omissions.subList(plan.omissions().size(), omissions.size()));
+            groups.keySet().removeAll(states.keySet());
+            states.clear();
+            configs.clear();
+        }
+        return new RestorePlan(
+                plan.timeMs(),
+                plan.topics(),
+                Collections.unmodifiableSortedMap(groups),
+                List.copyOf(problems),
+                List.copyOf(warnings),
+                List.copyOf(omissions),
+                Collections.unmodifiableSortedMap(states),
+                Collections.unmodifiableSortedMap(configs));
+    }
+
+    private static boolean hasOtherType(@Nullable GroupListing existing, boolean isShare) {
+        return existing != null && existing.getProtocol().equals("share") != isShare;
+    }
+
+    /** Removes the groups that are configured or in other use here. Returns those whose configs would have changed. */
+    private static Stream<String> keepPresent(
+            Map<String, Map<String, String>> configs,
+            ListGroupConfigsResponse present,
+            Map<String, GroupListing> existing,
+            Set<String> restored) {
+        Set<String> kept = new TreeSet<>(present.getHiddenGroupIdsList());
+        existing.keySet().stream().filter(group -> !restored.contains(group)).forEach(kept::add);
+        for (GroupConfigRecord row : present.getGroupsList()) {
+            configs.remove(row.getGroupId(), row.getConfigsMap());
+            kept.add(row.getGroupId());
+        }
+        kept.retainAll(configs.keySet());
+        configs.keySet().removeAll(kept);
+        return kept.stream();
+    }
+
+    private static void mention(List<String> lines, Stream<String> groups, String text) {
+        List<String> ids = groups.distinct().sorted().toList();
+        if (!ids.isEmpty()) {
+            String more = ids.size() > NAMES_SHOWN ? " and " + (ids.size() - NAMES_SHOWN) + " more" : "";
+            lines.add("The groups " + String.join(", ", ids.subList(0, Math.min(ids.size(), NAMES_SHOWN))) + more + " " + text);
+        }
+    }
+
+    /** Sets the plan's configs. A group that ran without them could skip records or read aborted ones, so a refusal stops the restore. */
+    void configure(RestorePlan plan) {
+        plan.groupConfigs().forEach((group, configs) -> {
+            try {
+                Objects.requireNonNull(admin).alterGroupConfigs(group, configs, List.of());
+            } catch (TidemarkException e) {
+                if (e.code() != ErrorCode.ERROR_CODE_INVALID_CONFIG && e.code() != ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {
+                    throw e;
+                }
+                throw new BackupException(
+                        BackupException.Kind.REFUSED,
+                        "Cannot " + e.getMessage() + ". Correct that, or set the group's configs yourself with 'tidemark group"
+                                + " alter', then resume the restore. The backup has " + new TreeMap<>(configs) + ".",
+                        e);
+            }
+        });
+    }
+
+    /** Sets a share group's state under the topics' working names. Returns whether reading it back gives the same. */
+    boolean commit(RestorePlan plan, String group, Map<String, String> workingNames) {
+        Map<TopicPartition, ShareState> states = Objects.requireNonNull(plan.shareStates().get(group));
+        List<OffsetToCommit> offsets = new ArrayList<>();
+        Objects.requireNonNull(plan.groups().get(group))
+                .forEach((partition, offset) -> offsets.add(position(
+                        Objects.requireNonNull(workingNames.get(partition.topic())),
+                        partition.partition(),
+                        offset.offset(),
+                        states.getOrDefault(partition, ShareState.getDefaultInstance()))));
+        Objects.requireNonNull(admin).alterShareGroupOffsets(group, offsets);
+        return admin.describeGroup(group).getOffsetsList().stream()
+                .filter(CommittedOffset::hasShare)
+                .map(each -> position(each.getTopic(), each.getPartition(), each.getOffset(), each.getShare()))
+                .collect(Collectors.toSet())
+                .containsAll(offsets);
+    }
+
+    private static OffsetToCommit position(String topic, int partition, long offset, ShareState state) {
+        return OffsetToCommit.newBuilder()
+                .setTopic(topic)
+                .setPartition(partition)
+                .setOffset(offset)
+                .setShare(state)
+                .build();
+    }
+}

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.control;
+
+import io.tidemark.client.TidemarkException;
+import io.tidemark.engine.request.Principal;
+import io.tidemark.engine.request.RequestContext;
+import io.tidemark.metadata.command.internal.group.AlterGroupConfigs;
+import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.internal.GroupConfigs;
+import io.tidemark.mirror.source.MirrorSource;
+import io.tidemark.mirror.source.SourceException;
+import io.tidemark.mirror.source.internal.InspectedSource;
+import io.tidemark.mirror.sync.LinkException;
+import io.tidemark.mirror.sync.Links;
+import io.tidemark.mirror.sync.internal.GroupConfigSync;
+import io.tidemark.v1.ChangeGroupConfigs;
+import io.tidemark.v1.CommittedOffset;
+import io.tidemark.v1.DescribeGroupResponse;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.MirrorProblem;
+import io.tidemark.v1.MirrorProblemKind;
+import io.tidemark.v1.MirrorReport;
+import java.util.Set;
+
+/** Copies the configs of a link's groups. One thread at a time; calls block. */
+record GroupConfigFollower(TargetCluster target, MirrorSource source) {
+    private static final String SUBJECT = "Group configs";
+
+    /** Each change is a metadata entry, and the offsets of the next synchronization wait for them. */
+    private static final int CHANGES_PER_SYNC = 100;
+
+    /** Returns whether every config that can be copied is up to date. */
+    boolean sync(MirrorLink link, Set<String> followed, MirrorReport.Builder report) {
+        if (!(source instanceof InspectedSource inspected)) {
+            return true;
+        }
+        try {
+            GroupConfigSync sync = new GroupConfigSync(
+                    link, inspected.groupConfigs(), target.image().rows(GroupConfigs.TABLE), followed, this::isUnused);
+            sync.problems().entrySet().stream()
+                    .limit(LinkCoordinator.PROBLEMS_MAX)
+                    .forEach(problem ->
+                            report.addProblems(problem(problem.getKey(), "a config is not copied: " + problem.getValue())));
+            if (!sync.changes().isEmpty() && target.image().featureLevel() < FeatureLevel.GROUP_CONFIGS) {
+                report.addProblems(problem(
+                        SUBJECT,
+                        "not copied below feature level " + FeatureLevel.GROUP_CONFIGS + "; run `tidemark features upgrade`"));
+                return true;
+            }
+            sync.changes().stream().limit(CHANGES_PER_SYNC).forEach(change -> apply(link, change));
+            return sync.changes().size() <= CHANGES_PER_SYNC;
+        } catch (SourceException | LinkException | TidemarkException failure) {
+            report.addProblems(Links.obstacle(SUBJECT, "not copied: " + failure.getMessage()));
+            return false;
+        }
+    }
+
+    private boolean isUnused(String groupId) {
+        DescribeGroupResponse local = target.describeGroup(groupId);
+        return local.getMembersCount() == 0 && local.getOffsetsList().stream().allMatch(CommittedOffset::getMirrored);
+    }
+
+    private void apply(MirrorLink link, ChangeGroupConfigs change) {
+        // Fails on a coordinator that missed a switch or the link's deletion.
+        target.submit(Links.change(link));
+        target.submit(new AlterGroupConfigs(change));
+        RequestContext context = new RequestContext(
+                Principal.node(target.broker().identity().brokerId()), RequestContext.LOCAL.listener(), "mirror", "mirror");
+        target.broker()
+                .admin()
+                .authorizer()
+                .audit()
+                .changed(context, "MirrorGroupConfigs", change, ErrorCode.ERROR_CODE_UNSPECIFIED);
+    }
+
+    private static MirrorProblem problem(String subject, String message) {
+        return Links.problem(MirrorProblemKind.MIRROR_PROBLEM_KIND_UNSPECIFIED, subject, message);
+    }
+}

@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.sync.internal;
+
+import io.tidemark.metadata.image.internal.GroupConfigs;
+import io.tidemark.mirror.sync.LinkFilter;
+import io.tidemark.v1.ChangeGroupConfigs;
+import io.tidemark.v1.GroupConfigRecord;
+import io.tidemark.v1.ListGroupConfigsResponse;
+import io.tidemark.v1.MirrorLink;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * Compares the configs of a link's groups. The source's configs replace this cluster's for a group whose offsets the link follows.
+ * For any other group, the link changes only what it has copied itself, or adds configs while the group is unused here.
+ */
+public final class GroupConfigSync {
+    private final List<ChangeGroupConfigs> changes = new ArrayList<>();
+    private final SortedMap<String, String> problems = new TreeMap<>();
+
+    /**
+     * Decides the changes.
+     *
+     * @param isUnusedHere whether a group has neither members nor commits of its own in this cluster; called only if that matters
+     */
+    public GroupConfigSync(
+            MirrorLink link,
+            ListGroupConfigsResponse source,
+            Map<String, GroupConfigRecord> local,
+            Set<String> followed,
+            Predicate<String> isUnusedHere) {
+        String name = link.getSpec().getName();
+        LinkFilter filter = new LinkFilter(link);
+        Set<String> listed = new HashSet<>(source.getHiddenGroupIdsList());
+        for (GroupConfigRecord row : source.getGroupsList()) {
+            String groupId = row.getGroupId();
+            listed.add(groupId);
+            if (filter.selectsGroup(groupId)) {
+                GroupConfigRecord present = local.getOrDefault(groupId, GroupConfigRecord.getDefaultInstance());
+                GroupConfigRecord wanted = copyOf(row, name);
+                boolean isOurs = present.getConfigsCount() == 0 || present.getMirror().equals(name);
+                // Links from two clusters must not keep replacing each other's copy.
+                boolean replaces = followed.contains(groupId) && (isOurs || present.getMirror().isEmpty());
+                if (differ(wanted, present) && (replaces || (isOurs && isUnusedHere.test(groupId)))) {
+                    replace(wanted);
+                }
+            }
+        }
+        // A group that is not followed may be missing from the listing because an ACL hides it altogether.
+        local.forEach((groupId, present) -> {
+            if (present.getMirror().equals(name) && !listed.contains(groupId) && followed.contains(groupId)) {
+                replace(GroupConfigRecord.newBuilder().setGroupId(groupId).build());
+            }
+        });
+    }
+
+    private GroupConfigRecord copyOf(GroupConfigRecord row, String link) {
+        GroupConfigRecord.Builder copy =
+                GroupConfigRecord.newBuilder().setGroupId(row.getGroupId()).setMirror(link);
+        new TreeMap<>(row.getConfigsMap()).forEach((name, value) -> {
+            String problem = GroupConfigs.problem(name, value);
+            if (problem == null) {
+                copy.putConfigs(name, value);
+            } else {
+                problems.putIfAbsent(row.getGroupId(), problem);
+            }
+        });
+        if (row.hasDeadLetterAuthor()) {
+            copy.setDeadLetterAuthor(row.getDeadLetterAuthor());
+        }
+        return copy.build();
+    }
+
+    private static boolean differ(GroupConfigRecord wanted, GroupConfigRecord present) {
+        boolean hasDeadLetters = wanted.getConfigsMap().keySet().stream().anyMatch(GroupConfigs::concernsDeadLetters);
+        return !wanted.getConfigsMap().equals(present.getConfigsMap())
+                || (hasDeadLetters && !wanted.getDeadLetterAuthor().equals(present.getDeadLetterAuthor()));
+    }
+
+    private void replace(GroupConfigRecord wanted) {
+        changes.add(ChangeGroupConfigs.newBuilder().setSet(wanted).setReplace(true).build());
+    }
+
+    public List<ChangeGroupConfigs> changes() {
+        return changes;
+    }
+
+    /** By group id, why one of its configs is left out. */
+    public SortedMap<String, String> problems() {
+        return problems;
+    }
+}
