@@ -62,6 +62,8 @@ class WireContractTest {
             Transfer.getDescriptor(),
             Security.getDescriptor(),
             Replica.getDescriptor(),
+            io.tidemark.v1.Share.getDescriptor(),
+            io.tidemark.v1.ShareStateOuterClass.getDescriptor(),
             io.tidemark.v1.Transaction.getDescriptor(),
             io.tidemark.v1.TransactionPeer.getDescriptor(),
             io.tidemark.v1.TransactionRecordOuterClass.getDescriptor());

@@ -43,6 +43,7 @@ class ArchitectureTest {
             "io.tidemark.backup.catalog..",
             "io.tidemark.backup.restore.plan..",
             "io.tidemark.record..",
+            "io.tidemark.share..",
             "io.tidemark.engine.replication..",
             "io.tidemark.engine.group..",
             "io.tidemark.engine.transaction..",
@@ -91,6 +92,7 @@ class ArchitectureTest {
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage(
                             "io.tidemark.engine.group..",
+                            "io.tidemark.share..",
                             "io.tidemark.metadata.image..",
                             GENERATED,
                             "com.google.protobuf..",

@@ -83,6 +83,9 @@ public final class FeatureLevel {
     /** The quorum refuses topics under the names that a mirror link copies or has taken over. */
     public static final int OWNED_NAMES = 11;
 
+    /** Share groups, their state in committed offsets, and the topic config for their dead letters. */
+    public static final int SHARE_GROUPS = 11;
+
     /** A broker whose disk is too full for its coordinators is demoted. */
     public static final int FULL_DISK_DEMOTION = 11;
 
