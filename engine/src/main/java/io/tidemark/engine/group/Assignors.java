@@ -3,6 +3,7 @@ package io.tidemark.engine.group;
 
 import io.tidemark.engine.group.internal.assign.Assignor;
 import io.tidemark.engine.group.internal.assign.RangeAssignor;
+import io.tidemark.engine.group.internal.assign.ShareAssignor;
 import io.tidemark.engine.group.internal.assign.UniformAssignor;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -11,6 +12,7 @@ import java.util.TreeMap;
 public final class Assignors {
     private static final Assignor UNIFORM = new UniformAssignor();
     private static final Assignor RANGE = new RangeAssignor();
+    private static final Assignor SHARE = new ShareAssignor();
 
     private Assignors() {}
 
@@ -21,6 +23,9 @@ public final class Assignors {
 
     /** The one that most members ask for; uniform when none asks, or as many for each. */
     static Assignor chosenBy(Group group) {
+        if (group.isShare()) {
+            return SHARE;
+        }
         SortedMap<String, Integer> votes = new TreeMap<>();
         group.members().values().forEach(member -> votes.merge(member.assignor(), 1, Integer::sum));
         return votes.getOrDefault(RANGE.name(), 0) > votes.getOrDefault(UNIFORM.name(), 0) ? RANGE : UNIFORM;

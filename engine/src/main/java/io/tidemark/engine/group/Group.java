@@ -102,12 +102,17 @@ public record Group(
 
     /** Whether the current or last members were native or KIP-848 consumers. */
     public boolean usesConsumerProtocol() {
-        return epoch != null && classic.state() == null;
+        return epoch != null && !epoch.isShare() && classic.state() == null;
+    }
+
+    /** Whether its members share partitions and acknowledge single records (KIP-932). */
+    public boolean isShare() {
+        return epoch != null && epoch.isShare();
     }
 
     /** As in Kafka, that includes a group that has only offsets. */
     boolean usesClassicProtocol() {
-        return !isNothing() && !usesConsumerProtocol();
+        return !isNothing() && !usesConsumerProtocol() && !isShare();
     }
 
     /** The assignor, or classic protocol, of the newest assignment; empty for none. */
@@ -127,6 +132,8 @@ public record Group(
         }
         if (members.isEmpty()) {
             return Phase.EMPTY;
+        } else if (isShare()) {
+            return Phase.STABLE;
         }
         for (String memberId : members.keySet()) {
             CurrentAssignment current = current(memberId);

@@ -41,6 +41,7 @@ public final class GroupCoordinator {
     private final ClassicGroups classic;
     private final KafkaConsumers kafkaConsumers;
     private final MixedGroups mixed;
+    private final ShareGroups shares;
     /** KIP-848 members whose regex has been matched against the current topics. */
     private final Set<Sessions.MemberKey> matched = new TreeSet<>();
 
@@ -79,6 +80,7 @@ public final class GroupCoordinator {
         this.kafkaConsumers = new KafkaConsumers(membership);
         this.mixed = new MixedGroups(settings, membership);
         this.sessions = new Sessions(settings.sessionTimeoutMs());
+        this.shares = new ShareGroups(writes, sessions, leaderEpoch);
     }
 
     /** The state was read: all of it committed, and nothing else. */
@@ -156,6 +158,8 @@ public final class GroupCoordinator {
             out.accept(new Confirm(token));
         } else if (!isWritable && (!isHeartbeat(request) || inDoubt.contains(request.groupId()))) {
             fail(token, GroupError.COORDINATOR_NOT_AVAILABLE, out);
+        } else if (shares.handles(request)) {
+            shares.onRequest(token, request, topics, time, draft -> carryOut(draft, time, out), out);
         } else if (request instanceof Heartbeat heartbeat) {
             onHeartbeat(token, heartbeat, time, out);
         } else if (request instanceof KafkaGroupRequest.ConsumerHeartbeat heartbeat) {
@@ -173,6 +177,7 @@ public final class GroupCoordinator {
     private static boolean isHeartbeat(GroupRequest request) {
         return request instanceof Heartbeat
                 || request instanceof KafkaGroupRequest.ConsumerHeartbeat
+                || request instanceof KafkaGroupRequest.ShareHeartbeat
                 || request instanceof KafkaGroupRequest.ClassicHeartbeat;
     }
 
@@ -295,7 +300,7 @@ public final class GroupCoordinator {
         writes.decide(draft);
         for (Waiting each : told) {
             waiting.remove(each.request().groupId(), each.request().memberId());
-            writes.answer(new Answer(each.token(), answerTo(each, draft.group())), out);
+            writes.answer(new Answer(each.token(), each.replyIn(draft.group())), out);
         }
         Group group = draft.group();
         draft.records().forEach(record -> {
@@ -323,16 +328,6 @@ public final class GroupCoordinator {
         return GroupError.NONE;
     }
 
-    private static GroupReply answerTo(Waiting waiting, Group group) {
-        String memberId = waiting.request().memberId();
-        if (!group.members().containsKey(memberId)) {
-            return Membership.failed(GroupError.UNKNOWN_MEMBER);
-        }
-        return group.current(memberId).isAway()
-                ? Membership.failed(GroupError.FENCED_MEMBER_EPOCH)
-                : Membership.assigned(group, memberId);
-    }
-
     /** Reconciles waiting members until none makes progress, since a partition that one revokes may go to another. */
     private List<Waiting> reconcileWaiting(GroupDraft draft) {
         List<Waiting> members = waiting.of(draft.group().groupId());
@@ -347,7 +342,7 @@ public final class GroupCoordinator {
             }
         }
         return members.stream()
-                .filter(each -> !(answerTo(each, draft.group()) instanceof GroupReply.Assigned assigned)
+                .filter(each -> !(each.replyIn(draft.group()) instanceof GroupReply.Assigned assigned)
                         || isNews(each.request(), assigned))
                 .toList();
     }
@@ -423,7 +418,7 @@ public final class GroupCoordinator {
                     waiting.remove(due.request().groupId(), due.request().memberId());
             if (removed != null) {
                 Group group = writes.decided().group(due.request().groupId());
-                writes.answerHeartbeat(group.groupId(), new Answer(due.token(), answerTo(due, group)), out);
+                writes.answerHeartbeat(group.groupId(), new Answer(due.token(), due.replyIn(group)), out);
             }
         }
         if (!isWritable) {

@@ -106,12 +106,14 @@ final class GroupDraft {
     void assign(GroupTopics topics, long wallMs) {
         if (group.members().isEmpty()) {
             emit(new GroupRecord.Epoch(
-                    group.groupId(), new GroupEpoch(group.groupEpoch() + 1, wallMs, group.assignor())));
+                    group.groupId(),
+                    new GroupEpoch(group.groupEpoch() + 1, wallMs, group.assignor(), group.isShare())));
             return;
         }
         Assignor assignor = Assignors.chosenBy(group);
         emit(new GroupRecord.Epoch(
-                group.groupId(), new GroupEpoch(group.groupEpoch() + 1, GroupEpoch.NOT_EMPTY, assignor.name())));
+                group.groupId(),
+                new GroupEpoch(group.groupEpoch() + 1, GroupEpoch.NOT_EMPTY, assignor.name(), group.isShare())));
         emitTargets(assignor.assign(subscribers(), topics));
     }
 

@@ -186,11 +186,12 @@ public final class GroupRecordCodec {
                 .setGroupEpoch(epoch.groupEpoch())
                 .setEmptySinceMs(epoch.emptySinceMs())
                 .setAssignor(epoch.assignor())
+                .setShare(epoch.isShare())
                 .build();
     }
 
     private static GroupEpoch fromWire(GroupEpochValue value) {
-        return new GroupEpoch(value.getGroupEpoch(), value.getEmptySinceMs(), value.getAssignor());
+        return new GroupEpoch(value.getGroupEpoch(), value.getEmptySinceMs(), value.getAssignor(), value.getShare());
     }
 
     private static GroupMemberValue toWire(Member member) {
@@ -254,6 +255,9 @@ public final class GroupRecordCodec {
         if (offset.expireTimestampMs() != CommittedOffset.NO_EXPIRY_TIME) {
             value.setExpireTimestampMs(offset.expireTimestampMs());
         }
+        if (offset.share() != null) {
+            value.setShare(offset.share());
+        }
         return value.setOffset(offset.offset())
                 .setLeaderEpoch(offset.leaderEpoch())
                 .setMetadata(offset.metadata())
@@ -266,7 +270,8 @@ public final class GroupRecordCodec {
                 value.getLeaderEpoch(),
                 value.getMetadata(),
                 value.getCommitTimestampMs(),
-                value.hasExpireTimestampMs() ? value.getExpireTimestampMs() : CommittedOffset.NO_EXPIRY_TIME);
+                value.hasExpireTimestampMs() ? value.getExpireTimestampMs() : CommittedOffset.NO_EXPIRY_TIME,
+                value.hasShare() ? value.getShare() : null);
     }
 
     private static List<GroupPartitions> toWire(SortedSet<PartitionKey> partitions) {

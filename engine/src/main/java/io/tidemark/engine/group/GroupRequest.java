@@ -2,6 +2,7 @@
 package io.tidemark.engine.group;
 
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.v1.ShareStateCall;
 import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
@@ -18,6 +19,7 @@ public sealed interface GroupRequest
                 GroupRequest.DescribeAll,
                 GroupRequest.Delete,
                 GroupRequest.DeleteOffsets,
+                GroupRequest.ShareStateChange,
                 KafkaGroupRequest {
     /** The group; empty for a question about all. */
     String groupId();
@@ -129,6 +131,19 @@ public sealed interface GroupRequest
     /** Deletes a group without members. */
     record Delete(String groupId) implements GroupRequest {}
 
-    /** Deletes offsets. */
-    record DeleteOffsets(String groupId, List<PartitionKey> keys) implements GroupRequest {}
+    /** Deletes offsets. Kafka's OffsetDelete {@code refusesShareGroup}. */
+    record DeleteOffsets(String groupId, List<PartitionKey> keys, boolean refusesShareGroup) implements GroupRequest {
+        /** For a group of any type. */
+        public DeleteOffsets(String groupId, List<PartitionKey> keys) {
+            this(groupId, keys, false);
+        }
+    }
+
+    /** A partition's leader opens or replaces a share group's state. */
+    record ShareStateChange(ShareStateCall call) implements GroupRequest {
+        @Override
+        public String groupId() {
+            return call.getGroupId();
+        }
+    }
 }

@@ -3,6 +3,7 @@ package io.tidemark.engine.group;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.v1.ShareState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -14,6 +15,12 @@ public final class GroupSizes {
     private static final int ENTRY_BYTES = 48;
     private static final int PARTITION_BYTES = 72;
     private static final int OFFSET_BYTES = 144;
+    private static final int SHARE_RANGE_BYTES = 56;
+
+    /** With its epochs and a few ranges, so that a share group keeps working while the memory for offsets is full. */
+    private static final int SHARE_STATE_BYTES = 768;
+
+    private static final int SHARE_RANGES_INCLUDED = 8;
     private static final int GROUP_BYTES = 512;
     /** Includes the session and the empty collections of the assignments. */
     private static final int MEMBER_BYTES = 768;
@@ -45,6 +52,10 @@ public final class GroupSizes {
                     .sum();
         } else if (request instanceof KafkaGroupRequest.ConsumerHeartbeat it) {
             return partitions(it.owned()) + names(it.update().topicNames());
+        } else if (request instanceof KafkaGroupRequest.ShareHeartbeat it) {
+            return names(it.update().topicNames());
+        } else if (request instanceof GroupRequest.ShareStateChange it) {
+            return share(it.call().getState());
         }
         return 0;
     }
@@ -158,7 +169,12 @@ public final class GroupSizes {
     }
 
     private static long offset(CommittedOffset offset) {
-        return OFFSET_BYTES + text(offset.metadata());
+        return OFFSET_BYTES + text(offset.metadata()) + (offset.share() == null ? 0 : share(offset.share()));
+    }
+
+    private static long share(ShareState state) {
+        return SHARE_STATE_BYTES
+                + (long) SHARE_RANGE_BYTES * Math.max(0, state.getRangesCount() - SHARE_RANGES_INCLUDED);
     }
 
     private static long partitions(@Nullable Collection<PartitionKey> partitions) {

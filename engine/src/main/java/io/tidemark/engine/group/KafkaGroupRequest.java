@@ -82,6 +82,10 @@ public sealed interface KafkaGroupRequest extends GroupRequest {
             Function<String, Predicate<String>> matcher)
             implements KafkaGroupRequest {}
 
+    /** ShareGroupHeartbeat (KIP-932), where epoch 0 joins and -1 leaves. Answered with {@link GroupReply.Reconciled}. */
+    record ShareHeartbeat(String groupId, String memberId, int memberEpoch, MemberUpdate update, int maxMembers)
+            implements KafkaGroupRequest {}
+
     /** The fields of a heartbeat that describe the member. Null, or a negative timeout, means unchanged. */
     record MemberUpdate(
             String clientId,

@@ -5,6 +5,8 @@ import io.tidemark.engine.group.GroupReply.Done;
 import io.tidemark.engine.group.GroupReply.PerPartition;
 import io.tidemark.engine.group.internal.assign.Subscribed;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.share.internal.ShareStates;
+import io.tidemark.v1.ShareState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +37,10 @@ final class OffsetChanges {
         } else if (!group.current(request.memberId()).accepts(request.memberEpoch())) {
             return Membership.failed(GroupError.FENCED_MEMBER_EPOCH);
         }
+        GroupReply refusal = ShareOffsets.admit(draft, request.offsets().values());
+        if (refusal != null) {
+            return refusal;
+        }
         SortedMap<PartitionKey, GroupError> errors = new TreeMap<>();
         Set<PartitionKey> committed = new TreeSet<>();
         request.offsets().forEach((key, offset) -> {
@@ -46,7 +52,7 @@ final class OffsetChanges {
                     && !present.isMirrored()
                     && present.offset() > request.replacesUpTo().getOrDefault(key, -1L);
             if (mayCommit && !keepsLocal) {
-                draft.emit(new GroupRecord.Offset(group.groupId(), key, offset));
+                draft.emit(new GroupRecord.Offset(group.groupId(), key, ShareOffsets.stored(draft.group(), offset)));
                 committed.add(key);
             }
         });
@@ -69,17 +75,19 @@ final class OffsetChanges {
             if (truncation != null && offset.commitTimestampMs() <= truncation.timeMs()) {
                 fork = Math.min(fork, truncation.offset());
             }
-            if (offset.offset() > fork) {
+            ShareState share = offset.share();
+            if ((share == null ? offset.offset() : ShareStates.endOffset(offset.offset(), share)) > fork) {
                 int leaderEpoch = offset.isMirrored() ? CommittedOffset.MIRRORED : -1;
                 draft.emit(new GroupRecord.Offset(
                         group.groupId(),
                         key,
                         new CommittedOffset(
-                                fork,
+                                Math.min(fork, offset.offset()),
                                 leaderEpoch,
                                 offset.metadata(),
                                 offset.commitTimestampMs(),
-                                offset.expireTimestampMs())));
+                                offset.expireTimestampMs(),
+                                share == null ? null : ShareStates.clip(share, fork))));
             }
         });
     }
@@ -96,7 +104,9 @@ final class OffsetChanges {
             return Membership.failed(GroupError.GROUP_NOT_FOUND);
         }
         ClassicGroup classic = group.classic();
-        if (!classic.members().isEmpty() && !classic.protocolType().equals(ConsumerProtocol.TYPE)) {
+        if (group.isShare()
+                ? group.hasMembers()
+                : !classic.members().isEmpty() && !classic.protocolType().equals(ConsumerProtocol.TYPE)) {
             return Membership.failed(GroupError.GROUP_NOT_EMPTY);
         }
         draft.allowSplit();
@@ -153,7 +163,9 @@ final class OffsetChanges {
             // A mirror cannot refresh the offsets of a group with members, and a failover needs them.
             boolean awaitsFailover =
                     offset.isMirrored() && group.hasMembers() && topics.known().contains(key.topicId());
-            if (used.contains(key.topicId()) || awaitsFailover || group.isPending(key)) {
+            // A share group that lost its state would start at the log end, and skip records.
+            boolean isQueue = group.isShare() && topics.known().contains(key.topicId());
+            if (used.contains(key.topicId()) || awaitsFailover || isQueue || group.isPending(key)) {
                 return;
             }
             long idleMs = wallMs
@@ -192,7 +204,7 @@ final class OffsetChanges {
         return sinceMs;
     }
 
-    private static Stream<GroupTopic> subscribed(Group group, GroupTopics topics) {
+    static Stream<GroupTopic> subscribed(Group group, GroupTopics topics) {
         return Stream.concat(
                         group.members().values().stream().map(Member::topics),
                         group.classic().members().values().stream()

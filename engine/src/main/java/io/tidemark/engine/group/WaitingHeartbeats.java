@@ -13,7 +13,17 @@ final class WaitingHeartbeats {
     private final SortedMap<String, SortedMap<String, Waiting>> byGroup = new TreeMap<>();
 
     /** One that waits. */
-    record Waiting(long token, Heartbeat request, long untilMs) {}
+    record Waiting(long token, Heartbeat request, long untilMs) {
+        GroupReply replyIn(Group group) {
+            String memberId = request.memberId();
+            if (!group.members().containsKey(memberId)) {
+                return Membership.failed(GroupError.UNKNOWN_MEMBER);
+            }
+            return group.current(memberId).isAway()
+                    ? Membership.failed(GroupError.FENCED_MEMBER_EPOCH)
+                    : Membership.assigned(group, memberId);
+        }
+    }
 
     void add(Waiting waiting) {
         byGroup.computeIfAbsent(waiting.request.groupId(), none -> new TreeMap<>())

@@ -180,7 +180,9 @@ public final class GroupHost implements ImageListener {
             if (groups == null) {
                 counted.accept(HostedGroups.notCoordinator());
             } else {
-                if (request instanceof GroupRequest.Describe || request instanceof GroupRequest.DeleteOffsets) {
+                if (request instanceof GroupRequest.Describe
+                        || request instanceof GroupRequest.DeleteOffsets
+                        || request instanceof GroupRequest.ShareStateChange) {
                     // Offsets must reflect a fork, and subscriptions a topic, that was recorded since the last tick.
                     refreshTopics();
                 }

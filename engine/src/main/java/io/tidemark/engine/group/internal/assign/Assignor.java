@@ -7,8 +7,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 
 /**
- * Assigns each partition of a subscribed topic to exactly one member that subscribes to it. The result depends only on the
- * arguments, and is stable: passing it back with nothing else changed returns the same assignment.
+ * Assigns each partition of a subscribed topic to a member that subscribes to it, and only in a share group to more than one. The
+ * result depends only on the arguments, and is stable: passing it back with nothing else changed returns the same assignment.
  */
 public interface Assignor {
     /** Its name in configurations. */

@@ -35,7 +35,9 @@ final class FullDiskRules {
         return request instanceof GroupRequest.Commit
                 || request instanceof GroupRequest.CommitInTransaction
                 || request instanceof KafkaGroupRequest.CommitOffsets
+                || request instanceof GroupRequest.ShareStateChange
                 || request instanceof KafkaGroupRequest.Join
+                || (request instanceof KafkaGroupRequest.ShareHeartbeat share && share.memberEpoch() == 0)
                 || (request instanceof GroupRequest.Heartbeat own && own.memberEpoch() == 0)
                 || (request instanceof KafkaGroupRequest.ConsumerHeartbeat kafka
                         && kafka.caller().epoch() == 0);
