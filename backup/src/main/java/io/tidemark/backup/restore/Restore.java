@@ -144,7 +144,8 @@ public final class Restore {
                             .map(range -> Objects.requireNonNull(verified.get(range.timelineId())))
                             .toList());
         }
-        for (Map.Entry<String, SortedMap<TopicPartition, OffsetAndMetadata>> group : plan.groups().entrySet()) {
+        for (Map.Entry<String, SortedMap<TopicPartition, OffsetAndMetadata>> group :
+                plan.groups().entrySet()) {
             boolean isRestored = plan.shareStates().containsKey(group.getKey())
                     ? groups.commit(plan, group.getKey(), workingNames)
                     : commit(group.getKey(), group.getValue(), workingNames);

@@ -109,6 +109,7 @@ final class BrokerRole {
     private final Map<String, Endpoint> named = new HashMap<>();
     private volatile @Nullable LifecycleThread life;
     private volatile @Nullable BrokerSamples samples;
+    private volatile @Nullable BrokerShares shares;
 
     /** Parts of the node that the broker works with. */
     record Parts(
@@ -190,6 +191,7 @@ final class BrokerRole {
         parts.metrics().watch(parts.loops().memory(), groups.budget());
         BrokerContext context = context(authorizer);
         DataPath shared = context.dataPath();
+        shares = new BrokerShares(context, groups);
         samples = new BrokerSamples(context, groups);
         GrpcServer.Services services = new GrpcServer.Services(
                         List.of(
@@ -197,7 +199,7 @@ final class BrokerRole {
                                 new FetchService(shared),
                                 new TransferService(shared, config.maxMessageBytes()),
                                 samples().service(),
-                                transactions.service(),
+                                transactions.service(shares.requests()),
                                 new GroupService(context.groups()),
                                 new TransactionService(context.transactions(), context.groups()),
                                 new ReplicaFetchService(shared)),
@@ -464,6 +466,7 @@ final class BrokerRole {
         diskReporter.close();
         health.stop();
         samples().close();
+        Objects.requireNonNull(shares).stop();
         transactions.stop();
         groups.stop();
         fetchClient.close();

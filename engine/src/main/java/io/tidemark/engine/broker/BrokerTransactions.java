@@ -5,6 +5,7 @@ import io.tidemark.engine.broker.internal.config.ConfigKey;
 import io.tidemark.engine.monitor.TransactionSamples;
 import io.tidemark.engine.observe.Samples;
 import io.tidemark.engine.request.PartitionTransactions;
+import io.tidemark.engine.request.internal.share.ShareRequests;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.GroupHost;
 import io.tidemark.engine.runtime.NamedThreads;
@@ -52,8 +53,14 @@ final class BrokerTransactions {
         return host;
     }
 
-    TransactionPeerService service() {
-        return new TransactionPeerService(host::serve);
+    TransactionPeerService service(ShareRequests shares) {
+        return new TransactionPeerService((call, done) -> {
+            if (ShareRequests.serves(call)) {
+                shares.serve(call, done);
+            } else {
+                host.serve(call, done);
+            }
+        });
     }
 
     /** Blocks while the transaction thread is busy. */

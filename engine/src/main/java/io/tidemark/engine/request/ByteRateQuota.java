@@ -77,7 +77,7 @@ public final class ByteRateQuota {
     }
 
     /** Charges bytes, or refunds a negative number, and returns {@link #throttleMs}. */
-    int charge(RequestContext caller, long bytes) {
+    public int charge(RequestContext caller, long bytes) {
         QuotaAccount account = accountOf(caller);
         if (account == null) {
             return 0;

@@ -101,7 +101,8 @@ public final class TransactionPeerClient implements TransactionPeers, AutoClosea
         Exchange(long brokerEpoch, ManagedChannel channel, Executor sender) {
             this.brokerEpoch = brokerEpoch;
             this.channel = channel;
-            this.calls = new Outbox<>(TransactionPeerService.BATCH_MAX, sender, this::write);
+            this.calls = new Outbox<>(
+                    TransactionPeerService.BATCH_MAX, TransactionCall::getSerializedSize, sender, this::write);
         }
 
         void start() {

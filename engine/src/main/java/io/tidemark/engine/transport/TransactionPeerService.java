@@ -44,7 +44,8 @@ public final class TransactionPeerService extends TransactionPeerServiceGrpc.Tra
     private final class Exchange implements StreamObserver<TransactionCallBatch> {
         private final ServerCallStreamObserver<TransactionResultBatch> out;
         private final AtomicInteger open = new AtomicInteger();
-        private final Outbox<TransactionResult> results = new Outbox<>(BATCH_MAX, Runnable::run, this::send);
+        private final Outbox<TransactionResult> results =
+                new Outbox<>(BATCH_MAX, TransactionResult::getSerializedSize, Runnable::run, this::send);
         private boolean isClosed;
         /** Used only by the call's listener methods, which gRPC runs one at a time. */
         private boolean isPaused;

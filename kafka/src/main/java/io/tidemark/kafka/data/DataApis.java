@@ -16,6 +16,8 @@ import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** The data rows of the API table. */
@@ -31,6 +33,7 @@ public final class DataApis {
                 new SessionFetchApi(new FetchApi(broker, settings, endpoints), broker.dataPath(), broker.clock());
         TransactionApis transactions = new TransactionApis(broker);
         OffsetApis offsets = new OffsetApis(broker.dataPath());
+        ShareFetchApis shares = new ShareFetchApis(broker, endpoints);
         return List.of(
                 KafkaApi.of(ApiKeys.METADATA, 0, 13, MetadataRequestData.class, metadata::metadata),
                 KafkaApi.of(ApiKeys.PRODUCE, 3, 12, ProduceRequestData.class, produce::produce),
@@ -53,6 +56,8 @@ public final class DataApis {
                 KafkaApi.of(ApiKeys.END_TXN, 0, 5, EndTxnRequestData.class, transactions::end),
                 KafkaApi.of(ApiKeys.DESCRIBE_PRODUCERS, 0, 0, DescribeProducersRequestData.class, producers::describe),
                 KafkaApi.of(ApiKeys.FETCH, 4, 18, FetchRequestData.class, fetch::fetch),
+                KafkaApi.of(ApiKeys.SHARE_FETCH, 1, 2, ShareFetchRequestData.class, shares::fetch),
+                KafkaApi.of(ApiKeys.SHARE_ACKNOWLEDGE, 1, 2, ShareAcknowledgeRequestData.class, shares::acknowledge),
                 KafkaApi.of(ApiKeys.LIST_OFFSETS, 1, 11, ListOffsetsRequestData.class, offsets::listOffsets),
                 KafkaApi.of(
                         ApiKeys.OFFSET_FOR_LEADER_EPOCH,

@@ -277,7 +277,7 @@ final class FetchApi {
                 LentRecords lent = fetched.lentRecords(position);
                 FetchedPartition result = fetched.message().getPartitions(position++);
                 Errors error = DataErrors.fetch(result.getError(), version);
-                if (error == Errors.UNKNOWN_TOPIC_ID && isVisible(call, topic.topicId())) {
+                if (error == Errors.UNKNOWN_TOPIC_ID && isVisible(path, call, topic.topicId())) {
                     error = Errors.UNKNOWN_TOPIC_OR_PARTITION;
                 }
                 boolean epochError = error == Errors.FENCED_LEADER_EPOCH || error == Errors.UNKNOWN_LEADER_EPOCH;
@@ -306,7 +306,7 @@ final class FetchApi {
         return response;
     }
 
-    private boolean isVisible(KafkaCall call, Uuid topicId) {
+    static boolean isVisible(DataPath path, KafkaCall call, Uuid topicId) {
         TopicImage topic = path.image().get().topics().get(KafkaIds.fromKafka(topicId));
         return topic != null
                 && !topic.isDeleted()

@@ -86,11 +86,12 @@ final class GroupAdminApis {
     }
 
     private static ListedGroup listing(Group group) {
+        ListedGroup listed = new ListedGroup().setGroupId(group.groupId()).setGroupState(state(group));
+        if (group.isShare()) {
+            return listed.setGroupType("share").setProtocolType("share");
+        }
         boolean isConsumer = group.usesConsumerProtocol();
-        return new ListedGroup()
-                .setGroupId(group.groupId())
-                .setGroupState(state(group))
-                .setGroupType(isConsumer ? "consumer" : "classic")
+        return listed.setGroupType(isConsumer ? "consumer" : "classic")
                 .setProtocolType(
                         isConsumer ? ConsumerProtocol.TYPE : group.classic().protocolType());
     }
@@ -132,7 +133,7 @@ final class GroupAdminApis {
         Group group = outcome.group();
         if (group == null && outcome.error() != Errors.GROUP_ID_NOT_FOUND) {
             return described.setErrorCode(outcome.code());
-        } else if (group == null || group.usesConsumerProtocol()) {
+        } else if (group == null || group.usesConsumerProtocol() || group.isShare()) {
             described.setGroupState("Dead");
             return call.version() < NOT_FOUND_VERSION
                     ? described

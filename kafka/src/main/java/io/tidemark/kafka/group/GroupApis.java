@@ -19,6 +19,7 @@ import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -52,6 +53,12 @@ public final class GroupApis {
                         1,
                         ConsumerGroupHeartbeatRequestData.class,
                         consumer::heartbeat),
+                KafkaApi.of(
+                        ApiKeys.SHARE_GROUP_HEARTBEAT,
+                        1,
+                        1,
+                        ShareGroupHeartbeatRequestData.class,
+                        new ShareHeartbeatApi(broker)::heartbeat),
                 KafkaApi.of(ApiKeys.OFFSET_COMMIT, 2, 9, OffsetCommitRequestData.class, changes::commit),
                 KafkaApi.of(
                         ApiKeys.TXN_OFFSET_COMMIT,

@@ -59,7 +59,9 @@ final class OffsetFetchApi {
 
     private OffsetFetchResponseGroup result(
             KafkaCall call, OffsetFetchRequestGroup wanted, Outcome outcome, boolean requireStable) {
-        Group group = outcome.group();
+        // As in Kafka, a share group has no offsets for a consumer.
+        Group found = outcome.group();
+        Group group = found == null || found.isShare() ? null : found;
         short error = group == null
                 ? outcome.code(Errors.GROUP_ID_NOT_FOUND, Errors.NONE)
                 : checkMember(group, wanted).code();

@@ -5,12 +5,15 @@ import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.kafka.api.ClientConnection;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.KafkaCall;
+import io.tidemark.metadata.image.FeatureLevel;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
@@ -23,7 +26,7 @@ import org.apache.kafka.common.requests.ApiVersionsRequest;
 /** The APIs that the listener serves, and ApiVersions, which lists them. Immutable. */
 final class ApiTable {
     /**
-     * Tools derive Kafka's version from {@code metadata.version}. Level 25 is Kafka 4.0; later ones announce features such as share
+     * Tools derive Kafka's version from {@code metadata.version}. Level 25 is Kafka 4.0; later ones announce features such as Streams
      * groups. {@code group.version} 1 is the consumer protocol of KIP-848.
      */
     private static final SortedMap<String, Short> FEATURES =
@@ -32,12 +35,25 @@ final class ApiTable {
     /** Every commit and abort raises the producer's epoch (KIP-890). Clients that ignore this use version 1. */
     private static final short TRANSACTION_VERSION = 2;
 
-    private final BooleanSupplier hasTransactions;
+    /** Share groups with dead-letter topics (KIP-1191). */
+    private static final short SHARE_VERSION = 2;
+
+    /** Listed only from the feature level of share groups, so that a client reports at once that it cannot use them. */
+    private static final Set<ApiKeys> SHARE_APIS = EnumSet.of(
+            ApiKeys.SHARE_GROUP_HEARTBEAT,
+            ApiKeys.SHARE_GROUP_DESCRIBE,
+            ApiKeys.SHARE_FETCH,
+            ApiKeys.SHARE_ACKNOWLEDGE,
+            ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+            ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
+            ApiKeys.DELETE_SHARE_GROUP_OFFSETS);
+
+    private final IntSupplier featureLevel;
     private final SortedMap<Short, KafkaApi> apis = new TreeMap<>();
     private final ResponseErrors errors;
 
-    ApiTable(List<KafkaApi> served, EngineMetrics metrics, BooleanSupplier hasTransactions) {
-        this.hasTransactions = hasTransactions;
+    ApiTable(List<KafkaApi> served, EngineMetrics metrics, IntSupplier featureLevel) {
+        this.featureLevel = featureLevel;
         errors = new ResponseErrors(metrics);
         add(KafkaApi.of(ApiKeys.API_VERSIONS, 0, 4, ApiVersionsRequestData.class, this::versions));
         served.forEach(this::add);
@@ -70,7 +86,11 @@ final class ApiTable {
 
     ApiVersionsResponseData versions(Errors error) {
         ApiVersionsResponseData response = new ApiVersionsResponseData().setErrorCode(error.code());
+        int level = featureLevel.getAsInt();
         for (KafkaApi api : apis.values()) {
+            if (level < FeatureLevel.SHARE_GROUPS && SHARE_APIS.contains(api.key())) {
+                continue;
+            }
             // Older librdkafka stops compressing unless Produce is advertised from version 0. Kafka 4 does the same.
             short min = api.key() == ApiKeys.PRODUCE ? 0 : api.minVersion();
             response.apiKeys()
@@ -80,11 +100,14 @@ final class ApiTable {
                             .setMaxVersion(api.maxVersion()));
         }
         if (error == Errors.NONE) {
-            FEATURES.forEach((name, level) -> addFeature(response.setFinalizedFeaturesEpoch(0), name, level));
-            if (hasTransactions.getAsBoolean()) {
+            FEATURES.forEach((name, version) -> addFeature(response.setFinalizedFeaturesEpoch(0), name, version));
+            if (level >= FeatureLevel.TRANSACTIONS) {
                 // Clients keep the features with the highest epoch, so a broker with an older image cannot take this
                 // back.
                 addFeature(response.setFinalizedFeaturesEpoch(1), "transaction.version", TRANSACTION_VERSION);
+            }
+            if (level >= FeatureLevel.SHARE_GROUPS) {
+                addFeature(response.setFinalizedFeaturesEpoch(2), "share.version", SHARE_VERSION);
             }
         }
         return response;

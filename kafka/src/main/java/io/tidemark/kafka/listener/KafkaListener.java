@@ -18,7 +18,6 @@ import io.tidemark.kafka.api.KafkaEndpoints;
 import io.tidemark.kafka.data.DataApis;
 import io.tidemark.kafka.group.GroupApis;
 import io.tidemark.metadata.image.BrokerListeners;
-import io.tidemark.metadata.image.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -27,10 +26,9 @@ import java.util.function.Function;
 public final class KafkaListener implements KafkaProtocol {
     @Override
     public Function<Channel, ChannelHandler> open(BrokerContext broker, KafkaSettings settings) {
-        ApiTable table = new ApiTable(
-                apis(broker, settings),
-                broker.metrics(),
-                () -> broker.metadata().image().featureLevel() >= FeatureLevel.TRANSACTIONS);
+        ApiTable table = new ApiTable(apis(broker, settings), broker.metrics(), () -> broker.metadata()
+                .image()
+                .featureLevel());
         NodeMemory memory = broker.dataPath().memory();
         int frameBytes = Math.max(Math.max(FrameReader.ORDINARY_BYTES, 2 * settings.maxMessageBytes()), (int)
                 memory.limits().largeRequestBytes());

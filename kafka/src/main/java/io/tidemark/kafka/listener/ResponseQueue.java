@@ -61,7 +61,7 @@ final class ResponseQueue {
         while (!handling.isEmpty() && handling.element().isDone()) {
             Exchange exchange = handling.element();
             // A fetch holds its own budget until it ends.
-            boolean budgeted = exchange.key() == ApiKeys.FETCH;
+            boolean budgeted = isFetch(exchange.key());
             ByteBuf frame = exchange.takeResponse(
                     budgeted ? Integer.MAX_VALUE : memory.limits().messageObjectBytes(), channel);
             handling.remove();
@@ -121,7 +121,11 @@ final class ResponseQueue {
     }
 
     boolean isFetching() {
-        return !handling.isEmpty() && handling.element().key() == ApiKeys.FETCH;
+        return !handling.isEmpty() && isFetch(handling.element().key());
+    }
+
+    private static boolean isFetch(ApiKeys key) {
+        return key == ApiKeys.FETCH || key == ApiKeys.SHARE_FETCH;
     }
 
     boolean isSending() {

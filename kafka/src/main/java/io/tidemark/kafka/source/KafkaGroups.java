@@ -70,7 +70,12 @@ final class KafkaGroups {
                 .forEach((partition, position) -> {
                     if (position != null) {
                         offsets.add(new SourceOffset(
-                                partition.topic(), partition.partition(), position.startOffset(), "", false, ShareStates.EMPTY));
+                                partition.topic(),
+                                partition.partition(),
+                                position.startOffset(),
+                                "",
+                                false,
+                                ShareStates.EMPTY));
                     }
                 });
         return offsets;
@@ -93,7 +98,9 @@ final class KafkaGroups {
         List<ConfigResource> groups = configuredGroups();
         denied.retainAll(groups.stream().map(ConfigResource::name).collect(Collectors.toSet()));
         source.admin()
-                .describeConfigs(groups.stream().filter(group -> !denied.contains(group.name())).toList())
+                .describeConfigs(groups.stream()
+                        .filter(group -> !denied.contains(group.name()))
+                        .toList())
                 .values()
                 .forEach((group, configs) -> {
                     try {
@@ -127,7 +134,8 @@ final class KafkaGroups {
     private static GroupConfigRecord explicit(String groupId, Config configs) {
         GroupConfigRecord.Builder row = GroupConfigRecord.newBuilder().setGroupId(groupId);
         configs.entries().stream()
-                .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_GROUP_CONFIG && entry.value() != null)
+                .filter(entry ->
+                        entry.source() == ConfigEntry.ConfigSource.DYNAMIC_GROUP_CONFIG && entry.value() != null)
                 .forEach(entry -> row.putConfigs(entry.name(), entry.value()));
         return row.build();
     }

@@ -27,6 +27,7 @@ import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.transport.connection.ReadTurn;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.KafkaCall;
+import io.tidemark.metadata.image.FeatureLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -69,7 +70,7 @@ class KafkaConnectionTest {
                     KafkaApi.of(ApiKeys.PRODUCE, 3, 11, ApiMessage.class, this::start),
                     KafkaApi.of(ApiKeys.METADATA, 0, 12, ApiMessage.class, this::start)),
             new EngineMetrics(new SimpleMeterRegistry()),
-            () -> true);
+            () -> FeatureLevel.TRANSACTIONS);
 
     private int throttleMs;
     private int requestDelayMs;

@@ -50,6 +50,11 @@ final class KafkaConfigKeys {
                 "producer",
                 exactly(oneOf("producer", "uncompressed", "gzip", "snappy", "lz4", "zstd")),
                 "The codec of stored batches. The leader recompresses batches that arrive with another.");
+        ALL.define(
+                "errors.deadletterqueue.group.enable",
+                "false",
+                BOOLEAN,
+                "Whether share groups may write dead letters to the topic.");
         ALL.define("flush.messages", NEVER, number(1, MAX), "1 means durability=flushed. Other values have no effect.");
         ALL.define(
                 "message.timestamp.after.max.ms",
@@ -102,7 +107,6 @@ final class KafkaConfigKeys {
                 LEVELS);
         ignore("compression.lz4.level", "9", integer(1, 17), LEVELS);
         ignore("compression.zstd.level", "3", integer(-131_072, 22), LEVELS);
-        ignore("errors.deadletterqueue.group.enable", "false", BOOLEAN, "there are no share groups");
         ignore("file.delete.delay.ms", "60000", number(0, MAX), OWN_FILES);
         ignore("index.interval.bytes", "4096", integer(0, INT_MAX), OWN_FILES);
         ignore("preallocate", "false", BOOLEAN, OWN_FILES);

@@ -12,6 +12,7 @@ import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.TopicAccess;
+import io.tidemark.engine.request.internal.share.ShareRequests;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.GroupHost;
 import io.tidemark.engine.transaction.Results;
@@ -39,11 +40,16 @@ import io.tidemark.v1.LeaveGroupResponse;
 import io.tidemark.v1.ListGroupsRequest;
 import io.tidemark.v1.ListGroupsResponse;
 import io.tidemark.v1.ProducerEpoch;
+import io.tidemark.v1.ShareHeartbeatRequest;
+import io.tidemark.v1.ShareHeartbeatResponse;
 import io.tidemark.v1.TransactionGrant;
 import io.tidemark.v1.TransactionResult;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -60,6 +66,7 @@ public final class GroupRequests {
     private final Authorizer authorizer;
     private final TopicAccess topics;
     private final TransactionalCommits transactional;
+    private final Map<Class<?>, Object> parts = new ConcurrentHashMap<>();
 
     /** Creates the operations on one broker's coordinators, without transactions. */
     public GroupRequests(
@@ -99,6 +106,16 @@ public final class GroupRequests {
     /** Transactional commits for an adapter that resolves the topics itself. */
     public TransactionalCommits transactional() {
         return transactional;
+    }
+
+    /** Adds a part of the broker whose type is not a public API. For the broker's own use. */
+    public <T> void provide(Class<T> type, T part) {
+        parts.put(type, part);
+    }
+
+    /** Returns what {@link #provide} has added. For the broker's own listeners. */
+    public <T> T part(Class<T> type) {
+        return type.cast(Objects.requireNonNull(parts.get(type), () -> "this broker has no " + type.getSimpleName()));
     }
 
     /** Finds the coordinator of a group. The first call creates the offsets topic. */
@@ -147,6 +164,26 @@ public final class GroupRequests {
         });
     }
 
+    /** Joins or leaves a share group, or renews a member's session. */
+    public CompletionStage<ShareHeartbeatResponse> shareHeartbeat(
+            RequestContext context, ShareHeartbeatRequest request) {
+        String groupId = request.getGroupId();
+        admit(context, Permission.GROUP_READ, groupId);
+        request.getTopicsList().forEach(topic -> authorizer.require(context, Permission.TOPIC_DESCRIBE, topic));
+        if (image.get().featureLevel() < FeatureLevel.SHARE_GROUPS) {
+            return CompletableFuture.completedFuture(ShareHeartbeatResponse.newBuilder()
+                    .setError(ShareRequests.UNSUPPORTED.error())
+                    .setErrorMessage(ShareRequests.UNSUPPORTED.message())
+                    .build());
+        }
+        ShareRequests shares = part(ShareRequests.class);
+        return kafka().submit(context, ShareHeartbeats.toRequest(context, request, shares.maxMembers()))
+                .thenApply(reply -> ShareHeartbeats.toResponse(reply, wire(context))
+                        .setHeartbeatIntervalMs(shares.settingsOf(groupId).heartbeatIntervalMs())
+                        .setCoordinator(coordinatorOf(context, groupId))
+                        .build());
+    }
+
     /** Removes a member from its group. */
     public CompletionStage<LeaveGroupResponse> leaveGroup(RequestContext context, LeaveGroupRequest request) {
         admit(context, Permission.GROUP_READ, request.getGroupId());
@@ -166,8 +203,8 @@ public final class GroupRequests {
     public CompletionStage<CommitOffsetsResponse> commitOffsets(RequestContext context, CommitOffsetsRequest request) {
         admit(context, Permission.GROUP_READ, request.getGroupId(), request.getAllowEmptyGroupId());
         GroupValidation.check(request);
-        OffsetCommitCall call =
-                new OffsetCommitCall(request, ref -> topics.resolve(context, Permission.TOPIC_READ, ref));
+        OffsetCommitCall call = new OffsetCommitCall(
+                request, image.get().featureLevel(), ref -> topics.resolve(context, Permission.TOPIC_READ, ref));
         return submit(context, call.toRequest(clock.wallMs()))
                 .thenApply(reply -> call.answer(reply, coordinatorOf(context, request.getGroupId())));
     }
@@ -186,8 +223,8 @@ public final class GroupRequests {
         transactional.admit(context, transactionalId, groupId);
         GroupValidation.checkId("group_id", groupId);
         GroupValidation.check(request);
-        OffsetCommitCall call =
-                new OffsetCommitCall(request, ref -> topics.resolve(context, Permission.TOPIC_READ, ref));
+        OffsetCommitCall call = new OffsetCommitCall(
+                request, image.get().featureLevel(), ref -> topics.resolve(context, Permission.TOPIC_READ, ref));
         Refusal invalid = call.refusalInTransaction();
         if (invalid != null) {
             return CompletableFuture.completedFuture(OffsetCommitCall.failed(invalid));

@@ -12,6 +12,7 @@ import io.tidemark.v1.ConsumerHeartbeatRequest;
 import io.tidemark.v1.TopicPartitions;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /** Rejects malformed group requests before they reach a coordinator. */
 final class GroupValidation {
@@ -73,8 +74,22 @@ final class GroupValidation {
             checkLength("the instance id", heartbeat.caller().instanceId());
             checkLength(
                     "the rack", Objects.requireNonNullElse(heartbeat.update().rack(), ""));
+        } else if (request instanceof KafkaGroupRequest.ShareHeartbeat heartbeat) {
+            check(heartbeat);
         } else if (request instanceof KafkaGroupRequest.RemoveMembers remove) {
             ControlLimits.check(remove.members().size(), LEAVING_MAX, "members");
+        }
+    }
+
+    private static void check(KafkaGroupRequest.ShareHeartbeat request) {
+        checkId("the member id", request.memberId());
+        checkLength("the rack", Objects.requireNonNullElse(request.update().rack(), ""));
+        Set<String> topics = Objects.requireNonNullElse(request.update().topicNames(), Set.of());
+        ControlLimits.check(topics.size(), ControlLimits.ENTRIES_MAX, "topics");
+        if (request.memberEpoch() < -1) {
+            throw invalid("INVALID_NUMBER", "the member epoch must be at least -1");
+        } else if (request.memberEpoch() == 0 && topics.isEmpty()) {
+            throw invalid("NO_SUBSCRIPTION", "a joining member must subscribe to a topic");
         }
     }
 

@@ -20,6 +20,7 @@ import io.tidemark.engine.request.WireIds;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.ConsumerHeartbeatRequest;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.ErrorCode;
@@ -237,6 +238,9 @@ final class GroupWire {
                 .setMetadata(offset.metadata())
                 .setCommitTimestampMs(offset.commitTimestampMs());
         wire.setMirrored(offset.isMirrored());
+        if (offset.share() != null) {
+            wire.setShare(ShareStates.portable(offset.share()));
+        }
         if (offset.leaderEpoch() >= 0) {
             wire.setLeaderEpoch(offset.leaderEpoch());
         }
@@ -314,6 +318,8 @@ final class GroupWire {
     private static String protocol(Group group) {
         if (group.usesConsumerProtocol()) {
             return "consumer";
+        } else if (group.isShare()) {
+            return "share";
         }
         return group.classic().state() == null ? "" : "classic";
     }

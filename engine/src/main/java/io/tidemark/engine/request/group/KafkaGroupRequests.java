@@ -90,11 +90,14 @@ public final class KafkaGroupRequests {
             GroupValidation.checkId("group_id", request.groupId());
         }
         // An older broker would skip the members' records, and hand out their partitions again as coordinator.
-        if (image.get().featureLevel() < FeatureLevel.KAFKA_PROTOCOL) {
+        int level = request instanceof KafkaGroupRequest.ShareHeartbeat
+                ? FeatureLevel.SHARE_GROUPS
+                : FeatureLevel.KAFKA_PROTOCOL;
+        if (image.get().featureLevel() < level) {
             return CompletableFuture.completedFuture(new GroupReply.Failed(
                     GroupError.COORDINATOR_NOT_AVAILABLE,
-                    "Kafka groups need feature level " + FeatureLevel.KAFKA_PROTOCOL
-                            + "; finish the cluster's upgrade"));
+                    (request instanceof KafkaGroupRequest.ShareHeartbeat ? "share" : "Kafka")
+                            + " groups need feature level " + level + "; finish the cluster's upgrade"));
         }
         return send(context, request);
     }
@@ -122,7 +125,7 @@ public final class KafkaGroupRequests {
         admit(context, Permission.GROUP_DELETE, groupId);
         GroupValidation.checkId("group_id", groupId);
         ControlLimits.check(keys.size(), ControlLimits.ENTRIES_MAX, "partitions");
-        CompletionStage<GroupReply> deleted = send(context, new GroupRequest.DeleteOffsets(groupId, keys));
+        CompletionStage<GroupReply> deleted = send(context, new GroupRequest.DeleteOffsets(groupId, keys, true));
         DeleteOffsetsRequest request = DeleteOffsetsRequest.newBuilder()
                 .setGroupId(groupId)
                 .addAllTopics(new GroupWire(image, Authorizer.ALLOW_ALL, context).partitions(new TreeSet<>(keys)))

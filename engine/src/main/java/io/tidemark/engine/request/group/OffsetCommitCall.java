@@ -8,8 +8,11 @@ import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.request.PartitionRef;
 import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.TopicAccess;
+import io.tidemark.engine.request.internal.share.ShareRequests;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.CommitOffsetsRequest;
 import io.tidemark.v1.CommitOffsetsResponse;
 import io.tidemark.v1.ErrorCode;
@@ -35,17 +38,26 @@ final class OffsetCommitCall {
     /** One offset to commit; without a key it is refused. */
     private record Wanted(OffsetToCommit offset, @Nullable PartitionKey key, ErrorCode error, String message) {}
 
-    OffsetCommitCall(CommitOffsetsRequest request, Function<PartitionRef, TopicAccess.Resolved> topics) {
+    OffsetCommitCall(
+            CommitOffsetsRequest request, int featureLevel, Function<PartitionRef, TopicAccess.Resolved> topics) {
         this.request = request;
-        request.getOffsetsList().forEach(offset -> wanted.add(check(offset, topics)));
+        request.getOffsetsList().forEach(offset -> wanted.add(check(offset, featureLevel, topics)));
     }
 
-    private static Wanted check(OffsetToCommit offset, Function<PartitionRef, TopicAccess.Resolved> topics) {
+    private static Wanted check(
+            OffsetToCommit offset, int featureLevel, Function<PartitionRef, TopicAccess.Resolved> topics) {
         if (offset.getOffset() < 0) {
             return refused(offset, "the offset must not be negative");
         }
         if (offset.getMetadata().length() > METADATA_MAX_CHARS) {
             return refused(offset, "metadata must have at most " + METADATA_MAX_CHARS + " characters");
+        }
+        if (offset.hasShare() && featureLevel < FeatureLevel.SHARE_GROUPS) {
+            return new Wanted(offset, null, ShareRequests.UNSUPPORTED.error(), ShareRequests.UNSUPPORTED.message());
+        }
+        String problem = ShareStates.problem(offset.getOffset(), offset.getShare());
+        if (problem != null) {
+            return refused(offset, problem);
         }
         TopicAccess.Resolved target =
                 topics.apply(new PartitionRef(offset.getTopic(), offset.getTopicId(), offset.getPartition()));
@@ -72,7 +84,14 @@ final class OffsetCommitCall {
                     replacesUpTo.put(each.key, offset.getMirrorReplacesUpTo());
                 }
                 offsets.put(
-                        each.key, new CommittedOffset(offset.getOffset(), leaderEpoch, offset.getMetadata(), wallMs));
+                        each.key,
+                        new CommittedOffset(
+                                offset.getOffset(),
+                                leaderEpoch,
+                                offset.getMetadata(),
+                                wallMs,
+                                CommittedOffset.NO_EXPIRY_TIME,
+                                offset.hasShare() ? offset.getShare() : null));
             }
         }
         return new GroupRequest.Commit(
@@ -94,6 +113,8 @@ final class OffsetCommitCall {
                 return new Refusal(each.error, each.message);
             } else if (each.offset.hasMirrorReplacesUpTo()) {
                 return Refusal.invalid("mirror_replaces_up_to cannot be used in a transaction");
+            } else if (each.offset.hasShare()) {
+                return Refusal.invalid("a share group's state cannot be committed in a transaction");
             }
         }
         return null;

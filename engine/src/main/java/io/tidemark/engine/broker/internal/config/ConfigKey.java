@@ -272,6 +272,7 @@ public final class ConfigKey {
     public static final TransactionKeys TRANSACTIONS = new TransactionKeys(ALL);
     public static final BalancerKeys BALANCER = new BalancerKeys(ALL);
     public static final GroupConfigKeys GROUP_CONFIGS = new GroupConfigKeys(ALL);
+    public static final ShareKeys SHARES = new ShareKeys(ALL);
     public static final TlsKeys TLS = new TlsKeys(ALL);
     public static final LoginKeys LOGIN = new LoginKeys(ALL);
     public static final AccessKeys ACCESS = new AccessKeys(ALL);

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.broker.internal.config;
+
+import io.tidemark.config.Setting;
+import io.tidemark.config.Settings;
+import io.tidemark.config.ValueType;
+import io.tidemark.engine.request.internal.share.ShareNodeSettings;
+import java.util.Map;
+
+/** The settings of share groups that no group can override, with Kafka's names. */
+public final class ShareKeys {
+    private final Setting<Long> maxMembers;
+    private final Setting<Long> maxSessions;
+    private final Setting<String> deadLetterPrefix;
+
+    ShareKeys(Settings all) {
+        maxMembers = all.define(
+                "group.share.max.size",
+                "200",
+                ValueType.number(1, 1_000),
+                "Maximum number of members of a share group.");
+        maxSessions = all.define(
+                "group.share.max.share.sessions",
+                "2000",
+                ValueType.number(1, Integer.MAX_VALUE),
+                "Maximum number of share consumers that fetch from this broker.");
+        deadLetterPrefix = all.define(
+                "errors.deadletterqueue.topic.name.prefix",
+                "dlq.",
+                ValueType.TEXT,
+                "What the name of a share group's dead-letter topic must start with; empty allows any name.");
+    }
+
+    public ShareNodeSettings settings(NodeValues config) {
+        Map<String, String> defaults = ConfigKey.GROUP_CONFIGS.values(config);
+        return new ShareNodeSettings(
+                (int) config.number(maxMembers),
+                (int) config.number(maxSessions),
+                config.get(deadLetterPrefix),
+                (image, groupId) -> ShareNodeSettings.inForce(image, groupId, defaults));
+    }
+}

@@ -1,0 +1,257 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.request.internal.share;
+
+import static io.tidemark.v1.ShareRecordState.SHARE_RECORD_STATE_EXHAUSTED;
+import static io.tidemark.v1.ShareRecordState.SHARE_RECORD_STATE_REJECTED;
+
+import io.tidemark.engine.group.internal.share.SharePartition;
+import io.tidemark.engine.group.internal.share.ShareSettings.DeadLetterTopic;
+import io.tidemark.engine.group.internal.share.ShareTotals;
+import io.tidemark.engine.memory.MemoryPool;
+import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.request.FetchRequests;
+import io.tidemark.engine.request.Permission;
+import io.tidemark.engine.request.Principal;
+import io.tidemark.engine.request.Refusal;
+import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.request.WireIds;
+import io.tidemark.engine.request.internal.share.DeadLetterBatch.Letter;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.v1.Acks;
+import io.tidemark.v1.FetchPartition;
+import io.tidemark.v1.FetchRequest;
+import io.tidemark.v1.FetchedPartition;
+import io.tidemark.v1.Isolation;
+import io.tidemark.v1.ProduceRequest;
+import io.tidemark.v1.Record;
+import io.tidemark.v1.ShareRange;
+import io.tidemark.v1.TransactionCall;
+import io.tidemark.v1.TransactionResult;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the dead letters of one share-partition, one batch at a time. A record's dead letter follows the commit of its rejection, and
+ * the record is finished after that, so a leader change can duplicate a letter but not lose it. An outage of the dead-letter topic
+ * holds the records. Only a misconfiguration drops their letters.
+ */
+final class DeadLetters {
+    private static final Logger LOG = LoggerFactory.getLogger(DeadLetters.class);
+    private static final String ENABLE = "errors.deadletterqueue.group.enable";
+    private static final int LETTERS_MAX = 256;
+    private static final int LETTER_BYTES = 1_536;
+    private static final int READ_BYTES = 256 << 10;
+    private static final int WRITE_TIMEOUT_MS = 5_000;
+    private static final long ATTEMPT_MS = 10_000;
+    private static final long PAUSE_MAX_MS = 1_000;
+
+    private final ShareParts parts;
+    private final PeerCalls peers;
+    private final FetchRequests reads;
+    private final ShareId id;
+    private final Attempts attempts;
+    private final MemoryPool.Lease lease;
+    private FetchRequests.Fetch read = () -> {};
+    private String problem = "";
+
+    DeadLetters(ShareParts parts, PeerCalls peers, FetchRequests reads, ShareId id, Runnable onProgress) {
+        this.parts = parts;
+        this.peers = peers;
+        this.reads = reads;
+        this.id = id;
+        this.attempts = new Attempts(parts, ATTEMPT_MS, PAUSE_MAX_MS, onProgress);
+        this.lease = parts.path().memory().open().lease(RequestContext.LOCAL.peer());
+    }
+
+    String problem() {
+        return problem;
+    }
+
+    void stop() {
+        attempts.abandon();
+        release();
+    }
+
+    private void release() {
+        read.close();
+        read = () -> {};
+        lease.release();
+    }
+
+    /** Starts the next batch, if one is due. */
+    void proceed(SharePartition partition, List<ShareRange> committed, @Nullable DeadLetterTopic config) {
+        List<Letter> letters = attempts.mayStart() ? due(partition, committed) : List.of();
+        if (letters.isEmpty()) {
+            return;
+        }
+        stop();
+        if (config == null) {
+            finish(partition, letters, ShareTotals.Kind.DEAD_LETTER_DROPPED);
+            return;
+        }
+        TopicImage source = parts.image().topics().get(id.key().topicId());
+        TopicImage target = parts.image().topic(config.name());
+        String fault = source == null ? null : misconfiguration(config, source, target);
+        if (fault != null) {
+            report("dead letters are dropped: " + fault);
+            finish(partition, letters, ShareTotals.Kind.DEAD_LETTER_DROPPED);
+        } else if (source != null && target != null && lease.tryHold((long) LETTER_BYTES * letters.size())) {
+            DeadLetterBatch batch =
+                    new DeadLetterBatch(id, source.name(), parts.topics().maxMessageBytes(target));
+            if (config.copiesRecords()) {
+                copy(partition, letters, batch, target);
+            } else {
+                write(partition, fill(batch, letters, Map.of()), batch, target);
+            }
+        }
+    }
+
+    private static List<Letter> due(SharePartition partition, List<ShareRange> committed) {
+        List<Letter> letters = new ArrayList<>();
+        for (ShareRange range : committed) {
+            boolean isRejected = range.getState() == SHARE_RECORD_STATE_REJECTED;
+            if (isRejected || range.getState() == SHARE_RECORD_STATE_EXHAUSTED) {
+                LongStream.range(range.getFirstOffset(), range.getEndOffset())
+                        .filter(partition::awaitsDeadLetter)
+                        .limit(LETTERS_MAX - letters.size())
+                        .forEach(offset -> letters.add(new Letter(offset, isRejected, range.getDeliveryCount())));
+            }
+        }
+        return letters;
+    }
+
+    private @Nullable String misconfiguration(DeadLetterTopic config, TopicImage source, @Nullable TopicImage target) {
+        String name = "topic \"" + config.name() + "\"";
+        if (!config.name().startsWith(parts.settings().deadLetterPrefix())) {
+            return name + " does not start with \"" + parts.settings().deadLetterPrefix()
+                    + "\"; see errors.deadletterqueue.topic.name.prefix";
+        } else if (target == null) {
+            return name + " does not exist; create it with " + ENABLE + "=true";
+        } else if (!Boolean.parseBoolean(target.configs().get(ENABLE))) {
+            return name + " does not accept them; set " + ENABLE + "=true on it";
+        }
+        RequestContext author = config.user().isEmpty()
+                ? RequestContext.LOCAL
+                : new RequestContext(Principal.user(config.user()), "dead letters", "[" + config.host() + "]:0", "");
+        Authorizer authorizer = parts.path().authorizer();
+        Refusal denied = authorizer.check(author, Permission.TOPIC_WRITE, target.name());
+        if (denied == null && config.copiesRecords()) {
+            denied = authorizer.check(author, Permission.TOPIC_READ, source.name());
+        }
+        return denied == null
+                ? null
+                : denied.message() + "; grant it, or set the group's dead-letter configs as another user";
+    }
+
+    /** A record that is gone or corrupt gets a letter without a copy. */
+    private void copy(SharePartition partition, List<Letter> letters, DeadLetterBatch batch, TopicImage target) {
+        long first = letters.get(0).offset();
+        Consumer<FetchedPartition> done = attempts.start(result -> {
+            long endOffset =
+                    switch (result.getError()) {
+                        case ERROR_CODE_UNSPECIFIED -> result.getNextOffset();
+                        case ERROR_CODE_OFFSET_OUT_OF_RANGE -> result.getLogStartOffset();
+                        case ERROR_CODE_CORRUPT_BATCH, ERROR_CODE_BATCH_TOO_LARGE, ERROR_CODE_UNKNOWN_SERVER_ERROR ->
+                            first + 1;
+                        default -> first;
+                    };
+            if (endOffset <= first) {
+                release();
+                return false;
+            }
+            Map<Long, Record> sources = new HashMap<>();
+            result.getRecordsList().forEach(record -> sources.put(record.getOffset(), record));
+            write(
+                    partition,
+                    fill(
+                            batch,
+                            letters.stream()
+                                    .filter(letter -> letter.offset() < endOffset)
+                                    .toList(),
+                            sources),
+                    batch,
+                    target);
+            return true;
+        });
+        FetchRequest request = FetchRequest.newBuilder()
+                .setMaxBytes(READ_BYTES)
+                .setDecodeRecords(true)
+                .setIsolation(Isolation.ISOLATION_READ_UNCOMMITTED)
+                .addPartitions(FetchPartition.newBuilder()
+                        .setTopicId(WireIds.toWire(id.key().topicId()))
+                        .setPartition(id.key().partition())
+                        .setFetchOffset(first))
+                .build();
+        read = reads.fetch(
+                RequestContext.LOCAL,
+                request,
+                ShareParts.responder(
+                        response -> done.accept(response.getPartitions(0)),
+                        refusal -> done.accept(FetchedPartition.newBuilder()
+                                .setError(refusal.error())
+                                .build())));
+    }
+
+    /** Returns the letters that fit. */
+    private static List<Letter> fill(DeadLetterBatch batch, List<Letter> letters, Map<Long, Record> sources) {
+        int count = 0;
+        while (count < letters.size()
+                && batch.add(letters.get(count), sources.get(letters.get(count).offset()))) {
+            count++;
+        }
+        return letters.subList(0, count);
+    }
+
+    private void write(SharePartition partition, List<Letter> letters, DeadLetterBatch batch, TopicImage target) {
+        int number = id.key().partition() % target.partitions().size();
+        ProduceRequest.Builder request = ProduceRequest.newBuilder()
+                .setTopicId(WireIds.toWire(target.topicId()))
+                .setPartition(number)
+                .setAcks(Acks.ACKS_ALL)
+                .setTimeoutMs(WRITE_TIMEOUT_MS)
+                .addAllRecords(batch.records());
+        peers.send(
+                target.partitions().get(number).leader(),
+                TransactionCall.newBuilder().setDeadLetters(request).build(),
+                attempts.start(result -> onWritten(partition, letters, target.name(), result)));
+    }
+
+    private boolean onWritten(SharePartition partition, List<Letter> letters, String topic, TransactionResult result) {
+        release();
+        String cause = "topic \"" + topic + "\": " + result.getErrorMessage();
+        switch (result.getError()) {
+            case ERROR_CODE_UNSPECIFIED -> {
+                problem = "";
+                finish(partition, letters, ShareTotals.Kind.DEAD_LETTER_WRITTEN);
+            }
+            case ERROR_CODE_INVALID_RECORD, ERROR_CODE_BATCH_TOO_LARGE -> {
+                report("dead letters are dropped by " + cause);
+                finish(partition, letters, ShareTotals.Kind.DEAD_LETTER_DROPPED);
+            }
+            default -> {
+                report("dead letters are waiting for " + cause);
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static void finish(SharePartition partition, List<Letter> letters, ShareTotals.Kind outcome) {
+        letters.forEach(letter -> partition.onDeadLetterDone(letter.offset()));
+        partition.totals().add(outcome, letters.size());
+    }
+
+    private void report(String found) {
+        if (!found.equals(problem)) {
+            LOG.warn("Share group {} in {}: {}", id.groupId(), id.key(), found);
+        }
+        problem = found;
+    }
+}

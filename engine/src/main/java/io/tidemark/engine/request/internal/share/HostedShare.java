@@ -1,0 +1,271 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.request.internal.share;
+
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_RECORD_STATE;
+
+import io.tidemark.engine.group.internal.share.SharePartition;
+import io.tidemark.engine.group.internal.share.ShareSettings;
+import io.tidemark.engine.request.FetchRequests;
+import io.tidemark.engine.request.Refusal;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.v1.TopicState;
+import io.tidemark.v1.TopicStatus;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One share group in one partition that this broker leads: its {@link SharePartition}, and the requests that wait for it. One fetch
+ * reads at a time, because two would read the same records.
+ */
+final class HostedShare {
+    /** With the smallest window and the stored state's usual size. */
+    static final int BASE_BYTES = 4_096;
+
+    /** A group that has not been used for so long is forgotten, once it has nothing in flight. */
+    private static final long IDLE_MS = 60_000;
+
+    private static final long SHRINK_MS = 1_000;
+
+    /** How long the requests of a state that could not be opened get the same error. */
+    private static final long FAILURE_MS = 250;
+
+    final ShareId id;
+
+    /** Tells this instance from earlier and later ones with the same id. */
+    final long serial;
+
+    final StateKeeper keeper;
+    final LogWatch log;
+    final ReadSize readSize = new ReadSize();
+
+    /** The fetches that wait for records, in order of arrival. */
+    final Set<ShareFetchCall> awaitingRecords = new LinkedHashSet<>();
+
+    final Set<ShareFetchCall> awaitingCommit = new LinkedHashSet<>();
+
+    private final ShareParts parts;
+    private final String user;
+    private final TopicStatus status;
+    private final DeadLetters deadLetters;
+    private ShareSettings settings;
+    private boolean isReading;
+    private long chargedBytes = BASE_BYTES;
+    private long usedMs;
+    private long shrinkMs;
+    private @Nullable Refusal closed;
+    private long forgetMs;
+
+    /** The caller has charged {@link #BASE_BYTES} to the user. */
+    HostedShare(ShareParts parts, PeerCalls peers, FetchRequests reads, ShareId id, String user, TopicImage topic) {
+        this.parts = parts;
+        this.id = id;
+        this.user = user;
+        this.serial = peers.nextSequence();
+        this.status = topic.status();
+        this.settings = parts.settingsOf(id.groupId());
+        int leaderEpoch = topic.partitions().get(id.key().partition()).leaderEpoch();
+        this.keeper = new StateKeeper(parts, peers, id, user, leaderEpoch, this::onStored);
+        this.log = new LogWatch(parts, reads, id.key(), this::wakeReaders);
+        this.deadLetters = new DeadLetters(parts, peers, reads, id, this::onChanged);
+        this.usedMs = parts.nowMs();
+    }
+
+    ShareSettings settings() {
+        return settings;
+    }
+
+    /** Why it has ended; null while it runs. */
+    @Nullable
+    Refusal closed() {
+        return closed;
+    }
+
+    /** Null while it is loading, and once it has ended. */
+    @Nullable
+    SharePartition partition() {
+        return closed == null ? keeper.partition() : null;
+    }
+
+    void touch() {
+        usedMs = parts.nowMs();
+    }
+
+    /** Whether a new instance may take its place. */
+    boolean isGone() {
+        return closed != null && parts.nowMs() >= forgetMs;
+    }
+
+    /** Returns the version that a new session must wait for. */
+    long requestCheck() {
+        long version = keeper.requestCheck();
+        keeper.proceed(settings);
+        return version;
+    }
+
+    /** Where a fetch should read now, or {@link SharePartition#NONE}. */
+    long readableOffset() {
+        SharePartition partition = partition();
+        long offset = partition == null || isReading || !keeper.isReady()
+                ? SharePartition.NONE
+                : partition.nextOffset(settings, windowMax(partition));
+        return log.isEmptyAt(offset) ? SharePartition.NONE : offset;
+    }
+
+    int windowMax(SharePartition partition) {
+        return keeper.isStalled()
+                ? 0
+                : partition.windowMax(bytes -> parts.memory().admits(user, bytes));
+    }
+
+    void beginRead() {
+        isReading = true;
+    }
+
+    void endRead() {
+        isReading = false;
+        onChanged();
+    }
+
+    void releaseAll(String memberId) {
+        SharePartition partition = partition();
+        if (partition != null) {
+            partition.releaseAll(memberId, settings);
+            onChanged();
+        }
+    }
+
+    /** Does what follows from a change of the partition. */
+    void onChanged() {
+        if (closed != null) {
+            return;
+        }
+        SharePartition partition = partition();
+        if (partition != null) {
+            deadLetters.proceed(partition, keeper.committedRanges(), settings.deadLetters());
+            charge(BASE_BYTES + partition.sizeBytes());
+        }
+        keeper.proceed(settings);
+        wakeReaders();
+    }
+
+    private void charge(long bytes) {
+        if (bytes != chargedBytes) {
+            parts.memory().add(user, bytes - chargedBytes);
+            chargedBytes = bytes;
+        }
+    }
+
+    private void onStored() {
+        Refusal failure = keeper.failure();
+        if (failure == null) {
+            onChanged();
+            List.copyOf(awaitingCommit).forEach(ShareFetchCall::proceed);
+        } else {
+            // After a reset, the new state is opened at once.
+            close(failure, failure.error() == ERROR_CODE_INVALID_RECORD_STATE ? 0 : FAILURE_MS);
+        }
+    }
+
+    private void wakeReaders() {
+        if (!awaitingRecords.isEmpty() && readableOffset() != SharePartition.NONE) {
+            for (ShareFetchCall call : List.copyOf(awaitingRecords)) {
+                if (!isReading) {
+                    call.proceed();
+                }
+            }
+        }
+    }
+
+    /** Locks survive a new leader epoch only if the log cannot have changed: no other leader, and no mirror, in between. */
+    void follow(ClusterImage image) {
+        if (closed != null) {
+            return;
+        }
+        TopicImage topic = image.topics().get(id.key().topicId());
+        PartitionImage partition = image.partition(id.key());
+        if (topic == null
+                || topic.isDeleted()
+                || partition == null
+                || partition.leader() != parts.thread().brokerId()) {
+            close(HostedShares.NOT_LEADER, 0);
+            return;
+        }
+        if (partition.leaderEpoch() != keeper.leaderEpoch()) {
+            if (partition.leaderEpoch() != keeper.leaderEpoch() + 1
+                    || topic.state() == TopicState.TOPIC_STATE_MIRROR
+                    || !topic.status().equals(status)) {
+                close(HostedShares.NOT_LEADER, 0);
+                return;
+            }
+            keeper.onNextEpoch();
+        }
+        ShareSettings next = parts.settingsOf(id.groupId());
+        if (next.readsCommitted() != settings.readsCommitted()) {
+            log.clear();
+        }
+        settings = next;
+        keeper.followCoordinator();
+        onChanged();
+    }
+
+    void tick() {
+        long nowMs = parts.nowMs();
+        SharePartition partition = partition();
+        if (partition != null) {
+            partition.expireLocks(settings, nowMs);
+            if (nowMs >= shrinkMs) {
+                shrinkMs = nowMs + SHRINK_MS;
+                partition.shrink();
+            }
+        }
+        log.tick();
+        onChanged();
+        if (closed == null && nowMs - usedMs >= IDLE_MS && isQuiet(partition)) {
+            close(HostedShares.NOT_LEADER, 0);
+        }
+    }
+
+    private boolean isQuiet(@Nullable SharePartition partition) {
+        return partition == null
+                || (keeper.isCommitted(keeper.version())
+                        && partition.acquiredCount() == 0
+                        && partition.deadLetterCount() == 0);
+    }
+
+    /** Drops the locks and what is not stored. The acknowledgements that wait get the reason as their error. */
+    void close(Refusal reason, long lingerMs) {
+        if (closed == null) {
+            closed = reason;
+            forgetMs = parts.nowMs() + lingerMs;
+            keeper.stop();
+            deadLetters.stop();
+            log.clear();
+            charge(0);
+            // Later, because the caller may be walking the table that a waiting fetch adds to.
+            parts.thread().execute(() -> Stream.concat(
+                            List.copyOf(awaitingCommit).stream(), List.copyOf(awaitingRecords).stream())
+                    .forEach(ShareFetchCall::proceed));
+        }
+    }
+
+    /** Null unless it is loaded. */
+    @Nullable
+    ShareSample sample() {
+        SharePartition partition = partition();
+        return partition == null
+                ? null
+                : new ShareSample(
+                        id.groupId(),
+                        id.key(),
+                        partition.startOffset(),
+                        partition.acquiredCount(),
+                        partition.deadLetterCount(),
+                        partition.totals().copy(),
+                        deadLetters.problem());
+    }
+}

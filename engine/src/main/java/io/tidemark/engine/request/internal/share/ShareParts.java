@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.request.internal.share;
+
+import io.tidemark.engine.group.internal.share.ShareSettings;
+import io.tidemark.engine.memory.internal.Account;
+import io.tidemark.engine.request.ClientQuotas;
+import io.tidemark.engine.request.DataPath;
+import io.tidemark.engine.request.FetchRequests;
+import io.tidemark.engine.request.ProduceRequests;
+import io.tidemark.engine.request.Refusal;
+import io.tidemark.engine.request.Responder;
+import io.tidemark.engine.request.ShareRefusals;
+import io.tidemark.engine.runtime.GroupHost;
+import io.tidemark.engine.runtime.TopicSettings;
+import io.tidemark.engine.runtime.TransactionPeers;
+import io.tidemark.engine.runtime.internal.coordinator.CoordinatorThread;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.security.FairShare;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a broker's share groups work with.
+ *
+ * @param peers carries calls to the {@link ShareRequests#serve} of other brokers
+ * @param memory the account of {@code Budget.SHARE}
+ */
+public record ShareParts(
+        ShareNodeSettings settings,
+        CoordinatorThread thread,
+        DataPath path,
+        GroupHost groups,
+        ProduceRequests produce,
+        TopicSettings topics,
+        TransactionPeers peers,
+        Account memory) {
+
+    private static final String LIMIT = "memory for share groups";
+
+    ClusterImage image() {
+        return path.image().get();
+    }
+
+    long nowMs() {
+        return thread.clock().monotonicMs();
+    }
+
+    ShareSettings settingsOf(String groupId) {
+        return settings.groups().apply(image(), groupId);
+    }
+
+    /** Reads that no quota counts. A share fetch may read more than it acquires, and is charged for what it delivers. */
+    FetchRequests unmeteredReads() {
+        return new FetchRequests(new DataPath(
+                path.directory(),
+                path.image(),
+                path.authorizer(),
+                path.memory(),
+                path.metrics(),
+                path.decoding(),
+                ClientQuotas.none()));
+    }
+
+    /** Counts memory for a user, or returns why there is none. */
+    @Nullable
+    String charge(String user, long bytes) {
+        if (bytes <= 0 || memory.admits(user, bytes)) {
+            memory.add(user, bytes);
+            return null;
+        } else if (memory.admits(FairShare.EXEMPT, bytes)) {
+            path.authorizer().refusals().add(LIMIT, user);
+            return ShareRefusals.message(user, LIMIT) + "; stop some of its share consumers or raise the broker's heap";
+        }
+        return "the broker's " + LIMIT + " is full; stop some share consumers or raise its heap";
+    }
+
+    /** A responder that passes a response or a refusal on. */
+    static <T> Responder<T> responder(Consumer<T> respond, Consumer<Refusal> fail) {
+        return new Responder<>() {
+            @Override
+            public void respond(T response) {
+                respond.accept(response);
+            }
+
+            @Override
+            public void fail(String reason, Refusal refusal) {
+                fail.accept(refusal);
+            }
+        };
+    }
+}

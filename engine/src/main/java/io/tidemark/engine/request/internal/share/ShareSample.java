@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.request.internal.share;
+
+import io.tidemark.engine.group.internal.share.ShareTotals;
+import io.tidemark.metadata.image.PartitionKey;
+
+/**
+ * One share group in one partition that this broker leads. A leader forgets a group that has not fetched for a minute.
+ *
+ * @param acquired the records that members hold
+ * @param deadLetterProblem why the last dead letters were dropped or could not be written; empty if they were written
+ */
+public record ShareSample(
+        String groupId,
+        PartitionKey key,
+        long startOffset,
+        int acquired,
+        int awaitingDeadLetters,
+        ShareTotals totals,
+        String deadLetterProblem) {}

@@ -1,0 +1,287 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.request.internal.share;
+
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_GROUP_MAX_SIZE_REACHED;
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_GROUP_NOT_FOUND;
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSPECIFIED;
+
+import io.tidemark.engine.group.internal.share.LogHistory;
+import io.tidemark.engine.group.internal.share.SharePartition;
+import io.tidemark.engine.group.internal.share.ShareSettings;
+import io.tidemark.engine.replication.ReplicaState;
+import io.tidemark.engine.request.OffsetRequests;
+import io.tidemark.engine.request.Refusal;
+import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.request.WireIds;
+import io.tidemark.engine.runtime.PartitionHost;
+import io.tidemark.engine.transaction.Results;
+import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.v1.Isolation;
+import io.tidemark.v1.ListOffsetsPartition;
+import io.tidemark.v1.ListOffsetsRequest;
+import io.tidemark.v1.ListedOffset;
+import io.tidemark.v1.OffsetSpec;
+import io.tidemark.v1.OpenedShareState;
+import io.tidemark.v1.ShareEpochStart;
+import io.tidemark.v1.ShareRange;
+import io.tidemark.v1.ShareState;
+import io.tidemark.v1.ShareStateCall;
+import io.tidemark.v1.TransactionCall;
+import io.tidemark.v1.TransactionResult;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Loads one share-partition from its coordinator, and keeps the stored state up to date. One call is in flight at a time, and later
+ * changes merge into the next. A failed write is repeated with the newest state.
+ */
+final class StateKeeper {
+    /** No new records are delivered while the state has not been stored for so long. */
+    private static final long STALL_MS = 5_000;
+
+    private static final long CALL_MS = 5_000;
+    private static final long PAUSE_MAX_MS = 200;
+
+    private final ShareParts parts;
+    private final PeerCalls peers;
+    private final ShareId id;
+    private final String user;
+    private final Attempts attempts;
+    private int leaderEpoch;
+    private int coordinator = PartitionImage.NO_LEADER;
+
+    private boolean needsStart;
+    private OptionalLong firstStart = OptionalLong.empty();
+    private @Nullable OpenedShareState committed;
+    private @Nullable SharePartition partition;
+    private boolean needsLog = true;
+    private @Nullable Refusal failure;
+
+    private long checks;
+    private long committedVersion = -1;
+    private long unstoredSinceMs = Long.MAX_VALUE;
+
+    /** {@code onProgress} runs after each step. */
+    StateKeeper(ShareParts parts, PeerCalls peers, ShareId id, String user, int leaderEpoch, Runnable onProgress) {
+        this.parts = parts;
+        this.peers = peers;
+        this.id = id;
+        this.user = user;
+        this.leaderEpoch = leaderEpoch;
+        this.attempts = new Attempts(parts, CALL_MS, PAUSE_MAX_MS, onProgress);
+    }
+
+    int leaderEpoch() {
+        return leaderEpoch;
+    }
+
+    /** Null until it is loaded. */
+    @Nullable
+    SharePartition partition() {
+        return partition;
+    }
+
+    /** Whether the partition is loaded, and knows the log's current epochs. */
+    boolean isReady() {
+        return !needsLog;
+    }
+
+    /** Why this leader must give up the state; null while it may continue. */
+    @Nullable
+    Refusal failure() {
+        return failure;
+    }
+
+    /** The ranges that were committed last. */
+    List<ShareRange> committedRanges() {
+        return committed == null || committedVersion < 0
+                ? List.of()
+                : committed.getState().getRangesList();
+    }
+
+    /** Covers every change and check so far. */
+    long version() {
+        return checks + (partition == null ? 0 : partition.version());
+    }
+
+    boolean isCommitted(long version) {
+        return committedVersion >= version;
+    }
+
+    /** Returns a version that is committed only by a call which starts after this one. */
+    long requestCheck() {
+        checks++;
+        return version();
+    }
+
+    boolean isStalled() {
+        return unstoredSinceMs <= parts.nowMs() - STALL_MS;
+    }
+
+    /** The leader epoch rose by one on this broker, so nobody else has had the state. */
+    void onNextEpoch() {
+        leaderEpoch++;
+        needsLog = true;
+    }
+
+    /** Does not wait for a coordinator that has been replaced. */
+    void followCoordinator() {
+        if (peers.coordinatorOf(id.groupId()) != coordinator) {
+            coordinator = peers.coordinatorOf(id.groupId());
+            attempts.abandon();
+        }
+    }
+
+    void stop() {
+        attempts.abandon();
+    }
+
+    /** Starts the next step, if one is due. */
+    void proceed(ShareSettings settings) {
+        if (failure != null || !attempts.mayStart()) {
+            return;
+        }
+        if (needsStart) {
+            findStart(settings.start());
+        } else if (committed == null) {
+            open();
+        } else if (needsLog) {
+            readLog(committed);
+        } else if (partition != null && !isCommitted(version())) {
+            write(partition, committed.getState().getStateId());
+        }
+    }
+
+    private void open() {
+        ShareStateCall.Builder call = ShareStateCall.newBuilder();
+        firstStart.ifPresent(call::setStartOffset);
+        long version = version();
+        send(call, ShareState.newBuilder(), result -> {
+            if (result.hasShareState()) {
+                committed = result.getShareState();
+                committedVersion = version;
+            } else if (result.getError() == ERROR_CODE_GROUP_MAX_SIZE_REACHED) {
+                failure = new Refusal(result.getError(), result.getErrorMessage());
+            } else {
+                needsStart = Results.isOk(result);
+            }
+        });
+    }
+
+    private void write(SharePartition source, long stateId) {
+        long version = version();
+        long startOffset = source.startOffset();
+        ShareState.Builder state = source.state().toBuilder().setStateId(stateId);
+        OpenedShareState written = OpenedShareState.newBuilder()
+                .setStartOffset(startOffset)
+                .setState(state)
+                .build();
+        unstoredSinceMs = Math.min(unstoredSinceMs, parts.nowMs());
+        send(ShareStateCall.newBuilder().setStartOffset(startOffset), state, result -> {
+            if (Results.isOk(result)) {
+                committed = written;
+                committedVersion = version;
+                unstoredSinceMs = Long.MAX_VALUE;
+            }
+        });
+    }
+
+    private void send(ShareStateCall.Builder call, ShareState.Builder state, Consumer<TransactionResult> next) {
+        call.setGroupId(id.groupId())
+                .setTopicId(WireIds.toWire(id.key().topicId()))
+                .setPartition(id.key().partition())
+                .setUser(user)
+                .setState(state.setLeaderEpoch(leaderEpoch).setSequence(peers.nextSequence()));
+        coordinator = peers.coordinatorOf(id.groupId());
+        if (parts.groups().partitionOf(id.groupId()) == null) {
+            failure = new Refusal(ERROR_CODE_GROUP_NOT_FOUND, "the cluster has no groups; join the group first");
+        }
+        peers.send(coordinator, TransactionCall.newBuilder().setShareState(call).build(), attempts.start(result -> {
+            switch (result.getError()) {
+                case ERROR_CODE_NOT_LEADER_OR_FOLLOWER, ERROR_CODE_INVALID_RECORD_STATE, ERROR_CODE_GROUP_NOT_FOUND ->
+                    failure = new Refusal(result.getError(), result.getErrorMessage());
+                default -> next.accept(result);
+            }
+            return Results.isOk(result);
+        }));
+    }
+
+    private void findStart(ShareSettings.Start start) {
+        ListOffsetsPartition.Builder wanted = ListOffsetsPartition.newBuilder()
+                .setTopicId(WireIds.toWire(id.key().topicId()))
+                .setPartition(id.key().partition())
+                .setCurrentLeaderEpoch(leaderEpoch)
+                .setIsolation(Isolation.ISOLATION_READ_UNCOMMITTED);
+        ListOffsetsRequest.Builder request = ListOffsetsRequest.newBuilder();
+        if (start.equals(ShareSettings.Start.EARLIEST)) {
+            request.addPartitions(wanted.setSpec(OffsetSpec.OFFSET_SPEC_EARLIEST));
+        } else {
+            // The end comes first, so that it does not skip a record which arrives during the search by time.
+            request.addPartitions(wanted.setSpec(OffsetSpec.OFFSET_SPEC_LATEST).build());
+            if (!start.equals(ShareSettings.Start.LATEST)) {
+                long timeMs = Math.max(0, parts.thread().clock().wallMs() - start.ageMs());
+                request.addPartitions(
+                        wanted.setSpec(OffsetSpec.OFFSET_SPEC_TIMESTAMP).setTimestampMs(timeMs));
+            }
+        }
+        Consumer<List<ListedOffset>> done = attempts.start(found -> {
+            if (found.stream().allMatch(each -> each.getError() == ERROR_CODE_UNSPECIFIED)) {
+                firstStart = found.stream()
+                        .mapToLong(ListedOffset::getOffset)
+                        .filter(offset -> offset >= 0)
+                        .min();
+                needsStart = firstStart.isEmpty();
+            }
+            return !needsStart;
+        });
+        new OffsetRequests(parts.path())
+                .list(
+                        RequestContext.LOCAL,
+                        request.build(),
+                        ShareParts.responder(
+                                response -> done.accept(response.getPartitionsList()),
+                                refusal -> done.accept(List.of())));
+    }
+
+    /** After the state, so that the log has every record that the state can refer to. */
+    private void readLog(OpenedShareState opened) {
+        int epoch = leaderEpoch;
+        Consumer<Optional<LogHistory>> done = attempts.start(log -> {
+            if (log.isPresent() && epoch == leaderEpoch) {
+                needsLog = false;
+                if (partition == null) {
+                    partition = new SharePartition(opened.getStartOffset(), opened.getState(), log.get());
+                } else {
+                    partition.onNextEpoch(log.get());
+                }
+            }
+            return !needsLog;
+        });
+        parts.path()
+                .directory()
+                .shardFor(id.key())
+                .deliver(
+                        id.key(),
+                        rejection -> done.accept(Optional.empty()),
+                        (host, nowMs) -> done.accept(historyOf(host, epoch)));
+    }
+
+    private static Optional<LogHistory> historyOf(PartitionHost host, int leaderEpoch) {
+        ReplicaState state = host.state();
+        if (state.role() != ReplicaState.Role.LEADER || state.leaderEpoch() != leaderEpoch) {
+            return Optional.empty();
+        }
+        return Optional.of(new LogHistory(
+                state.logStartOffset(),
+                state.logEndOffset(),
+                host.replica().epochs().starts().stream()
+                        .map(start -> ShareEpochStart.newBuilder()
+                                .setLeaderEpoch(start.leaderEpoch())
+                                .setStartOffset(start.startOffset())
+                                .build())
+                        .toList()));
+    }
+}
