@@ -41,8 +41,7 @@ final class ShareOffsets {
         ShareState state = stored == null ? null : stored.share();
         if (stored == null || state == null) {
             return opens ? create(draft, key, call, topics, wallMs) : Membership.failed(GroupError.PARTITION_NOT_OWNED);
-        } else if (sent.getLeaderEpoch() < state.getLeaderEpoch()
-                || (sent.getLeaderEpoch() == state.getLeaderEpoch() && sent.getSequence() < state.getSequence())) {
+        } else if (isOlder(sent, state)) {
             return Membership.failed(GroupError.FENCED_MEMBER_EPOCH);
         } else if (opens) {
             return open(draft, key, stored, sent);
@@ -55,6 +54,11 @@ final class ShareOffsets {
         CommittedOffset next = hasMoved ? new CommittedOffset(call.getStartOffset(), -1, "", wallMs) : stored;
         draft.emit(new GroupRecord.Offset(call.getGroupId(), key, next.withShare(sent)));
         return new GroupReply.Done();
+    }
+
+    private static boolean isOlder(ShareState sent, ShareState stored) {
+        return sent.getLeaderEpoch() < stored.getLeaderEpoch()
+                || (sent.getLeaderEpoch() == stored.getLeaderEpoch() && sent.getSequence() < stored.getSequence());
     }
 
     /** Only for a subscribed topic, so that a session which has outlived its member cannot undo a deletion. */

@@ -225,7 +225,7 @@ final class HostedShare {
         }
         log.tick();
         onChanged();
-        if (closed == null && nowMs - usedMs >= IDLE_MS && isQuiet(partition)) {
+        if (closed == null && nowMs - usedMs >= IDLE_MS && awaitingRecords.isEmpty() && isQuiet(partition)) {
             close(HostedShares.NOT_LEADER, 0);
         }
     }

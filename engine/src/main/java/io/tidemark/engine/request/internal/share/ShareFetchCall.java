@@ -69,6 +69,10 @@ final class ShareFetchCall {
     private @Nullable Refusal refusal;
     private @Nullable ShareRead read;
     private long readUntilMs;
+
+    /** No read starts after this, however many offsets without records are left to cross. */
+    private long lastReadMs = Long.MAX_VALUE;
+
     private long deadlineMs;
     private int records;
     private int bytes;
@@ -232,7 +236,10 @@ final class ShareFetchCall {
         if (isThrottled) {
             deadlineMs =
                     Math.max(deadlineMs, Math.min(parts.nowMs() + throttleMs, arrivalMs + ByteRateQuota.DELAY_MAX_MS));
-        } else if (records < request.getMaxRecords() && bytes < maxBytes() && startRead()) {
+        } else if (records < request.getMaxRecords()
+                && bytes < maxBytes()
+                && parts.nowMs() <= lastReadMs
+                && startRead()) {
             return;
         }
         if (records > 0 || hasNewError || parts.nowMs() >= deadlineMs) {
@@ -282,6 +289,9 @@ final class ShareFetchCall {
                 ShareRead started = new ShareRead(parts, share, request, offset);
                 read = started;
                 readUntilMs = parts.nowMs() + (records == 0 ? READ_WAIT_MS : FURTHER_READ_WAIT_MS);
+                lastReadMs = Math.min(
+                        lastReadMs,
+                        records == 0 ? Math.max(deadlineMs, parts.nowMs()) + FURTHER_READ_WAIT_MS : readUntilMs);
                 share.beginRead();
                 started.start(
                         shares.reads(),

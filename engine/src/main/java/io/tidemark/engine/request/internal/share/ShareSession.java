@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
 /** The partitions that one member fetches from this broker. */
 final class ShareSession {
     private static final int SESSION_BYTES = 1_024;
-    private static final int PARTITION_BYTES = 160;
+
+    /** With its part of the request that the session has in flight. */
+    private static final int PARTITION_BYTES = 512;
 
     final Key key;
     final String user;
