@@ -3,6 +3,7 @@ package io.tidemark.backup.restore;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.backup.catalog.TopicSettings;
+import io.tidemark.backup.restore.internal.GroupTarget;
 import io.tidemark.backup.restore.plan.TargetState;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
@@ -49,7 +50,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /** {@link RestoreTarget} on the client API. */
-final class ClusterTarget implements RestoreTarget {
+final class ClusterTarget implements RestoreTarget, GroupTarget {
     private static final int MIN_RACKS_FEATURE_LEVEL = 11;
     private static final Duration POLL = Duration.ofSeconds(1);
     /** Bounds the responses in flight, whatever the number of brokers. */
@@ -88,10 +89,8 @@ final class ClusterTarget implements RestoreTarget {
                 defaults,
                 admin.describeTopics(List.of()),
                 active,
-                rackCount(brokers));
-    }
-
-    private int rackCount(List<BrokerDescription> brokers, hasTier());
+                rackCount(brokers),
+                hasTier());
     }
 
     /** If the caller may not ask, the creation of a tiered topic gives the answer. */
@@ -109,7 +108,10 @@ final class ClusterTarget implements RestoreTarget {
 
     @Override
     public List<TierOffer> takeOverTier(TakeOverTierRequest request) {
-        return tier.takeOver(request) {
+        return tier.takeOver(request);
+    }
+
+    private int rackCount(List<BrokerDescription> brokers) {
         long racks = brokers.stream()
                 .filter(broker -> !broker.getDecommissioned())
                 .map(BrokerDescription::getRack)
@@ -202,6 +204,11 @@ final class ClusterTarget implements RestoreTarget {
             }
         }
         return found;
+    }
+
+    @Override
+    public GroupAdmin groupAdmin() {
+        return groups;
     }
 
     @Override

@@ -122,7 +122,6 @@ final class MirrorCreate extends LinkCommand {
         }
         MirrorSpec.Builder spec = MirrorSpec.newBuilder();
         access.toAccess().ifPresent(spec::setAccess);
-        MirrorSpec.Builder spec = MirrorSpec.newBuilder();
         if (redirectClients) {
             spec.setRedirectClients(true);
         }

@@ -110,6 +110,7 @@ final class BrokerRole {
     private final Map<String, Endpoint> named = new HashMap<>();
     private volatile @Nullable LifecycleThread life;
     private volatile @Nullable BrokerSamples samples;
+    private volatile @Nullable BrokerShares shares;
 
     /** Parts of the node that the broker works with. */
     record Parts(
@@ -191,6 +192,7 @@ final class BrokerRole {
         parts.metrics().watch(parts.loops().memory(), groups.budget());
         BrokerContext context = context(authorizer);
         DataPath shared = context.dataPath();
+        shares = new BrokerShares(context, groups);
         samples = new BrokerSamples(context, groups);
         GrpcServer.Services services = new GrpcServer.Services(
                         List.of(
@@ -198,12 +200,12 @@ final class BrokerRole {
                                 new FetchService(shared),
                                 new TransferService(shared, config.maxMessageBytes()),
                                 samples().service(),
-                                transactions.service(),
+                                transactions.service(shares.requests()),
                                 new GroupService(context.groups()),
                                 new TransactionService(context.transactions(), context.groups()),
                                 new ReplicaFetchService(shared)),
                         List.of(
-                                new AdminService(new AdminRequests(context.admin()), engine.directory()),
+                                new AdminService(context.admin(), engine.directory()),
                                 new SecurityService(new AdminRequests(context.admin()).security()),
                                 new DrillService(new DrillRequests(context.admin())),
                                 new TopicStateService(new TopicStateRequests(context.admin()))))
@@ -233,7 +235,7 @@ final class BrokerRole {
                 directory.clusterId(),
                 (int) config.number(ConfigKey.NUM_PARTITIONS),
                 (int) config.number(ConfigKey.DEFAULT_REPLICATION_FACTOR),
-                config.explicitTopicDefaults(),
+                ConfigKey.GROUP_CONFIGS.withTopicDefaults(config.values(), config.explicitTopicDefaults()),
                 this::snapshot,
                 shared.authorizer(),
                 directory.path().toFile()::getTotalSpace,
@@ -465,6 +467,7 @@ final class BrokerRole {
         diskReporter.close();
         health.stop();
         samples().close();
+        Objects.requireNonNull(shares).stop();
         transactions.stop();
         groups.stop();
         fetchClient.close();

@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,7 @@ public final class GroupCoordinator {
     private final ClassicGroups classic;
     private final KafkaConsumers kafkaConsumers;
     private final MixedGroups mixed;
+    private final ShareGroups shares;
     /** KIP-848 members whose regex has been matched against the current topics. */
     private final Set<Sessions.MemberKey> matched = new TreeSet<>();
 
@@ -79,6 +81,7 @@ public final class GroupCoordinator {
         this.kafkaConsumers = new KafkaConsumers(membership);
         this.mixed = new MixedGroups(settings, membership);
         this.sessions = new Sessions(settings.sessionTimeoutMs());
+        this.shares = new ShareGroups(writes, sessions, leaderEpoch);
     }
 
     /** The state was read: all of it committed, and nothing else. */
@@ -102,6 +105,12 @@ public final class GroupCoordinator {
     /** The leader epoch rose, and no other broker led in between. */
     public void onLeaderEpoch(int next) {
         leaderEpoch = next;
+    }
+
+    /** Takes the session timeout of each consumer group from a function of its id. A change applies from the next heartbeat. */
+    public GroupCoordinator withSessionTimeouts(ToIntFunction<String> timeoutMs) {
+        sessions.useTimeouts(timeoutMs);
+        return this;
     }
 
     /** Every broker can coordinate a group that has both classic and KIP-848 members. */
@@ -153,6 +162,8 @@ public final class GroupCoordinator {
             fail(token, GroupError.COORDINATOR_NOT_AVAILABLE, out);
         } else if (moved.refuses(request, writes.decided().group(request.groupId()), topics, time.nowMs())) {
             fail(token, GroupError.NOT_COORDINATOR, out);
+        } else if (shares.handles(request)) {
+            shares.onRequest(token, request, topics, time, draft -> carryOut(draft, time, out), out);
         } else if (request instanceof Heartbeat heartbeat) {
             onHeartbeat(token, heartbeat, time, out);
         } else if (request instanceof KafkaGroupRequest.ConsumerHeartbeat heartbeat) {
@@ -170,6 +181,7 @@ public final class GroupCoordinator {
     private static boolean isHeartbeat(GroupRequest request) {
         return request instanceof Heartbeat
                 || request instanceof KafkaGroupRequest.ConsumerHeartbeat
+                || request instanceof KafkaGroupRequest.ShareHeartbeat
                 || request instanceof KafkaGroupRequest.ClassicHeartbeat;
     }
 
@@ -292,7 +304,7 @@ public final class GroupCoordinator {
         writes.decide(draft);
         for (Waiting each : told) {
             waiting.remove(each.request().groupId(), each.request().memberId());
-            writes.answer(new Answer(each.token(), answerTo(each, draft.group())), out);
+            writes.answer(new Answer(each.token(), each.replyIn(draft.group())), out);
         }
         Group group = draft.group();
         draft.records().forEach(record -> {
@@ -320,16 +332,6 @@ public final class GroupCoordinator {
         return GroupError.NONE;
     }
 
-    private static GroupReply answerTo(Waiting waiting, Group group) {
-        String memberId = waiting.request().memberId();
-        if (!group.members().containsKey(memberId)) {
-            return Membership.failed(GroupError.UNKNOWN_MEMBER);
-        }
-        return group.current(memberId).isAway()
-                ? Membership.failed(GroupError.FENCED_MEMBER_EPOCH)
-                : Membership.assigned(group, memberId);
-    }
-
     /** Reconciles waiting members until none makes progress, since a partition that one revokes may go to another. */
     private List<Waiting> reconcileWaiting(GroupDraft draft) {
         List<Waiting> members = waiting.of(draft.group().groupId());
@@ -344,7 +346,7 @@ public final class GroupCoordinator {
             }
         }
         return members.stream()
-                .filter(each -> !(answerTo(each, draft.group()) instanceof GroupReply.Assigned assigned)
+                .filter(each -> !(each.replyIn(draft.group()) instanceof GroupReply.Assigned assigned)
                         || isNews(each.request(), assigned))
                 .toList();
     }
@@ -420,7 +422,7 @@ public final class GroupCoordinator {
                     waiting.remove(due.request().groupId(), due.request().memberId());
             if (removed != null) {
                 Group group = writes.decided().group(due.request().groupId());
-                writes.answerHeartbeat(group.groupId(), new Answer(due.token(), answerTo(due, group)), out);
+                writes.answerHeartbeat(group.groupId(), new Answer(due.token(), due.replyIn(group)), out);
             }
         }
         if (!isWritable) {

@@ -16,10 +16,8 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.GroupListing;
-import org.apache.kafka.clients.admin.ListConfigResourcesOptions;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -82,12 +80,7 @@ final class KafkaInventory {
     }
 
     private List<String> configuredGroups() {
-        return source
-                .get(admin.listConfigResources(Set.of(ConfigResource.Type.GROUP), new ListConfigResourcesOptions())
-                        .all())
-                .stream()
-                .map(ConfigResource::name)
-                .toList();
+        return source.groupConfigs().getHiddenGroupIdsList();
     }
 
     private List<String> quotas() {

@@ -23,25 +23,15 @@ public record TargetState(
         Map<String, String> defaults,
         List<TopicDescription> topics,
         Set<String> activeGroups,
-        int rackCount) {
-    /** A cluster without racks. */
-    public TargetState(
-            int brokerCount,
-            OptionalLong usableBytes,
-            Map<String, String> defaults,
-            List<TopicDescription> topics,
-            Set<String> activeGroups,
+        int rackCount,
         boolean hasTier) {
-        this(brokerCount, usableBytes, defaults, topics, activeGroups, 1);
-    }
-
-    /** A cluster without tiered storage. */
+    /** A cluster without racks and without tiered storage. */
     public TargetState(
             int brokerCount,
             OptionalLong usableBytes,
             Map<String, String> defaults,
             List<TopicDescription> topics,
             Set<String> activeGroups) {
-        this(brokerCount, usableBytes, defaults, topics, activeGroups, false);
+        this(brokerCount, usableBytes, defaults, topics, activeGroups, 1, false);
     }
 }

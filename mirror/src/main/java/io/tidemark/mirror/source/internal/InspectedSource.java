@@ -2,6 +2,7 @@
 package io.tidemark.mirror.source.internal;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.v1.ListGroupConfigsResponse;
 import io.tidemark.v1.LogFork;
 import io.tidemark.v1.Quota;
 import io.tidemark.v1.TopicLifetimes;
@@ -18,6 +19,11 @@ public interface InspectedSource {
 
     /** Returns once the node that lists the topics has every change that the source has acknowledged, as far as it can be asked to. */
     default void catchUp() {}
+
+    /** The configs that are set on groups, and the groups whose configs the link's user may not read. */
+    default ListGroupConfigsResponse groupConfigs() {
+        return ListGroupConfigsResponse.getDefaultInstance();
+    }
 
     /** The topics that were created or deleted at or after a time. Kafka keeps no such record. */
     default TopicLifetimes lifetimes(long sinceMs) {

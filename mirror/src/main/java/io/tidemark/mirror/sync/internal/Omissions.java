@@ -69,8 +69,8 @@ public final class Omissions {
     /** The names of a source topic's effective configs that its copy does not get, although they make a difference. */
     public static List<String> configs(Map<String, String> effective, ClusterImage image, UUID copyId) {
         TopicConfigs copy = TopicConfigs.of(image, copyId);
-        TopicImage copy = image.topics().get(copyId);
-        boolean isTiered = copy != null && Tiers.isEnabled(copy);
+        TopicImage topic = image.topics().get(copyId);
+        boolean isTiered = topic != null && Tiers.isEnabled(topic);
         return effective.entrySet().stream()
                 .filter(config -> switch (config.getKey()) {
                     case "min.insync.replicas" -> exceeds(config.getValue(), copy.minInSyncReplicas());

@@ -36,7 +36,6 @@ public final class PartitionDraft {
     private boolean bumpLeaderEpoch;
     private boolean bumpPartitionEpoch;
     private int lowestLeaderEpoch;
-    private int leaderEpochFloor;
 
     public PartitionDraft(PartitionImage before) {
         this.before = before;
@@ -76,13 +75,13 @@ public final class PartitionDraft {
 
     /** Skips leader epochs, if that is needed to reach this one. */
     public void raiseLeaderEpochTo(int leaderEpoch) {
-        lowestLeaderEpoch = leaderEpoch;
+        lowestLeaderEpoch = Math.max(lowestLeaderEpoch, leaderEpoch);
     }
 
     /** As {@link #bumpLeaderEpoch}, to an epoch that is also above one of another cluster. */
     public void bumpLeaderEpochAbove(int leaderEpoch) {
         bumpLeaderEpoch = true;
-        leaderEpochFloor = leaderEpoch + 1;
+        raiseLeaderEpochTo(leaderEpoch + 1);
     }
 
     /** Makes an eligible leader replica the leader and the only member of the ISR. */
@@ -106,7 +105,7 @@ public final class PartitionDraft {
 
     public PartitionImage result() {
         boolean newLeadership = leader != before.leader() || bumpLeaderEpoch || uncleanElection;
-        int leaderEpoch = Math.max(Math.max(leaderEpochFloor, before.leaderEpoch() + (newLeadership ? 1 : 0), lowestLeaderEpoch));
+        int leaderEpoch = Math.max(before.leaderEpoch() + (newLeadership ? 1 : 0), lowestLeaderEpoch);
         PartitionImage unnumbered = image(leaderEpoch, before.partitionEpoch());
         return bumpPartitionEpoch || !unnumbered.equals(before)
                 ? image(leaderEpoch, before.partitionEpoch() + 1)
