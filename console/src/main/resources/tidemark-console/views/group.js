@@ -14,7 +14,8 @@ import { groupBadge, lagBar } from "./groups.js";
 
 /**
  * @typedef {{id: string, clientId: string, instanceId: string, partitions: number}} Member
- * @typedef {{topic: string, partition: number, committed: Long, range?: OffsetRange, lag?: Long, lagMs?: Long}} Offset
+ * @typedef {{topic: string, partition: number, committed: Long, range?: OffsetRange, lag?: Long, lagMs?: Long,
+ *   inFlight?: number}} Offset
  */
 
 /** @type {View} */
@@ -25,8 +26,9 @@ function render({ group: summary, members, offsets }) {
   const offsetRows = table(offsets, "The group has committed no offsets.", [
     ["Topic", ({ topic }) => topicLink(topic)],
     ["Partition", ({ partition }) => partition, "number"],
-    ["Committed offset", unreadLink, "number"],
+    [summary.type === "share" ? "Start offset" : "Committed offset", unreadLink, "number"],
     ["High watermark", ({ range }) => count(range?.end), "number"],
+    ["In flight", ({ inFlight }) => count(inFlight), "number"],
     ["Lag in time", ({ lagMs }) => duration(lagMs), "number"],
     ["Lag in records", lagBar(offsets.items), "number"],
   ]);
@@ -38,6 +40,7 @@ function render({ group: summary, members, offsets }) {
   ]);
   return [
     stats([
+      ["Type", summary.type ?? UNKNOWN],
       ["State", groupBadge(summary)],
       ["Members", count(summary.members)],
       ["Coordinator", `Broker ${summary.coordinator}`],

@@ -8,7 +8,10 @@ import { panel } from "../lib/panel.js";
 /** @import { Long } from "../lib/format.js" */
 /** @import { View } from "../lib/panel.js" */
 
-/** @typedef {{id: string, state: string, coordinator?: number, members?: number, partitions?: number, lag?: Long}} Group */
+/**
+ * @typedef {{id: string, state: string, coordinator?: number, members?: number, partitions?: number, lag?: Long,
+ *   type?: string, inFlight?: number}} Group
+ */
 
 /** @type {View} */
 export const groups = (params) => [
@@ -31,10 +34,12 @@ export function lagBar(rows) {
 function render(page) {
   const rows = table(page, "There are no consumer groups that you may see.", [
     ["Group", ({ id }) => h("a", { class: "name", href: href("group", { name: id }) }, id)],
+    ["Type", ({ type }) => type ?? UNKNOWN],
     ["State", groupBadge],
     ["Coordinator", ({ coordinator }) => (coordinator === undefined ? UNKNOWN : `Broker ${coordinator}`)],
     ["Members", ({ members }) => count(members), "number"],
     ["Partitions", ({ partitions }) => count(partitions), "number"],
+    ["In flight", ({ inFlight }) => count(inFlight), "number"],
     ["Lag in records", lagBar(page.items), "number"],
   ]);
   return card("", rows);

@@ -28,6 +28,7 @@ import io.tidemark.v1.MirrorRecord;
 import io.tidemark.v1.Produce;
 import io.tidemark.v1.Replica;
 import io.tidemark.v1.Security;
+import io.tidemark.v1.ShareServiceProto;
 import io.tidemark.v1.TopicAdmin;
 import io.tidemark.v1.TopicStateOuterClass;
 import io.tidemark.v1.Transfer;
@@ -59,6 +60,7 @@ class WireContractTest {
             TopicStateOuterClass.getDescriptor(),
             Drill.getDescriptor(),
             GroupConfig.getDescriptor(),
+            ShareServiceProto.getDescriptor(),
             Produce.getDescriptor(),
             io.tidemark.v1.Node.getDescriptor(),
             Transfer.getDescriptor(),

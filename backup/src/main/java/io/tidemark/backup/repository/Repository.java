@@ -15,6 +15,7 @@ import io.tidemark.backup.format.Layout;
 import io.tidemark.backup.format.RepositoryState;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.backup.store.StoreException;
+import io.tidemark.v1.ListGroupConfigsResponse;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -158,6 +159,11 @@ public final class Repository {
     /** Has the last restorable point of the repository and of each topic, but not all earlier ones. */
     Catalog storedCatalog() {
         return catalog;
+    }
+
+    /** The configs of groups at a time. {@code may_hide_groups} is set if ACLs or corruption have left some out. */
+    public ListGroupConfigsResponse groupConfigsAt(long timeMs) {
+        return new GroupConfigHistory(storage).at(timeMs).toListing();
     }
 
     /** The ACL snapshots that the store holds now. */

@@ -12,6 +12,7 @@ import io.tidemark.backup.format.Index;
 import io.tidemark.backup.format.Layout;
 import io.tidemark.backup.format.PackBuilder;
 import io.tidemark.backup.format.RepositoryState;
+import io.tidemark.v1.ListGroupConfigsResponse;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -284,5 +285,10 @@ public final class RepositoryWriter {
                 return key;
             }
         }
+    }
+
+    /** Records the configs of groups if they have changed. Returns false if another writer came first. */
+    public boolean saveGroupConfigs(long nowMs, ListGroupConfigsResponse listing) {
+        return new GroupConfigHistory(storage).save(nowMs, GroupConfigHistory.Snapshot.of(listing));
     }
 }

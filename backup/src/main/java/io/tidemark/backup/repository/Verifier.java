@@ -80,6 +80,7 @@ final class Verifier {
             checkDocuments(Layout.ACL_COPIES, AclSnapshot.class, documents);
             checkDocuments(Layout.GROUPS, GroupSnapshot.class, documents);
             checkDocuments(Layout.SUMMARIES, IndexSummary.Batch.class, documents);
+            checkDocuments(GroupConfigHistory.PREFIX, GroupConfigHistory.Snapshot.class, documents);
             Summaries summaries = new Summaries(storage);
             summaries.forEach(
                     replay.state().indexes(),

@@ -45,9 +45,11 @@ final class GroupRestore {
      * @param saved the configs of all groups at the plan's time
      * @param wholeCluster whether groups without restored offsets get their configs too
      */
-    RestorePlan complete(RestorePlan plan, Map<String, Map<String, String>> saved, boolean wholeCluster) {
-        SortedMap<String, Map<String, String>> configs = new TreeMap<>(saved);
-        configs.keySet().removeIf(group -> !wholeCluster && !plan.groups().containsKey(group));
+    RestorePlan complete(RestorePlan plan, ListGroupConfigsResponse saved, boolean wholeCluster) {
+        SortedMap<String, Map<String, String>> configs = new TreeMap<>();
+        saved.getGroupsList().stream()
+                .filter(row -> wholeCluster || plan.groups().containsKey(row.getGroupId()))
+                .forEach(row -> configs.put(row.getGroupId(), row.getConfigsMap()));
         SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups = new TreeMap<>(plan.groups());
         SortedMap<String, SortedMap<TopicPartition, ShareState>> states = new TreeMap<>(plan.shareStates());
         List<String> problems = new ArrayList<>(plan.problems());
@@ -72,11 +74,15 @@ final class GroupRestore {
                     omissions,
                     Stream.concat(states.keySet().stream(), configs.keySet().stream()),
                     "lose their share state and configs, which need feature level 11. Upgrade this cluster first.");
-            warnings.addAll(omissions.subList(plan.omissions().size(), omissions.size()));
             groups.keySet().removeAll(states.keySet());
             states.clear();
             configs.clear();
         }
+        if (saved.getMayHideGroups() && !groups.isEmpty()) {
+            omissions.add("The backup lacks the configs of some groups, because its user had no DescribeConfigs on them or"
+                    + " their snapshot is corrupt. Check 'tidemark group configs' before the groups start.");
+        }
+        warnings.addAll(omissions.subList(plan.omissions().size(), omissions.size()));
         return new RestorePlan(
                 plan.timeMs(),
                 plan.topics(),

@@ -4,6 +4,8 @@ package io.tidemark.backup.restore;
 import com.google.protobuf.ByteString;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.catalog.Timeline;
+import io.tidemark.backup.catalog.TopicHistory;
+import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.restore.plan.BackupContents;
 import io.tidemark.backup.restore.plan.Destination;
@@ -18,6 +20,7 @@ import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.v1.CreateTopicRequest;
+import io.tidemark.v1.ListGroupConfigsResponse;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicState;
@@ -86,7 +89,17 @@ public final class Restore {
     }
 
     private RestorePlan withGroupConfigs(Repository repository, RestorePlan planned) {
-        return groups.complete(planned, Map.of(), false);
+        // A drill deletes its groups, and their configs would outlive them.
+        boolean skipsConfigs = options.has(Flag.SKIP_GROUPS) || !options.scratchPrefix().isEmpty();
+        boolean takesAllTopics = repository.catalog().topics().stream()
+                .map(TopicHistory::name)
+                .allMatch(name -> name.equals(TopicSettings.GROUP_OFFSETS) || options.selects(name));
+        return groups.complete(
+                planned,
+                skipsConfigs || planned.pending().isEmpty()
+                        ? ListGroupConfigsResponse.getDefaultInstance()
+                        : repository.groupConfigsAt(options.timeMs().orElse(Long.MAX_VALUE)),
+                takesAllTopics);
     }
 
     /** Plans a restore without changing anything. */

@@ -51,6 +51,7 @@ final class BackupLoop implements AutoCloseable {
     private final AclHistory acls;
     private final HiddenTopics hidden;
     private final ClusterReport report;
+    private final GroupConfigCapture groupConfigs;
     private long progressedMs = MonotonicClock.nowMs();
     private @Nullable String listingProblem;
     private boolean isListingDenied;
@@ -71,6 +72,7 @@ final class BackupLoop implements AutoCloseable {
         this.capture = new Capture(recorder.writer().state(), options::selects, recorder);
         this.acls = recorder.writer().acls();
         this.hidden = new HiddenTopics(source, options);
+        this.groupConfigs = new GroupConfigCapture(source, options, recorder.writer());
         this.queue = new ReadQueue(source, new ReadThrottle(options.bytesPerSecond, progressedMs));
     }
 
@@ -216,6 +218,7 @@ final class BackupLoop implements AutoCloseable {
             requireVisible(topics.keySet());
             requireSameHistory(topics.keySet());
             List<MissedTopic> found = findMissed(topics, afterMs);
+            groupConfigs.save(beforeMs);
             topics = hidden.onListing(capture.catalog(), topics);
             source.acls().ifPresent(current -> acls.save(beforeMs, current));
             capture.setMergesGaps(source.allowsMergedGaps());

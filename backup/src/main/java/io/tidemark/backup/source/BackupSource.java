@@ -5,6 +5,7 @@ import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.client.transfer.ReadSession;
 import io.tidemark.v1.Acl;
+import io.tidemark.v1.ListGroupConfigsResponse;
 import io.tidemark.v1.TopicLifetimes;
 import java.util.HashMap;
 import java.util.List;
@@ -117,6 +118,11 @@ public interface BackupSource extends AutoCloseable {
      */
     default boolean setReadAhead(int renewalMs) {
         return false;
+    }
+
+    /** The configs that are set on groups; not {@code supported} if the source has no such thing. */
+    default ListGroupConfigsResponse groupConfigs() {
+        return ListGroupConfigsResponse.getDefaultInstance();
     }
 
     /** Whether ACLs keep a name out of {@link #topics}, so that the topic may exist although it is not listed. */

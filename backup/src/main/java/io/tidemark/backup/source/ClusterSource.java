@@ -9,6 +9,7 @@ import io.tidemark.backup.source.BackupSource.Read;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.client.transfer.TransferClient;
@@ -19,6 +20,7 @@ import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.ConfigSource;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.ListGroupConfigsResponse;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.PartitionTruncation;
 import io.tidemark.v1.TopicDescription;
@@ -47,6 +49,7 @@ public final class ClusterSource implements BackupSource {
     private static final long CLOCK_CHECK_MS = 60_000;
 
     private final Admin admin;
+    private final GroupAdmin groups;
     private final LeaderReads reads;
     private @Nullable String clusterId;
     private int brokerCount = 1;
@@ -66,6 +69,7 @@ public final class ClusterSource implements BackupSource {
     /** Connects on first use. */
     public ClusterSource(ClientConfig config) {
         this.admin = Admin.create(config);
+        this.groups = GroupAdmin.create(config);
         this.reads = new LeaderReads(TransferClient.create(config));
     }
 
@@ -87,6 +91,11 @@ public final class ClusterSource implements BackupSource {
             featureLevel = level;
         }
         return clusterId;
+    }
+
+    @Override
+    public ListGroupConfigsResponse groupConfigs() {
+        return groups.listGroupConfigs();
     }
 
     @Override
@@ -281,6 +290,7 @@ public final class ClusterSource implements BackupSource {
     @Override
     public void close() {
         reads.close();
+        groups.close();
         admin.close();
     }
 

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "describe",
         description = "Show a group's members, committed offsets and lag. The lag in seconds is the age of the oldest"
-                + " unread record.")
+                + " unread record. For a share group, it also shows the records in flight.")
 final class GroupDescribe implements Callable<Integer> {
     private final Session session;
 
@@ -46,22 +46,27 @@ final class GroupDescribe implements Callable<Integer> {
         try (GroupAdmin admin = session.clients().groups(cluster.clientConfig(Map.of()))) {
             DescribeGroupResponse group = admin.describeGroup(groupId);
             Map<TopicPartition, GroupLag> lags = admin.lag(group);
+            ShareActivity shares = GroupText.isShare(group.getProtocol()) ? ShareActivity.read(admin, groupId, session.terminal()) : null;
             if (output.isJson()) {
-                session.terminal().json(json(group, lags));
+                session.terminal().json(json(group, lags, shares));
             } else {
-                print(group, lags);
+                printSummary(group);
+                (shares == null ? table(group, lags) : shares.table(group, lags)).print(session.terminal());
             }
         }
         return ExitCode.OK;
     }
 
-    private void print(DescribeGroupResponse group, Map<TopicPartition, GroupLag> lags) {
+    private void printSummary(DescribeGroupResponse group) {
         session.terminal()
-                .line("Group " + Printable.inline(groupId) + ": " + GroupText.state(group.getState()) + ", epoch "
+                .line((GroupText.isShare(group.getProtocol()) ? "Share group " : "Group ") + Printable.inline(groupId) + ": " + GroupText.state(group.getState()) + ", epoch "
                         + group.getGroupEpoch()
                         + ", " + group.getMembersCount() + " members, coordinator broker "
                         + group.getCoordinator().getLeaderId()
                         + (group.getProtocol().equals("classic") ? ", classic Kafka protocol" : ""));
+    }
+
+    private static Table table(DescribeGroupResponse group, Map<TopicPartition, GroupLag> lags) {
         Map<String, GroupMember> readers = GroupText.readers(group);
         Table table = new Table("PARTITION", "COMMITTED", "END", "LAG", "LAG-SECONDS", "READER");
         lags.forEach((partition, lag) -> {
@@ -75,10 +80,10 @@ final class GroupDescribe implements Callable<Integer> {
                     reader == null ? "-" : GroupText.name(reader));
         });
         readers.forEach((partition, reader) -> table.row(partition, "-", "-", "-", "-", GroupText.name(reader)));
-        table.print(session.terminal());
+        return table;
     }
 
-    private GroupJson json(DescribeGroupResponse group, Map<TopicPartition, GroupLag> lags) {
+    private GroupJson json(DescribeGroupResponse group, Map<TopicPartition, GroupLag> lags, @Nullable ShareActivity shares) {
         List<MemberJson> members = group.getMembersList().stream()
                 .map(member -> new MemberJson(
                         member.getMemberId(), member.getInstanceId(), member.getClientId(), member.getMemberEpoch()))
@@ -94,7 +99,8 @@ final class GroupDescribe implements Callable<Integer> {
                     lag.endOffset(),
                     lag.records(),
                     lag.lagMs().isEmpty() ? null : lag.lagMs().getAsLong(),
-                    reader == null ? null : reader.getMemberId()));
+                    reader == null || shares != null ? null : reader.getMemberId(),
+ shares == null ? null : shares.inFlight(partition)));
         });
         return new GroupJson(
                 groupId,
@@ -103,7 +109,8 @@ final class GroupDescribe implements Callable<Integer> {
                 group.getCoordinator().getLeaderId(),
                 members,
                 partitions,
-                group.getProtocol());
+                group.getProtocol(),
+ GroupText.type(group.getProtocol()));
     }
 
     private record GroupJson(
@@ -113,7 +120,7 @@ final class GroupDescribe implements Callable<Integer> {
             int coordinator,
             List<MemberJson> members,
             List<LagJson> partitions,
-            String protocol) {}
+            String protocol, String type) {}
 
     private record MemberJson(String id, String instance, String client, int epoch) {}
 
@@ -124,5 +131,5 @@ final class GroupDescribe implements Callable<Integer> {
             long end,
             long lag,
             @Nullable Long lagMs,
-            @Nullable String reader) {}
+            @Nullable String reader, @Nullable Integer inFlight) {}
 }

@@ -19,8 +19,10 @@ import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.v1.CommittedOffset;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.OffsetToCommit;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +37,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "reset",
-        description = "Set the committed offsets of an empty group. Prints a preview; pass --yes to apply it.",
+        description = "Set the committed offsets of an empty group. A share group delivers all records from there again, even finished ones." + " Prints a preview; pass --yes to apply it.",
         footer = {
             "",
             "Examples:",
@@ -70,6 +72,9 @@ final class GroupReset implements Callable<Integer> {
             description = "Read the offsets from a CSV file. --topic and --partition filter its rows.")
     private @Nullable Path file;
 
+    @Option(names = "--share", description = "If the group does not exist, create it as a share group.")
+    private boolean share;
+
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
@@ -91,13 +96,28 @@ final class GroupReset implements Callable<Integer> {
             table.print(session.terminal());
             if (consent.isGiven(
                     session.terminal(), "set " + after.size() + " offsets of group " + Printable.inline(groupId))) {
-                Map<TopicPartition, OffsetAndMetadata> offsets = new LinkedHashMap<>();
-                after.forEach((each, offset) -> offsets.put(each, new OffsetAndMetadata(offset)));
-                admin.alterGroupOffsets(groupId, offsets);
+                apply(admin, after);
                 session.terminal().line("Set " + after.size() + " offsets of group " + Printable.inline(groupId) + ".");
             }
         }
         return ExitCode.OK;
+    }
+
+    /** A plain commit resets an existing group of either type. */
+    private void apply(GroupAdmin admin, Map<TopicPartition, Long> after) {
+        if (share) {
+            List<OffsetToCommit> starts = new ArrayList<>();
+            after.forEach((each, offset) -> starts.add(OffsetToCommit.newBuilder()
+                    .setTopic(each.topic())
+                    .setPartition(each.partition())
+                    .setOffset(offset)
+                    .build()));
+            admin.alterShareGroupOffsets(groupId, starts);
+        } else {
+            Map<TopicPartition, OffsetAndMetadata> offsets = new LinkedHashMap<>();
+            after.forEach((each, offset) -> offsets.put(each, new OffsetAndMetadata(offset)));
+            admin.alterGroupOffsets(groupId, offsets);
+        }
     }
 
     private Map<TopicPartition, Long> committed(GroupAdmin admin) {

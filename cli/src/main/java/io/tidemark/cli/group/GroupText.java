@@ -21,6 +21,14 @@ final class GroupText {
         return state.name().substring(PREFIX.length()).toLowerCase(Locale.ROOT);
     }
 
+    static String type(String protocol) {
+        return isShare(protocol) ? "share" : "consumer";
+    }
+
+    static boolean isShare(String protocol) {
+        return protocol.equals("share");
+    }
+
     static String seconds(OptionalLong ms) {
         return ms.isEmpty() ? "?" : String.format(Locale.ROOT, "%.1f", ms.getAsLong() / 1000.0);
     }

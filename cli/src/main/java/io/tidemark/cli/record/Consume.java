@@ -12,9 +12,11 @@ import io.tidemark.cli.terminal.Session;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.client.consumer.GroupConsumer;
+import io.tidemark.client.consumer.ShareConsumer;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.IsolationLevel;
 import io.tidemark.v1.ErrorCode;
@@ -43,6 +45,7 @@ import picocli.CommandLine.Parameters;
             "  tidemark consume orders > orders.csv",
             "  tidemark consume orders --partition 2 --from 1000 --max 10 -o json",
             "  tidemark consume orders --last 10 --follow",
+            "  tidemark consume jobs --share workers --max 100",
             "  tidemark consume orders --from 2026-01-31T12:00:00Z -o json"
         })
 public final class Consume implements Callable<Integer> {
@@ -89,6 +92,14 @@ public final class Consume implements Callable<Integer> {
     private @Nullable String group;
 
     @Option(
+            names = "--share",
+            paramLabel = "GROUP",
+            arity = "0..1",
+            description = "Read as a member of this share group, or of the one in --group, and accept what was printed. The"
+                    + " group's configs set its start and isolation level. Runs until interrupted or until --max is reached.")
+    private @Nullable String share;
+
+    @Option(
             names = "--isolation-level",
             paramLabel = "LEVEL",
             description =
@@ -114,7 +125,9 @@ public final class Consume implements Callable<Integer> {
         if (maxRecords < 0) {
             throw CommandException.usage("--max must not be negative");
         }
-        if (group != null) {
+        if (share != null) {
+            return readShared(share);
+        } else if (group != null) {
             return readInGroup(group, start);
         }
         // Not closed: standard output belongs to the process.
@@ -187,6 +200,27 @@ public final class Consume implements Callable<Integer> {
             out.flush();
         }
         return ExitCode.OK;
+    }
+
+    private int readShared(String named) throws IOException {
+        String groupId = group == null ? named : group;
+        if (named.isEmpty() == (group == null) || groupId.isEmpty()) {
+            throw CommandException.usage("name the share group once, as in --share workers");
+        } else if (from != null || last != null || partition != null || isolation != null) {
+            throw CommandException.usage("--share cannot be combined with --from, --last, --partition or --isolation-level; set"
+                    + " share.auto.offset.reset or share.isolation.level with 'tidemark group alter'");
+        }
+        warnIfTopicIsMissing();
+        ClientConfig config = config(Map.of(
+                "group.id", groupId, "max.poll.records", String.valueOf(Math.max(1, Math.min(maxRecords, GROUP_POLL_RECORDS)))));
+        OutputStream out = new BufferedOutputStream(session.terminal().rawOut(), OUT_BUFFER_SIZE);
+        ShareReader reader = new ShareReader(session.terminal(), writer(out), out);
+        try (GroupAdmin admin = session.clients().groups(config)) {
+            reader.explainStart(admin, groupId);
+        }
+        try (ShareConsumer consumer = session.clients().shareConsumer(config)) {
+            return reader.copy(consumer, topic, maxRecords);
+        }
     }
 
     private RecordWriter writer(OutputStream out) {

@@ -5,6 +5,7 @@ import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.GroupConsumer;
+import io.tidemark.client.consumer.ShareConsumer;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.producer.Producer;
 
@@ -27,5 +28,10 @@ public interface Clients {
     /** A new consumer in a group; the caller closes it. */
     default GroupConsumer groupConsumer(ClientConfig config) {
         return GroupConsumer.create(config);
+    }
+
+    /** A new member of a share group; the caller closes it. */
+    default ShareConsumer shareConsumer(ClientConfig config) {
+        return ShareConsumer.create(config);
     }
 }

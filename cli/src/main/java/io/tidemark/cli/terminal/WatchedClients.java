@@ -5,6 +5,7 @@ import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.GroupConsumer;
+import io.tidemark.client.consumer.ShareConsumer;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.diagnostics.SilentNodes;
@@ -55,6 +56,11 @@ public final class WatchedClients implements Clients {
     @Override
     public GroupConsumer groupConsumer(ClientConfig config) {
         return watch(GroupConsumer.class, session.clients().groupConsumer(config), config);
+    }
+
+    @Override
+    public ShareConsumer shareConsumer(ClientConfig config) {
+        return watch(ShareConsumer.class, session.clients().shareConsumer(config), config);
     }
 
     private <C> C watch(Class<C> type, C client, ClientConfig config) {

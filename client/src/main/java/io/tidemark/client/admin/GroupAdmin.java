@@ -9,6 +9,7 @@ import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.GroupListing;
 import io.tidemark.v1.ListGroupConfigsResponse;
 import io.tidemark.v1.OffsetToCommit;
+import io.tidemark.v1.SharePartitionActivity;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,16 @@ public interface GroupAdmin extends AutoCloseable {
      * @param group the result of {@link #describeGroup}
      */
     Map<TopicPartition, GroupLag> lag(DescribeGroupResponse group);
+
+    /**
+     * The records in flight of a share group, in the partitions that its members have recently fetched. Fails if a broker does not
+     * respond.
+     *
+     * @param groupId empty for all share groups
+     */
+    default List<SharePartitionActivity> describeSharePartitions(String groupId) {
+        throw new UnsupportedOperationException("this implementation has no share groups");
+    }
 
     /** Deletes a group without members, and its offsets. */
     void deleteGroup(String groupId);

@@ -11,10 +11,16 @@ import java.util.OptionalLong;
  * @param endOffset the end of the partition at the client's isolation level; lower if no readable record is left before it
  * @param lagMs age of the oldest unread record by the local clock; 0 if there is none; empty if it cannot be fetched or has
  *     no timestamp or a negative one
+ * @param finished for a share group, the number of offsets between the committed offset and the end that are finished
  */
-public record GroupLag(long committedOffset, long logStartOffset, long endOffset, OptionalLong lagMs) {
-    /** The number of unread records, excluding deleted ones. */
+public record GroupLag(long committedOffset, long logStartOffset, long endOffset, OptionalLong lagMs, long finished) {
+    /** The lag of a consumer group. */
+    public GroupLag(long committedOffset, long logStartOffset, long endOffset, OptionalLong lagMs) {
+        this(committedOffset, logStartOffset, endOffset, lagMs, 0);
+    }
+
+    /** The number of unread records, excluding deleted ones. A share group's records in flight count as unread. */
     public long records() {
-        return Math.max(0, endOffset - Math.max(committedOffset, logStartOffset));
+        return Math.max(0, endOffset - Math.max(committedOffset, logStartOffset) - finished);
     }
 }

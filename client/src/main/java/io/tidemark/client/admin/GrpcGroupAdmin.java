@@ -17,12 +17,15 @@ import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.client.metadata.ClusterMetadata;
 import io.tidemark.client.metadata.Connections;
 import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.CommittedOffset;
 import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.DeleteGroupRequest;
 import io.tidemark.v1.DeleteGroupResponse;
 import io.tidemark.v1.DescribeGroupRequest;
 import io.tidemark.v1.DescribeGroupResponse;
+import io.tidemark.v1.DescribeSharePartitionsRequest;
+import io.tidemark.v1.DescribeSharePartitionsResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.GroupListing;
 import io.tidemark.v1.GroupServiceGrpc;
@@ -31,6 +34,9 @@ import io.tidemark.v1.ListGroupConfigsResponse;
 import io.tidemark.v1.ListGroupsRequest;
 import io.tidemark.v1.ListGroupsResponse;
 import io.tidemark.v1.OffsetToCommit;
+import io.tidemark.v1.SharePartitionActivity;
+import io.tidemark.v1.ShareServiceGrpc;
+import io.tidemark.v1.ShareState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -122,6 +128,21 @@ final class GrpcGroupAdmin implements GroupAdmin {
     }
 
     @Override
+    public List<SharePartitionActivity> describeSharePartitions(String groupId) {
+        return new EveryBroker(anyNode, connections, timeoutMs)
+                .ask(
+                        new AnyNodeCalls.Question<>(
+                                "share partitions",
+                                ShareServiceGrpc.getDescribeSharePartitionsMethod(),
+                                DescribeSharePartitionsRequest.newBuilder().setGroupId(groupId).build(),
+                                DescribeSharePartitionsResponse::getError),
+                        DescribeSharePartitionsResponse::getErrorMessage)
+                .stream()
+                .flatMap(response -> response.getPartitionsList().stream())
+                .toList();
+    }
+
+    @Override
     public void deleteGroup(String groupId) {
         String what = "delete group " + groupId;
         Answer<DeleteGroupResponse> reply = ask(
@@ -170,9 +191,11 @@ final class GrpcGroupAdmin implements GroupAdmin {
     @Override
     public Map<TopicPartition, GroupLag> lag(DescribeGroupResponse group) {
         Map<TopicPartition, Long> committed = new LinkedHashMap<>();
+        Map<TopicPartition, ShareState> states = new LinkedHashMap<>();
         for (CommittedOffset offset : group.getOffsetsList()) {
             if (!offset.getTopic().isEmpty()) {
                 committed.put(new TopicPartition(offset.getTopic(), offset.getPartition()), offset.getOffset());
+                states.put(new TopicPartition(offset.getTopic(), offset.getPartition()), offset.getShare());
             }
         }
         Map<TopicPartition, GroupLag> lags = new LinkedHashMap<>();
@@ -203,10 +226,11 @@ final class GrpcGroupAdmin implements GroupAdmin {
                         : timestampMs == null || timestampMs < 0
                                 ? OptionalLong.empty()
                                 : OptionalLong.of(Math.max(0, nowMs - timestampMs));
-                lags.put(
-                        partition,
-                        new GroupLag(
-                                offset, starts.getOrDefault(partition, 0L), ends.getOrDefault(partition, 0L), lagMs));
+                long start = starts.getOrDefault(partition, 0L);
+                long end = ends.getOrDefault(partition, 0L);
+                long first = Math.max(offset, start);
+                long unfinished = ShareStates.lag(first, states.getOrDefault(partition, ShareStates.EMPTY), end);
+                lags.put(partition, new GroupLag(offset, start, end, lagMs, Math.max(0, end - first) - unfinished));
             });
         }
         return lags;

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends one fetch at a time on a connection: on a stream, or as unary calls to a broker older than 0.3.0. Consumer thread only. */
 final class FetchLink {
+    private static final MethodDescriptor<FetchRequest, FetchResponse> STREAM =
+ FetchResponseParser.parsing(FetchServiceGrpc.getFetchStreamMethod());
     private static final MethodDescriptor<FetchRequest, FetchResponse> UNARY =
             FetchResponseParser.parsing(FetchServiceGrpc.getFetchMethod());
 
@@ -20,7 +22,7 @@ final class FetchLink {
     static final int STREAM_AGE_MAX_MS = 10_000;
 
     private final ManagedChannel channel;
-    private @Nullable FetchStream stream;
+    private @Nullable FetchStream<FetchRequest, FetchResponse> stream;
     private long openedMs;
     private boolean isUnary;
 
@@ -40,7 +42,7 @@ final class FetchLink {
         CompletableFuture<FetchResponse> answer = new CompletableFuture<>();
         if (stream == null || nowMs - openedMs >= STREAM_AGE_MAX_MS || !stream.send(request, answer)) {
             closeStream();
-            stream = FetchStream.open(channel, request, answer);
+            stream = FetchStream.open(channel, STREAM, request, answer);
             openedMs = nowMs;
         }
         return answer;

@@ -14,21 +14,18 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A stream of fetches to one broker, one at a time. The consumer thread sends, and responses arrive on a transport thread. */
-final class FetchStream extends ClientCall.Listener<FetchResponse> {
-    private static final MethodDescriptor<FetchRequest, FetchResponse> METHOD =
-            FetchResponseParser.parsing(FetchServiceGrpc.getFetchStreamMethod());
-
-    private final ClientCall<FetchRequest, FetchResponse> call;
-    private @Nullable CompletableFuture<FetchResponse> waiting;
+final class FetchStream<Q, R> extends ClientCall.Listener<R> {
+    private final ClientCall<Q, R> call;
+    private @Nullable CompletableFuture<R> waiting;
     private boolean isClosed;
 
-    private FetchStream(ManagedChannel channel) {
-        this.call = channel.newCall(METHOD, CallOptions.DEFAULT);
+    private FetchStream(ManagedChannel channel, MethodDescriptor<Q, R> method) {
+        this.call = channel.newCall(method, CallOptions.DEFAULT);
     }
 
     /** Opens a stream with its first fetch, which learns why if the stream cannot be opened. */
-    static FetchStream open(ManagedChannel channel, FetchRequest first, CompletableFuture<FetchResponse> answer) {
-        FetchStream stream = new FetchStream(channel);
+    static <Q, R> FetchStream<Q, R> open(ManagedChannel channel, MethodDescriptor<Q, R> method, Q first, CompletableFuture<R> answer) {
+        FetchStream<Q, R> stream = new FetchStream<>(channel, method);
         stream.expect(answer);
         stream.call.start(stream, new Metadata());
         stream.call.request(Integer.MAX_VALUE);
@@ -37,7 +34,7 @@ final class FetchStream extends ClientCall.Listener<FetchResponse> {
     }
 
     /** Returns false, and sends nothing, if the stream has ended or is still busy with an abandoned fetch. */
-    boolean send(FetchRequest request, CompletableFuture<FetchResponse> answer) {
+    boolean send(Q request, CompletableFuture<R> answer) {
         if (!expect(answer)) {
             return false;
         }
@@ -45,7 +42,7 @@ final class FetchStream extends ClientCall.Listener<FetchResponse> {
         return true;
     }
 
-    private synchronized boolean expect(CompletableFuture<FetchResponse> answer) {
+    private synchronized boolean expect(CompletableFuture<R> answer) {
         if (isClosed || waiting != null) {
             return false;
         }
@@ -53,11 +50,16 @@ final class FetchStream extends ClientCall.Listener<FetchResponse> {
         return true;
     }
 
-    private synchronized @Nullable CompletableFuture<FetchResponse> takeWaiting(boolean closes) {
-        CompletableFuture<FetchResponse> answer = waiting;
+    private synchronized @Nullable CompletableFuture<R> takeWaiting(boolean closes) {
+        CompletableFuture<R> answer = waiting;
         waiting = null;
         isClosed |= closes;
         return answer;
+    }
+
+    /** Whether the stream has ended. */
+    synchronized boolean isClosed() {
+        return isClosed;
     }
 
     /** A fetch in flight gets no outcome. */
@@ -70,8 +72,8 @@ final class FetchStream extends ClientCall.Listener<FetchResponse> {
     }
 
     @Override
-    public void onMessage(FetchResponse response) {
-        CompletableFuture<FetchResponse> answer = takeWaiting(false);
+    public void onMessage(R response) {
+        CompletableFuture<R> answer = takeWaiting(false);
         if (answer != null) {
             answer.complete(response);
         }
@@ -79,7 +81,7 @@ final class FetchStream extends ClientCall.Listener<FetchResponse> {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-        CompletableFuture<FetchResponse> answer = takeWaiting(true);
+        CompletableFuture<R> answer = takeWaiting(true);
         if (answer != null) {
             Status failure = status.isOk() ? Status.UNAVAILABLE.withDescription("the broker ended the stream") : status;
             answer.completeExceptionally(failure.asRuntimeException(trailers));

@@ -8,6 +8,7 @@ import io.tidemark.client.admin.GroupLag;
 import io.tidemark.console.http.Query;
 import io.tidemark.console.source.ClusterSource;
 import io.tidemark.console.source.OffsetRange;
+import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.CommittedOffset;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.ErrorCode;
@@ -24,7 +25,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The list of consumer groups, and one group's members and lag. */
+/** The list of groups, and one group's members and lag. */
 final class GroupViews {
     /** Each row costs a request to the group's coordinator. */
     private static final int GROUPS_PER_PAGE = 20;
@@ -40,7 +41,9 @@ final class GroupViews {
             @Nullable Integer coordinator,
             @Nullable Integer members,
             @Nullable Integer partitions,
-            @Nullable Long lag) {}
+            @Nullable Long lag,
+            @Nullable String type,
+            @Nullable Integer inFlight) {}
 
     record Member(String id, String clientId, String instanceId, int partitions) {}
 
@@ -50,7 +53,7 @@ final class GroupViews {
             long committed,
             @Nullable OffsetRange range,
             @Nullable Long lag,
-            @Nullable Long lagMs) {}
+            @Nullable Long lagMs, @Nullable Integer inFlight) {}
 
     record Detail(Group group, List<Member> members, Page<Offset> offsets) {}
 
@@ -78,7 +81,8 @@ final class GroupViews {
                 .toList();
         var ranges = source.offsets(offsets.stream().map(GroupViews::partitionOf));
         Map<TopicPartition, Long> recordEnds = recordEnds(groups, offsets, ranges);
-        return page.map(group -> row(group.getKey(), group.getValue(), ranges, recordEnds));
+        InFlight inFlight = InFlight.read(groups, "", page.items().stream().map(Map.Entry::getValue).toList());
+        return page.map(group -> row(group.getKey(), group.getValue(), ranges, recordEnds, inFlight));
     }
 
     Detail detail(Query query) {
@@ -110,8 +114,9 @@ final class GroupViews {
         List<CommittedOffset> others = committed(group)
                 .filter(offset -> !lags.containsKey(partitionOf(offset)))
                 .toList();
+        InFlight inFlight = InFlight.read(groups, id, List.of(group));
         return new Detail(
-                row(id, group, ranges, recordEnds(groups, others, ranges)),
+                row(id, group, ranges, recordEnds(groups, others, ranges), inFlight),
                 group.getMembersList().stream()
                         .limit(MEMBERS_MAX)
                         .map(GroupViews::member)
@@ -122,7 +127,8 @@ final class GroupViews {
                         offset.getOffset(),
                         ranges.get(partitionOf(offset)),
                         lag(offset, ranges),
-                        ages.get(partitionOf(offset)))));
+                        ages.get(partitionOf(offset)),
+ inFlight.of(id, group, partitionOf(offset)::equals))));
     }
 
     /** A listed group may have been deleted since, or the caller may not be allowed to describe it. */
@@ -180,9 +186,9 @@ final class GroupViews {
             String id,
             DescribeGroupResponse group,
             Map<TopicPartition, OffsetRange> ranges,
-            Map<TopicPartition, Long> recordEnds) {
+            Map<TopicPartition, Long> recordEnds, InFlight inFlight) {
         if (group.getError() != ErrorCode.ERROR_CODE_UNSPECIFIED) {
-            return new Group(id, Values.label(group.getError(), "ERROR_CODE_", ""), null, null, null, null);
+            return new Group(id, Values.label(group.getError(), "ERROR_CODE_", ""), null, null, null, null, null, null);
         }
         long[] lags = committed(group)
                 .map(offset -> offset.getOffset() >= recordEnds.getOrDefault(partitionOf(offset), Long.MAX_VALUE)
@@ -200,7 +206,9 @@ final class GroupViews {
                 partitions,
                 partitions > 0 && lags.length == partitions
                         ? Arrays.stream(lags).sum()
-                        : null);
+                        : null,
+                InFlight.isShare(group) ? "share" : "consumer",
+                inFlight.of(id, group, any -> true));
     }
 
     private static Member member(GroupMember member) {
@@ -215,7 +223,7 @@ final class GroupViews {
 
     private static @Nullable Long lag(CommittedOffset offset, Map<TopicPartition, OffsetRange> ranges) {
         OffsetRange range = ranges.get(partitionOf(offset));
-        return range == null ? null : range.end() - range.clamp(offset.getOffset());
+        return range == null ? null : ShareStates.lag(range.clamp(offset.getOffset()), offset.getShare(), range.end());
     }
 
     private static Stream<CommittedOffset> committed(DescribeGroupResponse group) {

@@ -27,11 +27,12 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the share groups and group configs of a Kafka cluster. Thread-safe; calls block. */
 final class KafkaGroups {
     /** Kafka audits each denial, so what it has denied is asked for again only after this long. */
-    private static final long DENIAL_MS = 600_000;
+    private static final long DENIAL_MS = 60_000;
 
     private final KafkaSource source;
     private volatile Set<String> shareGroups = Set.of();
@@ -78,7 +79,7 @@ final class KafkaGroups {
 
     /** Without DescribeConfigs on the cluster, the groups with configs are unknown, and the share groups count as hidden. */
     synchronized ListGroupConfigsResponse configs() {
-        if (MonotonicClock.nowMs() >= forgetDenialsMs || !mayList) {
+        if (MonotonicClock.nowMs() >= forgetDenialsMs) {
             Set<AclOperation> allowed = source.get(source.admin()
                     .describeCluster(new DescribeClusterOptions().includeAuthorizedOperations(true))
                     .authorizedOperations());
@@ -87,10 +88,11 @@ final class KafkaGroups {
             forgetDenialsMs = MonotonicClock.nowMs() + DENIAL_MS;
         }
         ListGroupConfigsResponse.Builder response = ListGroupConfigsResponse.newBuilder();
-        if (!mayList) {
+        List<ConfigResource> groups = mayList ? configuredGroups() : null;
+        if (groups == null) {
             return response.addAllHiddenGroupIds(new TreeSet<>(shareGroups)).build();
         }
-        List<ConfigResource> groups = configuredGroups();
+        response.setSupported(true);
         denied.retainAll(groups.stream().map(ConfigResource::name).collect(Collectors.toSet()));
         source.admin()
                 .describeConfigs(groups.stream().filter(group -> !denied.contains(group.name())).toList())
@@ -108,8 +110,8 @@ final class KafkaGroups {
         return response.addAllHiddenGroupIds(new TreeSet<>(denied)).build();
     }
 
-    /** A cluster before Kafka 4.1 cannot list them. */
-    private List<ConfigResource> configuredGroups() {
+    /** Null if they cannot be listed, as before Kafka 4.1. */
+    private @Nullable List<ConfigResource> configuredGroups() {
         try {
             return List.copyOf(source.get(source.admin()
                     .listConfigResources(Set.of(ConfigResource.Type.GROUP), new ListConfigResourcesOptions())
@@ -117,8 +119,8 @@ final class KafkaGroups {
         } catch (SourceException failure) {
             if (failure.getCause() instanceof UnsupportedVersionException
                     || failure.getCause() instanceof AuthorizationException) {
-                mayList = failure.getCause() instanceof UnsupportedVersionException;
-                return List.of();
+                mayList = false;
+                return null;
             }
             throw failure;
         }

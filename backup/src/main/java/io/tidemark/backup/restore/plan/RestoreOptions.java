@@ -171,7 +171,8 @@ public final class RestoreOptions {
         return replicationFactor;
     }
 
-    String scratchPrefix() {
+    /** What the names of restored topics and groups begin with; empty unless this is a drill. */
+    public String scratchPrefix() {
         return scratchPrefix;
     }
 

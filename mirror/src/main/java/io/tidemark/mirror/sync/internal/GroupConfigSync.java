@@ -52,9 +52,15 @@ public final class GroupConfigSync {
                 }
             }
         }
-        // A group that is not followed may be missing from the listing because an ACL hides it altogether.
+        // A followed group is never hidden altogether.
         local.forEach((groupId, present) -> {
-            if (present.getMirror().equals(name) && !listed.contains(groupId) && followed.contains(groupId)) {
+            boolean isRemoved = source.getSupported()
+                    && !listed.contains(groupId)
+                    && (followed.contains(groupId) || !source.getMayHideGroups());
+            if (isRemoved
+                    && present.getMirror().equals(name)
+                    && filter.selectsGroup(groupId)
+                    && (followed.contains(groupId) || isUnusedHere.test(groupId))) {
                 replace(GroupConfigRecord.newBuilder().setGroupId(groupId).build());
             }
         });

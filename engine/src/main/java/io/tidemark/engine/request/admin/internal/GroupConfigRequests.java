@@ -98,8 +98,13 @@ public final class GroupConfigRequests {
                 response.addGroups(row.toBuilder().clearUser());
             } else if (authorizer.allows(context, Permission.GROUP_DESCRIBE, groupId)) {
                 response.addHiddenGroupIds(groupId);
+            } else {
+                response.setMayHideGroups(true);
             }
         });
+        if (!authorizer.allows(context, Permission.CLUSTER_DESCRIBE, Authorizer.CLUSTER)) {
+            response.setMayHideGroups(true);
+        }
         return response.build();
     }
 

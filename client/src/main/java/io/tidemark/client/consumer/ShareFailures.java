@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.client.consumer;
+
+import io.tidemark.client.Outcome;
+import io.tidemark.client.TidemarkException;
+import io.tidemark.client.TopicPartition;
+import io.tidemark.client.metadata.Backoff;
+import io.tidemark.v1.ErrorCode;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The failures that a share consumer has yet to report. It keeps the first of each kind. Not thread-safe. */
+final class ShareFailures {
+    private static final Logger LOG = LoggerFactory.getLogger(ShareFailures.class);
+
+    private final String groupId;
+    private @Nullable TidemarkException refusal;
+    private @Nullable TidemarkException firstLoss;
+    private long losses;
+    private boolean mayBeApplied;
+
+    ShareFailures(String groupId) {
+        this.groupId = groupId;
+    }
+
+    /** The verdicts on these records have failed. */
+    void onLost(List<ShareRecord> records, ErrorCode error, String reason, Outcome outcome) {
+        if (records.isEmpty()) {
+            return;
+        }
+        String text = "acknowledge " + records.get(0) + " in share group " + groupId + ": " + (reason.isEmpty() ? error.name() : reason);
+        LOG.warn("Failed to {}; {} records may be delivered again", text, records.size());
+        firstLoss = firstLoss != null ? firstLoss : new TidemarkException(error, text, outcome);
+        losses += records.size();
+        mayBeApplied |= outcome != Outcome.NOT_WRITTEN;
+    }
+
+    /** A fetch has failed, and is retried. The application learns of it only if that cannot help. */
+    void onFetchFailed(ErrorCode error, String reason) {
+        if (ShareSession.isPermanent(error)) {
+            onRefused(error, reason);
+        } else {
+            LOG.debug("A fetch for share group {} failed with {}; retrying: {}", groupId, error, reason);
+        }
+    }
+
+    void onRefused(ErrorCode error, String reason) {
+        if (refusal == null) {
+            refusal = new TidemarkException(error, "fetch for share group " + groupId + ": " + reason, Outcome.NOT_WRITTEN);
+        }
+    }
+
+    void throwRefusal() {
+        TidemarkException thrown = refusal;
+        refusal = null;
+        if (thrown != null) {
+            throw thrown;
+        }
+    }
+
+    /** Throws if any of the {@code total} verdicts since the last call has failed. */
+    void throwLosses(long total) {
+        TidemarkException first = firstLoss;
+        long count = losses;
+        Outcome outcome = mayBeApplied || count < total ? Outcome.UNKNOWN : Outcome.NOT_WRITTEN;
+        firstLoss = null;
+        losses = 0;
+        mayBeApplied = false;
+        if (first != null) {
+            throw new TidemarkException(
+                    first.code(),
+                    first.getMessage() + "; " + count + " of " + total + " acknowledgements failed, and their records may be delivered again",
+                    outcome);
+        }
+    }
+}
