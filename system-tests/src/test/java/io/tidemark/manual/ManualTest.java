@@ -88,6 +88,14 @@ class ManualTest {
     }
 
     @Test
+    void theQueuesGuideRuns() throws Exception {
+        Page page = page("docs/guide/queues.md");
+
+        assertThat(run("PATH=$PWD:$PATH\n" + page.commands())).contains("resize", "upload", "Share group printers");
+        assertThat(runJava(page, "")).contains("resize done in attempt 1", "upload done in attempt 2");
+    }
+
+    @Test
     void theTestkitSnippetRunsQuietlyWithTheDocumentedOptions() throws Exception {
         Page page = page("docs/guide/testkit.md");
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.repository;
 
-import io.tidemark.backup.format.Layout;
 import io.tidemark.v1.ListGroupConfigsResponse;
 import java.util.Locale;
 import java.util.Map;
@@ -20,8 +19,10 @@ record GroupConfigHistory(Storage storage) {
         }
 
         ListGroupConfigsResponse toListing() {
-            ListGroupConfigsResponse.Builder listing = ListGroupConfigsResponse.newBuilder().setMayHideGroups(incomplete);
-            groups.forEach((id, configs) -> listing.addGroupsBuilder().setGroupId(id).putAllConfigs(configs));
+            ListGroupConfigsResponse.Builder listing =
+                    ListGroupConfigsResponse.newBuilder().setMayHideGroups(incomplete);
+            groups.forEach(
+                    (id, configs) -> listing.addGroupsBuilder().setGroupId(id).putAllConfigs(configs));
             return listing.build();
         }
     }

@@ -63,7 +63,8 @@ final class GroupRestore {
             Objects.requireNonNull(admin).listGroups().forEach(group -> existing.put(group.getGroupId(), group));
             mention(
                     problems,
-                    groups.keySet().stream().filter(group -> hasOtherType(existing.get(group), states.containsKey(group))),
+                    groups.keySet().stream()
+                            .filter(group -> hasOtherType(existing.get(group), states.containsKey(group))),
                     "have another type in this cluster than in the backup. Delete them, or pass --skip-groups.");
             mention(
                     warnings,
@@ -79,8 +80,9 @@ final class GroupRestore {
             configs.clear();
         }
         if (saved.getMayHideGroups() && !groups.isEmpty()) {
-            omissions.add("The backup lacks the configs of some groups, because its user had no DescribeConfigs on them or"
-                    + " their snapshot is corrupt. Check 'tidemark group configs' before the groups start.");
+            omissions.add(
+                    "The backup lacks the configs of some groups, because its user had no DescribeConfigs on them or"
+                            + " their snapshot is corrupt. Check 'tidemark group configs' before the groups start.");
         }
         warnings.addAll(omissions.subList(plan.omissions().size(), omissions.size()));
         return new RestorePlan(
@@ -119,7 +121,8 @@ final class GroupRestore {
         List<String> ids = groups.distinct().sorted().toList();
         if (!ids.isEmpty()) {
             String more = ids.size() > NAMES_SHOWN ? " and " + (ids.size() - NAMES_SHOWN) + " more" : "";
-            lines.add("The groups " + String.join(", ", ids.subList(0, Math.min(ids.size(), NAMES_SHOWN))) + more + " " + text);
+            lines.add("The groups " + String.join(", ", ids.subList(0, Math.min(ids.size(), NAMES_SHOWN))) + more + " "
+                    + text);
         }
     }
 
@@ -129,12 +132,14 @@ final class GroupRestore {
             try {
                 Objects.requireNonNull(admin).alterGroupConfigs(group, configs, List.of());
             } catch (TidemarkException e) {
-                if (e.code() != ErrorCode.ERROR_CODE_INVALID_CONFIG && e.code() != ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {
+                if (e.code() != ErrorCode.ERROR_CODE_INVALID_CONFIG
+                        && e.code() != ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {
                     throw e;
                 }
                 throw new BackupException(
                         BackupException.Kind.REFUSED,
-                        "Cannot " + e.getMessage() + ". Correct that, or set the group's configs yourself with 'tidemark group"
+                        "Cannot " + e.getMessage()
+                                + ". Correct that, or set the group's configs yourself with 'tidemark group"
                                 + " alter', then resume the restore. The backup has " + new TreeMap<>(configs) + ".",
                         e);
             }
@@ -143,7 +148,8 @@ final class GroupRestore {
 
     /** Sets a share group's state under the topics' working names. Returns whether reading it back gives the same. */
     boolean commit(RestorePlan plan, String group, Map<String, String> workingNames) {
-        Map<TopicPartition, ShareState> states = Objects.requireNonNull(plan.shareStates().get(group));
+        Map<TopicPartition, ShareState> states =
+                Objects.requireNonNull(plan.shareStates().get(group));
         List<OffsetToCommit> offsets = new ArrayList<>();
         Objects.requireNonNull(plan.groups().get(group))
                 .forEach((partition, offset) -> offsets.add(position(

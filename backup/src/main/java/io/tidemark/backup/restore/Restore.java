@@ -90,7 +90,8 @@ public final class Restore {
 
     private RestorePlan withGroupConfigs(Repository repository, RestorePlan planned) {
         // A drill deletes its groups, and their configs would outlive them.
-        boolean skipsConfigs = options.has(Flag.SKIP_GROUPS) || !options.scratchPrefix().isEmpty();
+        boolean skipsConfigs =
+                options.has(Flag.SKIP_GROUPS) || !options.scratchPrefix().isEmpty();
         boolean takesAllTopics = repository.catalog().topics().stream()
                 .map(TopicHistory::name)
                 .allMatch(name -> name.equals(TopicSettings.GROUP_OFFSETS) || options.selects(name));
@@ -157,7 +158,8 @@ public final class Restore {
                             .map(range -> Objects.requireNonNull(verified.get(range.timelineId())))
                             .toList());
         }
-        for (Map.Entry<String, SortedMap<TopicPartition, OffsetAndMetadata>> group : plan.groups().entrySet()) {
+        for (Map.Entry<String, SortedMap<TopicPartition, OffsetAndMetadata>> group :
+                plan.groups().entrySet()) {
             boolean isRestored = plan.shareStates().containsKey(group.getKey())
                     ? groups.commit(plan, group.getKey(), workingNames)
                     : commit(group.getKey(), group.getValue(), workingNames);

@@ -46,7 +46,9 @@ final class GroupDescribe implements Callable<Integer> {
         try (GroupAdmin admin = session.clients().groups(cluster.clientConfig(Map.of()))) {
             DescribeGroupResponse group = admin.describeGroup(groupId);
             Map<TopicPartition, GroupLag> lags = admin.lag(group);
-            ShareActivity shares = GroupText.isShare(group.getProtocol()) ? ShareActivity.read(admin, groupId, session.terminal()) : null;
+            ShareActivity shares = GroupText.isShare(group.getProtocol())
+                    ? ShareActivity.read(admin, groupId, session.terminal())
+                    : null;
             if (output.isJson()) {
                 session.terminal().json(json(group, lags, shares));
             } else {
@@ -59,7 +61,8 @@ final class GroupDescribe implements Callable<Integer> {
 
     private void printSummary(DescribeGroupResponse group) {
         session.terminal()
-                .line((GroupText.isShare(group.getProtocol()) ? "Share group " : "Group ") + Printable.inline(groupId) + ": " + GroupText.state(group.getState()) + ", epoch "
+                .line((GroupText.isShare(group.getProtocol()) ? "Share group " : "Group ") + Printable.inline(groupId)
+                        + ": " + GroupText.state(group.getState()) + ", epoch "
                         + group.getGroupEpoch()
                         + ", " + group.getMembersCount() + " members, coordinator broker "
                         + group.getCoordinator().getLeaderId()
@@ -83,7 +86,8 @@ final class GroupDescribe implements Callable<Integer> {
         return table;
     }
 
-    private GroupJson json(DescribeGroupResponse group, Map<TopicPartition, GroupLag> lags, @Nullable ShareActivity shares) {
+    private GroupJson json(
+            DescribeGroupResponse group, Map<TopicPartition, GroupLag> lags, @Nullable ShareActivity shares) {
         List<MemberJson> members = group.getMembersList().stream()
                 .map(member -> new MemberJson(
                         member.getMemberId(), member.getInstanceId(), member.getClientId(), member.getMemberEpoch()))
@@ -100,7 +104,7 @@ final class GroupDescribe implements Callable<Integer> {
                     lag.records(),
                     lag.lagMs().isEmpty() ? null : lag.lagMs().getAsLong(),
                     reader == null || shares != null ? null : reader.getMemberId(),
- shares == null ? null : shares.inFlight(partition)));
+                    shares == null ? null : shares.inFlight(partition)));
         });
         return new GroupJson(
                 groupId,
@@ -110,7 +114,7 @@ final class GroupDescribe implements Callable<Integer> {
                 members,
                 partitions,
                 group.getProtocol(),
- GroupText.type(group.getProtocol()));
+                GroupText.type(group.getProtocol()));
     }
 
     private record GroupJson(
@@ -120,7 +124,8 @@ final class GroupDescribe implements Callable<Integer> {
             int coordinator,
             List<MemberJson> members,
             List<LagJson> partitions,
-            String protocol, String type) {}
+            String protocol,
+            String type) {}
 
     private record MemberJson(String id, String instance, String client, int epoch) {}
 
@@ -131,5 +136,6 @@ final class GroupDescribe implements Callable<Integer> {
             long end,
             long lag,
             @Nullable Long lagMs,
-            @Nullable String reader, @Nullable Integer inFlight) {}
+            @Nullable String reader,
+            @Nullable Integer inFlight) {}
 }

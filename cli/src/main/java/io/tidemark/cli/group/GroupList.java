@@ -24,7 +24,9 @@ import picocli.CommandLine.Option;
 final class GroupList implements Callable<Integer> {
     private final Session session;
 
-    @Option(names = "--lag", description = "Add each group's lag in records, and the records in flight of share groups.")
+    @Option(
+            names = "--lag",
+            description = "Add each group's lag in records, and the records in flight of share groups.")
     private boolean withLag;
 
     @Mixin
@@ -54,7 +56,12 @@ final class GroupList implements Callable<Integer> {
         } else if (withLag) {
             Table table = new Table("GROUP", "STATE", "MEMBERS", "TYPE", "LAG", "IN-FLIGHT");
             groups.forEach(group -> table.row(
-                    group.group(), group.state(), group.members(), group.type(), cell(group.lag()), cell(group.inFlight())));
+                    group.group(),
+                    group.state(),
+                    group.members(),
+                    group.type(),
+                    cell(group.lag()),
+                    cell(group.inFlight())));
             table.print(session.terminal());
         } else {
             Table table = new Table("GROUP", "STATE", "MEMBERS", "TYPE");
@@ -65,7 +72,13 @@ final class GroupList implements Callable<Integer> {
     }
 
     private record GroupJson(
-            String group, String state, int members, String protocol, String type, @Nullable Long lag, @Nullable Long inFlight) {}
+            String group,
+            String state,
+            int members,
+            String protocol,
+            String type,
+            @Nullable Long lag,
+            @Nullable Long inFlight) {}
 
     private static Object cell(@Nullable Long number) {
         return number == null ? "-" : number;
@@ -79,13 +92,17 @@ final class GroupList implements Callable<Integer> {
                 group.getProtocol(),
                 GroupText.type(group.getProtocol()),
                 withLag ? lag(admin, group.getGroupId()) : null,
-                withLag && GroupText.isShare(group.getProtocol()) ? inFlight.getOrDefault(group.getGroupId(), 0L) : null);
+                withLag && GroupText.isShare(group.getProtocol())
+                        ? inFlight.getOrDefault(group.getGroupId(), 0L)
+                        : null);
     }
 
     /** Null for a group that was deleted after the listing. */
     private static @Nullable Long lag(GroupAdmin admin, String groupId) {
         try {
-            return admin.lag(admin.describeGroup(groupId)).values().stream().mapToLong(GroupLag::records).sum();
+            return admin.lag(admin.describeGroup(groupId)).values().stream()
+                    .mapToLong(GroupLag::records)
+                    .sum();
         } catch (TidemarkException e) {
             if (e.code() != ErrorCode.ERROR_CODE_GROUP_NOT_FOUND) {
                 throw e;

@@ -37,7 +37,9 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "reset",
-        description = "Set the committed offsets of an empty group. A share group delivers all records from there again, even finished ones." + " Prints a preview; pass --yes to apply it.",
+        description =
+                "Set the committed offsets of an empty group. A share group delivers all records from there again, even finished ones."
+                        + " Prints a preview; pass --yes to apply it.",
         footer = {
             "",
             "Examples:",

@@ -46,7 +46,9 @@ record ShareActivity(@Nullable Map<TopicPartition, SharePartitionActivity> parti
     Integer inFlight(TopicPartition partition) {
         return partitions == null
                 ? null
-                : partitions.getOrDefault(partition, SharePartitionActivity.getDefaultInstance()).getInFlight();
+                : partitions
+                        .getOrDefault(partition, SharePartitionActivity.getDefaultInstance())
+                        .getInFlight();
     }
 
     Table table(DescribeGroupResponse group, Map<TopicPartition, GroupLag> lags) {
@@ -54,7 +56,8 @@ record ShareActivity(@Nullable Map<TopicPartition, SharePartitionActivity> parti
         group.getMembersList().stream()
                 .flatMap(member -> member.getAssignmentList().stream())
                 .forEach(topic -> topic.getPartitionsList()
-                        .forEach(number -> readers.merge(new TopicPartition(topic.getTopic(), number), 1, Integer::sum)));
+                        .forEach(number ->
+                                readers.merge(new TopicPartition(topic.getTopic(), number), 1, Integer::sum)));
         Table table = new Table("PARTITION", "START", "END", "LAG", "LAG-SECONDS", "IN-FLIGHT", "READERS");
         lags.forEach((partition, lag) -> table.row(
                 partition,

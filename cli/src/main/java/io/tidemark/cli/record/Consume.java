@@ -95,8 +95,9 @@ public final class Consume implements Callable<Integer> {
             names = "--share",
             paramLabel = "GROUP",
             arity = "0..1",
-            description = "Read as a member of this share group, or of the one in --group, and accept what was printed. The"
-                    + " group's configs set its start and isolation level. Runs until interrupted or until --max is reached.")
+            description =
+                    "Read as a member of this share group, or of the one in --group, and accept what was printed. The"
+                            + " group's configs set its start and isolation level. Runs until interrupted or until --max is reached.")
     private @Nullable String share;
 
     @Option(
@@ -207,12 +208,16 @@ public final class Consume implements Callable<Integer> {
         if (named.isEmpty() == (group == null) || groupId.isEmpty()) {
             throw CommandException.usage("name the share group once, as in --share workers");
         } else if (from != null || last != null || partition != null || isolation != null) {
-            throw CommandException.usage("--share cannot be combined with --from, --last, --partition or --isolation-level; set"
-                    + " share.auto.offset.reset or share.isolation.level with 'tidemark group alter'");
+            throw CommandException.usage(
+                    "--share cannot be combined with --from, --last, --partition or --isolation-level; set"
+                            + " share.auto.offset.reset or share.isolation.level with 'tidemark group alter'");
         }
         warnIfTopicIsMissing();
         ClientConfig config = config(Map.of(
-                "group.id", groupId, "max.poll.records", String.valueOf(Math.max(1, Math.min(maxRecords, GROUP_POLL_RECORDS)))));
+                "group.id",
+                groupId,
+                "max.poll.records",
+                String.valueOf(Math.max(1, Math.min(maxRecords, GROUP_POLL_RECORDS)))));
         OutputStream out = new BufferedOutputStream(session.terminal().rawOut(), OUT_BUFFER_SIZE);
         ShareReader reader = new ShareReader(session.terminal(), writer(out), out);
         try (GroupAdmin admin = session.clients().groups(config)) {

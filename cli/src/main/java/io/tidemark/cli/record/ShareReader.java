@@ -9,7 +9,6 @@ import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.consumer.Acknowledgement;
 import io.tidemark.client.consumer.ShareConsumer;
 import io.tidemark.client.consumer.ShareRecord;
-import io.tidemark.v1.ConfigSource;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ListGroupConfigsResponse;
 import java.io.IOException;
@@ -28,16 +27,19 @@ record ShareReader(Terminal terminal, RecordWriter writer, OutputStream out) {
             admin.describeGroup(groupId);
         } catch (TidemarkException e) {
             if (e.code() == ErrorCode.ERROR_CODE_GROUP_NOT_FOUND && hasDefaultStart(admin, groupId)) {
-                terminal.news("share group " + Printable.inline(groupId) + " is new, so it starts at the end of the topic;"
-                        + " to read earlier records, stop it and use 'tidemark group reset'");
+                terminal.news(
+                        "share group " + Printable.inline(groupId) + " is new, so it starts at the end of the topic;"
+                                + " to read earlier records, stop it and use 'tidemark group reset'");
             }
         }
     }
 
     private static boolean hasDefaultStart(GroupAdmin admin, String groupId) {
         ListGroupConfigsResponse configs = admin.listGroupConfigs();
-        return configs.getSupported() && !configs.getHiddenGroupIdsList().contains(groupId) && configs.getGroupsList().stream()
-                .noneMatch(group -> group.getGroupId().equals(groupId) && group.containsConfigs(RESET));
+        return configs.getSupported()
+                && !configs.getHiddenGroupIdsList().contains(groupId)
+                && configs.getGroupsList().stream()
+                        .noneMatch(group -> group.getGroupId().equals(groupId) && group.containsConfigs(RESET));
     }
 
     /** Runs until {@code recordsMax} records are printed or the output fails. Returns the exit code. */

@@ -130,16 +130,18 @@ final class GrpcGroupAdmin implements GroupAdmin {
     @Override
     public List<SharePartitionActivity> describeSharePartitions(String groupId) {
         return new EveryBroker(anyNode, connections, timeoutMs)
-                .ask(
-                        new AnyNodeCalls.Question<>(
-                                "share partitions",
-                                ShareServiceGrpc.getDescribeSharePartitionsMethod(),
-                                DescribeSharePartitionsRequest.newBuilder().setGroupId(groupId).build(),
-                                DescribeSharePartitionsResponse::getError),
-                        DescribeSharePartitionsResponse::getErrorMessage)
-                .stream()
-                .flatMap(response -> response.getPartitionsList().stream())
-                .toList();
+                        .ask(
+                                new AnyNodeCalls.Question<>(
+                                        "share partitions",
+                                        ShareServiceGrpc.getDescribeSharePartitionsMethod(),
+                                        DescribeSharePartitionsRequest.newBuilder()
+                                                .setGroupId(groupId)
+                                                .build(),
+                                        DescribeSharePartitionsResponse::getError),
+                                DescribeSharePartitionsResponse::getErrorMessage)
+                        .stream()
+                        .flatMap(response -> response.getPartitionsList().stream())
+                        .toList();
     }
 
     @Override

@@ -33,7 +33,8 @@ final class ShareOffsetCalls {
         if (!configs.list().getSupported()) {
             throw new TidemarkException(
                     ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
-                    what + ": share groups need feature level 11; upgrade all nodes, then run `tidemark features upgrade`",
+                    what
+                            + ": share groups need feature level 11; upgrade all nodes, then run `tidemark features upgrade`",
                     Outcome.NOT_WRITTEN);
         }
         List<OffsetToCommit> marked = offsets.stream()

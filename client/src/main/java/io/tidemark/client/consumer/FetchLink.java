@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends one fetch at a time on a connection: on a stream, or as unary calls to a broker older than 0.3.0. Consumer thread only. */
 final class FetchLink {
     private static final MethodDescriptor<FetchRequest, FetchResponse> STREAM =
- FetchResponseParser.parsing(FetchServiceGrpc.getFetchStreamMethod());
+            FetchResponseParser.parsing(FetchServiceGrpc.getFetchStreamMethod());
     private static final MethodDescriptor<FetchRequest, FetchResponse> UNARY =
             FetchResponseParser.parsing(FetchServiceGrpc.getFetchMethod());
 

@@ -7,9 +7,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.tidemark.v1.FetchRequest;
-import io.tidemark.v1.FetchResponse;
-import io.tidemark.v1.FetchServiceGrpc;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +21,8 @@ final class FetchStream<Q, R> extends ClientCall.Listener<R> {
     }
 
     /** Opens a stream with its first fetch, which learns why if the stream cannot be opened. */
-    static <Q, R> FetchStream<Q, R> open(ManagedChannel channel, MethodDescriptor<Q, R> method, Q first, CompletableFuture<R> answer) {
+    static <Q, R> FetchStream<Q, R> open(
+            ManagedChannel channel, MethodDescriptor<Q, R> method, Q first, CompletableFuture<R> answer) {
         FetchStream<Q, R> stream = new FetchStream<>(channel, method);
         stream.expect(answer);
         stream.call.start(stream, new Metadata());

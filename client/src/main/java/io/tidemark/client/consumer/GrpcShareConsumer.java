@@ -116,7 +116,8 @@ final class GrpcShareConsumer implements ShareConsumer {
         sessions.forEach((node, session) -> {
             boolean wasBusy = session.isBusy();
             if (!session.receive(nowMs)) {
-                backoffs.computeIfAbsent(node, absent -> new Backoff(RETRY_FIRST_MS, RETRY_MAX_MS)).onFailure(nowMs);
+                backoffs.computeIfAbsent(node, absent -> new Backoff(RETRY_FIRST_MS, RETRY_MAX_MS))
+                        .onFailure(nowMs);
             } else if (wasBusy && !session.isBusy()) {
                 backoffs.remove(node);
             }
@@ -127,7 +128,8 @@ final class GrpcShareConsumer implements ShareConsumer {
 
     private List<ShareRecord> takeRecords(long nowMs) {
         List<ShareRecord> records = new ArrayList<>();
-        sessions.values().forEach(session -> session.drainTo(records, owner.template().getMaxRecords(), nowMs));
+        sessions.values()
+                .forEach(session -> session.drainTo(records, owner.template().getMaxRecords(), nowMs));
         return records;
     }
 
@@ -142,12 +144,14 @@ final class GrpcShareConsumer implements ShareConsumer {
             TopicView known = view.topic(topic.getTopic());
             for (int number : topic.getPartitionsList()) {
                 TopicPartition name = new TopicPartition(topic.getTopic(), number);
-                LeaderView leader = known != null && known.topicId().equals(topic.getTopicId()) ? view.leader(name) : null;
+                LeaderView leader =
+                        known != null && known.topicId().equals(topic.getTopicId()) ? view.leader(name) : null;
                 NodeAddress node = leader == null ? null : leader.address();
                 if (node == null) {
                     metadata.requestUpdate(topic.getTopic());
                 } else {
-                    wanted.computeIfAbsent(node, absent -> new LinkedHashSet<>()).add(new ShareSession.Partition(topic.getTopicId(), name));
+                    wanted.computeIfAbsent(node, absent -> new LinkedHashSet<>())
+                            .add(new ShareSession.Partition(topic.getTopicId(), name));
                 }
             }
         }
@@ -205,7 +209,10 @@ final class GrpcShareConsumer implements ShareConsumer {
             if (waiting.isEmpty()) {
                 break;
             } else if (nowMs >= deadlineMs) {
-                waiting.forEach(session -> session.end(ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT, "no response within " + apiTimeoutMs + " ms", Outcome.UNKNOWN));
+                waiting.forEach(session -> session.end(
+                        ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT,
+                        "no response within " + apiTimeoutMs + " ms",
+                        Outcome.UNKNOWN));
             } else {
                 await("a commit of acknowledgements", deadlineMs - nowMs);
             }
@@ -250,7 +257,9 @@ final class GrpcShareConsumer implements ShareConsumer {
     private void closeSessions() {
         inbox.own();
         long deadlineMs = MonotonicClock.nowMs() + Math.min(apiTimeoutMs, CLOSE_TIMEOUT_MS);
-        for (long nowMs = receive(); nowMs < deadlineMs && !Thread.currentThread().isInterrupted(); nowMs = receive()) {
+        for (long nowMs = receive();
+                nowMs < deadlineMs && !Thread.currentThread().isInterrupted();
+                nowMs = receive()) {
             for (ShareSession session : sessions.values()) {
                 session.sendClose(nowMs);
             }
@@ -259,6 +268,8 @@ final class GrpcShareConsumer implements ShareConsumer {
             }
             inbox.await(CHECK_MS);
         }
-        sessions.values().forEach(session -> session.end(ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT, "the consumer is closed", Outcome.UNKNOWN));
+        sessions.values()
+                .forEach(session ->
+                        session.end(ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT, "the consumer is closed", Outcome.UNKNOWN));
     }
 }

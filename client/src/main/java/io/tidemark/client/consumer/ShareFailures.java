@@ -3,8 +3,6 @@ package io.tidemark.client.consumer;
 
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
-import io.tidemark.client.TopicPartition;
-import io.tidemark.client.metadata.Backoff;
 import io.tidemark.v1.ErrorCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +28,8 @@ final class ShareFailures {
         if (records.isEmpty()) {
             return;
         }
-        String text = "acknowledge " + records.get(0) + " in share group " + groupId + ": " + (reason.isEmpty() ? error.name() : reason);
+        String text = "acknowledge " + records.get(0) + " in share group " + groupId + ": "
+                + (reason.isEmpty() ? error.name() : reason);
         LOG.warn("Failed to {}; {} records may be delivered again", text, records.size());
         firstLoss = firstLoss != null ? firstLoss : new TidemarkException(error, text, outcome);
         losses += records.size();
@@ -48,7 +47,8 @@ final class ShareFailures {
 
     void onRefused(ErrorCode error, String reason) {
         if (refusal == null) {
-            refusal = new TidemarkException(error, "fetch for share group " + groupId + ": " + reason, Outcome.NOT_WRITTEN);
+            refusal = new TidemarkException(
+                    error, "fetch for share group " + groupId + ": " + reason, Outcome.NOT_WRITTEN);
         }
     }
 
@@ -71,7 +71,8 @@ final class ShareFailures {
         if (first != null) {
             throw new TidemarkException(
                     first.code(),
-                    first.getMessage() + "; " + count + " of " + total + " acknowledgements failed, and their records may be delivered again",
+                    first.getMessage() + "; " + count + " of " + total
+                            + " acknowledgements failed, and their records may be delivered again",
                     outcome);
         }
     }

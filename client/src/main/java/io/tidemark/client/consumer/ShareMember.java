@@ -3,8 +3,6 @@ package io.tidemark.client.consumer;
 
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
-import io.tidemark.client.TopicPartition;
-import io.tidemark.client.metadata.Backoff;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.client.metadata.ClusterMetadata;

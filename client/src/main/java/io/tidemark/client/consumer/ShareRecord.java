@@ -17,7 +17,11 @@ public final class ShareRecord {
     boolean isDecided;
 
     ShareRecord(
-            ConsumerRecord record, int deliveryCount, ShareSession session, ShareSession.Partition partition, long lockedUntilMs) {
+            ConsumerRecord record,
+            int deliveryCount,
+            ShareSession session,
+            ShareSession.Partition partition,
+            long lockedUntilMs) {
         this.record = record;
         this.deliveryCount = deliveryCount;
         this.session = session;

@@ -6,7 +6,6 @@ import io.grpc.ManagedChannel;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
-import io.tidemark.client.metadata.Backoff;
 import io.tidemark.client.metadata.CallFault;
 import io.tidemark.client.metadata.ClusterMetadata;
 import io.tidemark.client.metadata.Connections;
@@ -112,7 +111,12 @@ final class ShareSession {
 
     void acknowledge(ShareRecord record, ShareAcknowledgeType type) {
         if (isEnded) {
-            owner.failures().onLost(List.of(record), ErrorCode.ERROR_CODE_SHARE_SESSION_NOT_FOUND, "the session with " + node + " has ended", Outcome.NOT_WRITTEN);
+            owner.failures()
+                    .onLost(
+                            List.of(record),
+                            ErrorCode.ERROR_CODE_SHARE_SESSION_NOT_FOUND,
+                            "the session with " + node + " has ended",
+                            Outcome.NOT_WRITTEN);
         } else {
             unsent.add(record.partition, record.record().offset(), type, record);
         }
@@ -150,24 +154,36 @@ final class ShareSession {
     }
 
     private ShareFetchRequest.Builder onlyAcknowledge() {
-        return owner.template().toBuilder().setOnlyAcknowledge(true).clearMaxWaitMs().clearMaxRecords();
+        return owner.template().toBuilder()
+                .setOnlyAcknowledge(true)
+                .clearMaxWaitMs()
+                .clearMaxRecords();
     }
 
     private void dropExpired(long nowMs) {
-        owner.failures().onLost(unsent.removeExpired(nowMs), ErrorCode.ERROR_CODE_INVALID_RECORD_STATE, "its lock has expired", Outcome.NOT_WRITTEN);
+        owner.failures()
+                .onLost(
+                        unsent.removeExpired(nowMs),
+                        ErrorCode.ERROR_CODE_INVALID_RECORD_STATE,
+                        "its lock has expired",
+                        Outcome.NOT_WRITTEN);
     }
 
     private void start(ShareFetchRequest.Builder request, Set<Partition> partitions, int requestEpoch, long nowMs) {
         partitions.forEach(partition -> request.addPartitions(unsent.toWire(partition)));
         request.setSessionEpoch(requestEpoch);
         CompletableFuture<ShareFetchResponse> answer = new CompletableFuture<>();
-        CompletableFuture<Arrival> arrival = answer.thenApply(response -> new Arrival(response, MonotonicClock.nowMs()));
+        CompletableFuture<Arrival> arrival =
+                answer.thenApply(response -> new Arrival(response, MonotonicClock.nowMs()));
         UnaryCall.whenDone(arrival, (value, failure) -> owner.wake().run());
         if (stream == null) {
             channel = owner.connections().channel(node, Lane.FETCH);
             stream = FetchStream.open(channel, ShareServiceGrpc.getShareFetchMethod(), request.build(), answer);
         } else if (!stream.send(request.build(), answer)) {
-            end(ErrorCode.ERROR_CODE_SHARE_SESSION_NOT_FOUND, "the session with " + node + " has ended", Outcome.NOT_WRITTEN);
+            end(
+                    ErrorCode.ERROR_CODE_SHARE_SESSION_NOT_FOUND,
+                    "the session with " + node + " has ended",
+                    Outcome.NOT_WRITTEN);
             return;
         }
         exchange = new Exchange(arrival, unsent, nowMs + request.getMaxWaitMs());
@@ -191,7 +207,10 @@ final class ShareSession {
             refreshLeaders();
         }
         if (exchange == null && stream != null && stream.isClosed()) {
-            end(ErrorCode.ERROR_CODE_SHARE_SESSION_NOT_FOUND, "the session with " + node + " has ended", Outcome.NOT_WRITTEN);
+            end(
+                    ErrorCode.ERROR_CODE_SHARE_SESSION_NOT_FOUND,
+                    "the session with " + node + " has ended",
+                    Outcome.NOT_WRITTEN);
         }
         return isFine && !isEnded;
     }
@@ -229,20 +248,30 @@ final class ShareSession {
             }
         }
         unanswered.forEach(partition -> owner.failures()
-                .onLost(verdicts.records(partition), ErrorCode.ERROR_CODE_UNKNOWN_SERVER_ERROR, node + " reported no outcome", Outcome.UNKNOWN));
+                .onLost(
+                        verdicts.records(partition),
+                        ErrorCode.ERROR_CODE_UNKNOWN_SERVER_ERROR,
+                        node + " reported no outcome",
+                        Outcome.UNKNOWN));
         if (epoch == CLOSING) {
             end(ErrorCode.ERROR_CODE_SHARE_SESSION_NOT_FOUND, "the consumer is closed", Outcome.NOT_WRITTEN);
         }
         return isFine || !ready.isEmpty();
     }
 
-    private void onAcknowledged(Partition partition, ShareFetchedPartition result, ShareVerdicts verdicts, long lockedUntilMs) {
+    private void onAcknowledged(
+            Partition partition, ShareFetchedPartition result, ShareVerdicts verdicts, long lockedUntilMs) {
         ErrorCode error = result.getAcknowledgeError();
         if (error == ErrorCode.ERROR_CODE_UNSPECIFIED) {
             verdicts.onRenewed(partition, lockedUntilMs);
         } else {
             boolean isRefused = error == ErrorCode.ERROR_CODE_INVALID_RECORD_STATE || isPermanent(error);
-            owner.failures().onLost(verdicts.records(partition), error, result.getAcknowledgeErrorMessage(), isRefused ? Outcome.NOT_WRITTEN : Outcome.UNKNOWN);
+            owner.failures()
+                    .onLost(
+                            verdicts.records(partition),
+                            error,
+                            result.getAcknowledgeErrorMessage(),
+                            isRefused ? Outcome.NOT_WRITTEN : Outcome.UNKNOWN);
         }
     }
 
@@ -265,7 +294,10 @@ final class ShareSession {
                 AcquiredRecords range = ranges.next();
                 offset = range.getFirstOffset();
                 endOffset = range.getEndOffset();
-                chunk = chunk != null ? chunk : RecordChunk.of(partition.name(), List.of(result.getBatches().asReadOnlyByteBuffer()));
+                chunk = chunk != null
+                        ? chunk
+                        : RecordChunk.of(
+                                partition.name(), List.of(result.getBatches().asReadOnlyByteBuffer()));
                 for (; offset < endOffset; offset++) {
                     next = chunk == null || (next != null && next.offset() >= offset) ? next : chunk.next(offset);
                     if (next != null && next.offset() == offset) {
@@ -279,7 +311,11 @@ final class ShareSession {
         } catch (TidemarkException corrupt) {
             release(partition, offset, endOffset);
             ranges.forEachRemaining(range -> release(partition, range.getFirstOffset(), range.getEndOffset()));
-            owner.failures().onRefused(corrupt.code(), "a batch of " + partition.name() + " at or after offset " + offset + " is corrupt; its records are released");
+            owner.failures()
+                    .onRefused(
+                            corrupt.code(),
+                            "a batch of " + partition.name() + " at or after offset " + offset
+                                    + " is corrupt; its records are released");
             return false;
         }
     }
@@ -291,7 +327,8 @@ final class ShareSession {
     }
 
     private void refreshLeaders() {
-        fetched.forEach(partition -> owner.metadata().requestUpdate(partition.name().topic()));
+        fetched.forEach(
+                partition -> owner.metadata().requestUpdate(partition.name().topic()));
     }
 
     /** Ends the session, and fails its verdicts. {@code inFlight} is the outcome of those that were sent. */
@@ -303,9 +340,11 @@ final class ShareSession {
         Exchange current = exchange;
         exchange = null;
         if (current != null) {
-            current.verdicts().partitions().forEach(each -> owner.failures().onLost(current.verdicts().records(each), error, reason, inFlight));
+            current.verdicts().partitions().forEach(each -> owner.failures()
+                    .onLost(current.verdicts().records(each), error, reason, inFlight));
         }
-        unsent.partitions().forEach(each -> owner.failures().onLost(unsent.records(each), error, reason, Outcome.NOT_WRITTEN));
+        unsent.partitions()
+                .forEach(each -> owner.failures().onLost(unsent.records(each), error, reason, Outcome.NOT_WRITTEN));
         unsent = new ShareVerdicts();
         ready.clear();
         if (stream != null) {

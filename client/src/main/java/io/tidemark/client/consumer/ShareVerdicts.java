@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.consumer;
 
-import io.tidemark.client.Outcome;
-import io.tidemark.client.TopicPartition;
-import io.tidemark.client.metadata.Backoff;
 import io.tidemark.v1.ShareAcknowledgeType;
 import io.tidemark.v1.ShareAcknowledgement;
 import io.tidemark.v1.SharePartitionRequest;
@@ -23,7 +20,8 @@ final class ShareVerdicts {
     private final Map<ShareSession.Partition, SortedMap<Long, Verdict>> byPartition = new LinkedHashMap<>();
 
     /** A gap, or a record that the application never saw, has no {@code record}. */
-    private record Verdict(ShareAcknowledgeType type, @Nullable ShareRecord record) {}
+    private record Verdict(
+            ShareAcknowledgeType type, @Nullable ShareRecord record) {}
 
     void add(ShareSession.Partition partition, long offset, ShareAcknowledgeType type, @Nullable ShareRecord record) {
         byPartition.computeIfAbsent(partition, absent -> new TreeMap<>()).put(offset, new Verdict(type, record));
@@ -39,7 +37,10 @@ final class ShareVerdicts {
 
     /** The records that the application has acknowledged in a partition. */
     List<ShareRecord> records(ShareSession.Partition partition) {
-        return of(partition).values().stream().map(Verdict::record).filter(Objects::nonNull).toList();
+        return of(partition).values().stream()
+                .map(Verdict::record)
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     /** Removes and returns the records whose lock has expired. A broker would refuse all verdicts of their partition. */
@@ -47,7 +48,9 @@ final class ShareVerdicts {
         List<ShareRecord> expired = new ArrayList<>();
         for (SortedMap<Long, Verdict> verdicts : byPartition.values()) {
             verdicts.values()
-                    .removeIf(verdict -> verdict.record != null && verdict.record.lockedUntilMs < nowMs && expired.add(verdict.record));
+                    .removeIf(verdict -> verdict.record != null
+                            && verdict.record.lockedUntilMs < nowMs
+                            && expired.add(verdict.record));
         }
         byPartition.values().removeIf(Map::isEmpty);
         return expired;
@@ -71,7 +74,9 @@ final class ShareVerdicts {
         for (Map.Entry<Long, Verdict> each : of(partition).entrySet()) {
             long offset = each.getKey();
             if (last == null || last.getEndOffset() != offset || last.getType() != each.getValue().type) {
-                last = request.addAcknowledgementsBuilder().setFirstOffset(offset).setType(each.getValue().type);
+                last = request.addAcknowledgementsBuilder()
+                        .setFirstOffset(offset)
+                        .setType(each.getValue().type);
             }
             last.setEndOffset(offset + 1);
         }

@@ -53,7 +53,8 @@ final class GroupViews {
             long committed,
             @Nullable OffsetRange range,
             @Nullable Long lag,
-            @Nullable Long lagMs, @Nullable Integer inFlight) {}
+            @Nullable Long lagMs,
+            @Nullable Integer inFlight) {}
 
     record Detail(Group group, List<Member> members, Page<Offset> offsets) {}
 
@@ -81,7 +82,8 @@ final class GroupViews {
                 .toList();
         var ranges = source.offsets(offsets.stream().map(GroupViews::partitionOf));
         Map<TopicPartition, Long> recordEnds = recordEnds(groups, offsets, ranges);
-        InFlight inFlight = InFlight.read(groups, "", page.items().stream().map(Map.Entry::getValue).toList());
+        InFlight inFlight = InFlight.read(
+                groups, "", page.items().stream().map(Map.Entry::getValue).toList());
         return page.map(group -> row(group.getKey(), group.getValue(), ranges, recordEnds, inFlight));
     }
 
@@ -128,7 +130,7 @@ final class GroupViews {
                         ranges.get(partitionOf(offset)),
                         lag(offset, ranges),
                         ages.get(partitionOf(offset)),
- inFlight.of(id, group, partitionOf(offset)::equals))));
+                        inFlight.of(id, group, partitionOf(offset)::equals))));
     }
 
     /** A listed group may have been deleted since, or the caller may not be allowed to describe it. */
@@ -186,7 +188,8 @@ final class GroupViews {
             String id,
             DescribeGroupResponse group,
             Map<TopicPartition, OffsetRange> ranges,
-            Map<TopicPartition, Long> recordEnds, InFlight inFlight) {
+            Map<TopicPartition, Long> recordEnds,
+            InFlight inFlight) {
         if (group.getError() != ErrorCode.ERROR_CODE_UNSPECIFIED) {
             return new Group(id, Values.label(group.getError(), "ERROR_CODE_", ""), null, null, null, null, null, null);
         }

@@ -19,7 +19,8 @@ record InFlight(@Nullable List<SharePartitionActivity> partitions) {
     /** Asks every broker, but only if one of the shown groups is a share group. An empty id selects all groups. */
     static InFlight read(GroupAdmin admin, String groupId, List<DescribeGroupResponse> shown) {
         try {
-            return new InFlight(shown.stream().anyMatch(InFlight::isShare) ? admin.describeSharePartitions(groupId) : List.of());
+            return new InFlight(
+                    shown.stream().anyMatch(InFlight::isShare) ? admin.describeSharePartitions(groupId) : List.of());
         } catch (TidemarkException e) {
             return new InFlight(null);
         }

@@ -170,8 +170,6 @@ final class GroupSteps {
 
     void describe(Dice dice) {
         List<String> groups = dice.few(() -> anyGroup(dice));
-        groups.forEach(group ->
-                client.expect("group-operations", Map.of("group", group.isEmpty() ? "groups" : client.text(group))));
         if (dice.oneIn(2)) {
             client.call(
                     new DescribeGroupsRequestData().setGroups(groups).setIncludeAuthorizedOperations(dice.oneIn(4)));

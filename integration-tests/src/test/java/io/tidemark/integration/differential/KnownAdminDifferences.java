@@ -130,7 +130,6 @@ final class KnownAdminDifferences {
             client.call(new DeleteTopicsRequestData().setTimeoutMs(30_000).setTopicNames(List.of(topic)), (short) 5);
 
             grant(List.of(acl(ResourceType.GROUP, group, AclOperation.ALL)));
-            client.expect("group-operations", Map.of("group", "secret"));
             GroupSteps.expectHiddenSubscriptions(client, List.of(group));
             client.call(new ConsumerGroupDescribeRequestData()
                     .setGroupIds(List.of(group))

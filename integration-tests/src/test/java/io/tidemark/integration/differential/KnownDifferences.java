@@ -111,7 +111,6 @@ final class KnownDifferences {
         client.expect("long-id");
         client.call(new HeartbeatRequestData().setGroupId("g".repeat(256)));
         joinAndSync(join(group, "s", "a", "range"));
-        client.expect("group-operations", Map.of("group", "known"));
         client.call(new DescribeGroupsRequestData().setGroups(List.of(group)).setIncludeAuthorizedOperations(true));
         client.expect("other-topics");
         client.call(join(group, "s", "b", "range"), (short) 9);

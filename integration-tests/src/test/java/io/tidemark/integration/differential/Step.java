@@ -65,6 +65,7 @@ record Step(Kind kind, int seed) {
         CLASSIC_STORY(2, run -> run.stories::classic),
         CONSUMER_STORY(2, run -> run.stories::consumer),
         MIXED_STORY(2, run -> run.stories::mixed),
+        GROUP_CONFIGS(2, run -> run.groupConfigs::alter),
         TIMED_STORY(-1, run -> run.stories::timed),
         FLAWED_BATCHES(-1, run -> dice -> run.flawed.writeAll(dice.seed())),
         KNOWN_DATA(-1, run -> dice -> run.known.data()),

@@ -115,7 +115,7 @@ class OmissionsTest {
 
     @Test
     @Tag("full")
-    void aMigrationCarriesKafkasUnderscoreTopicsAndNamesItsShareGroups(@TempDir Path directory) throws Exception {
+    void aMigrationCarriesKafkasUnderscoreTopicsAndShareGroups(@TempDir Path directory) throws Exception {
         List<String> settings = List.of(
                 "share.coordinator.state.topic.replication.factor=1",
                 "share.coordinator.state.topic.min.isr=1",
@@ -152,8 +152,11 @@ class OmissionsTest {
             eventually(() -> {
                 worker.poll(Duration.ofMillis(100));
                 assertThat(warnings("kafka", MIRROR_SWITCH_SWITCHOVER))
-                        .contains("Share groups", "workers", "patient", "min.insync.replicas")
-                        .doesNotContain("checked", "Users", "Quotas", "ACLs", "filter");
+                        .contains("Share groups", "workers", "min.insync.replicas")
+                        .doesNotContain("checked", "Users", "Quotas", "ACLs", "filter", "patient");
+                assertThat(TARGET.groups.describeGroup("workers").getProtocol()).isEqualTo("share");
+                assertThat(TARGET.groups.listGroupConfigs().getGroups(0).getConfigsMap())
+                        .isEqualTo(Map.of(timeout.name(), timeout.value()));
             });
             assertThat(TARGET.mirrors.describe("kafka").getTopicsList()).containsExactly("__heartbeat");
         }

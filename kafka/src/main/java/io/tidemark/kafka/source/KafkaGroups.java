@@ -71,7 +71,12 @@ final class KafkaGroups {
                 .forEach((partition, position) -> {
                     if (position != null) {
                         offsets.add(new SourceOffset(
-                                partition.topic(), partition.partition(), position.startOffset(), "", false, ShareStates.EMPTY));
+                                partition.topic(),
+                                partition.partition(),
+                                position.startOffset(),
+                                "",
+                                false,
+                                ShareStates.EMPTY));
                     }
                 });
         return offsets;
@@ -95,7 +100,9 @@ final class KafkaGroups {
         response.setSupported(true);
         denied.retainAll(groups.stream().map(ConfigResource::name).collect(Collectors.toSet()));
         source.admin()
-                .describeConfigs(groups.stream().filter(group -> !denied.contains(group.name())).toList())
+                .describeConfigs(groups.stream()
+                        .filter(group -> !denied.contains(group.name()))
+                        .toList())
                 .values()
                 .forEach((group, configs) -> {
                     try {
@@ -129,7 +136,8 @@ final class KafkaGroups {
     private static GroupConfigRecord explicit(String groupId, Config configs) {
         GroupConfigRecord.Builder row = GroupConfigRecord.newBuilder().setGroupId(groupId);
         configs.entries().stream()
-                .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_GROUP_CONFIG && entry.value() != null)
+                .filter(entry ->
+                        entry.source() == ConfigEntry.ConfigSource.DYNAMIC_GROUP_CONFIG && entry.value() != null)
                 .forEach(entry -> row.putConfigs(entry.name(), entry.value()));
         return row.build();
     }

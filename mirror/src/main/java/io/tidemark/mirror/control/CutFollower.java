@@ -295,7 +295,8 @@ final class CutFollower implements AutoCloseable {
             String topic = names.get(key.getTopicId());
             MirrorPartitionStatus copy =
                     topic == null ? null : copies.get(new TopicPartition(topic, key.getPartition()));
-            // The offsets of a stopped copy may refer to other records. A share group's state is not stored with the cut:
+            // The offsets of a stopped copy may refer to other records. A share group's state is not stored with the
+            // cut:
             // it may lag, and the next synchronization commits it.
             if (copy != null
                     && !value.hasShare()

@@ -40,12 +40,13 @@ record GroupConfigFollower(TargetCluster target, MirrorSource source) {
                     link, inspected.groupConfigs(), target.image().rows(GroupConfigs.TABLE), followed, this::isUnused);
             sync.problems().entrySet().stream()
                     .limit(LinkCoordinator.PROBLEMS_MAX)
-                    .forEach(problem ->
-                            report.addProblems(problem(problem.getKey(), "a config is not copied: " + problem.getValue())));
+                    .forEach(problem -> report.addProblems(
+                            problem(problem.getKey(), "a config is not copied: " + problem.getValue())));
             if (!sync.changes().isEmpty() && target.image().featureLevel() < FeatureLevel.GROUP_CONFIGS) {
                 report.addProblems(problem(
                         SUBJECT,
-                        "not copied below feature level " + FeatureLevel.GROUP_CONFIGS + "; run `tidemark features upgrade`"));
+                        "not copied below feature level " + FeatureLevel.GROUP_CONFIGS
+                                + "; run `tidemark features upgrade`"));
                 return true;
             }
             sync.changes().stream().limit(CHANGES_PER_SYNC).forEach(change -> apply(link, change));
@@ -66,7 +67,10 @@ record GroupConfigFollower(TargetCluster target, MirrorSource source) {
         target.submit(Links.change(link));
         target.submit(new AlterGroupConfigs(change));
         RequestContext context = new RequestContext(
-                Principal.node(target.broker().identity().brokerId()), RequestContext.LOCAL.listener(), "mirror", "mirror");
+                Principal.node(target.broker().identity().brokerId()),
+                RequestContext.LOCAL.listener(),
+                "mirror",
+                "mirror");
         target.broker()
                 .admin()
                 .authorizer()

@@ -10,7 +10,13 @@ import org.jspecify.annotations.Nullable;
  * @param mirrored whether a mirror committed it there, rather than a client
  * @param share a share group's state above the offset; null for a consumer group
  */
-public record SourceOffset(String topic, int partition, long offset, String metadata, boolean mirrored, @Nullable ShareState share) {
+public record SourceOffset(
+        String topic,
+        int partition,
+        long offset,
+        String metadata,
+        boolean mirrored,
+        @Nullable ShareState share) {
     /** A consumer group's offset. */
     public SourceOffset(String topic, int partition, long offset, String metadata, boolean mirrored) {
         this(topic, partition, offset, metadata, mirrored, null);

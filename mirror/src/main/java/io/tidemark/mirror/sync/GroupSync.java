@@ -176,7 +176,8 @@ public final class GroupSync {
                             && present.getShare().getRangesCount() == 0);
         }
         return wanted.getOffset() != present.getOffset()
- || wanted.hasShare() != present.hasShare() || !wanted.getShare().equals(present.getShare())
+                || wanted.hasShare() != present.hasShare()
+                || !wanted.getShare().equals(present.getShare())
                 || !wanted.getMetadata().equals(present.getMetadata())
                 || present.getCommitTimestampMs() < refreshBeforeMs;
     }

@@ -91,7 +91,7 @@ public final class OffsetsAtCut {
                         value.getOffset(),
                         value.getMetadata(),
                         value.getLeaderEpoch() == MIRRORED,
- value.hasShare() ? ShareStates.portable(value.getShare()) : null));
+                        value.hasShare() ? ShareStates.portable(value.getShare()) : null));
             }
         });
         return offsets;

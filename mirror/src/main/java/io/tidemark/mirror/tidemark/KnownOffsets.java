@@ -53,7 +53,8 @@ final class KnownOffsets {
     /** A range of a share group takes about as much memory as an offset. */
     private static int weight(List<SourceOffset> offsets) {
         return offsets.stream()
-                .mapToInt(offset -> 1 + (offset.share() == null ? 0 : offset.share().getRangesCount()))
+                .mapToInt(offset ->
+                        1 + (offset.share() == null ? 0 : offset.share().getRangesCount()))
                 .sum();
     }
 }

@@ -178,7 +178,7 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
                             offset.getOffset(),
                             offset.getMetadata(),
                             offset.getMirrored(),
- offset.hasShare() ? offset.getShare() : null))
+                            offset.hasShare() ? offset.getShare() : null))
                     .toList();
             known.onRead(groupId, group.getOffsetsDigest(), offsets);
             return offsets;

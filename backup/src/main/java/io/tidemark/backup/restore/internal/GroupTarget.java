@@ -2,6 +2,7 @@
 package io.tidemark.backup.restore.internal;
 
 import io.tidemark.client.admin.GroupAdmin;
+
 /** A restore's target that can have share groups and group configs. */
 public interface GroupTarget {
     /** The target closes it. */

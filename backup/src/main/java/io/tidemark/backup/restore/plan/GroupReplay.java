@@ -198,7 +198,8 @@ final class GroupReplay implements OffsetReplay.Offsets {
     @Override
     public void put(GroupOffsetKey key, @Nullable GroupOffsetValue value) {
         TopicPlan topic = topicOf(key);
-        lastTransactionMs = Math.max(lastTransactionMs, value == null || value.hasShare() ? 0 : value.getTransactionCommitMs());
+        lastTransactionMs =
+                Math.max(lastTransactionMs, value == null || value.hasShare() ? 0 : value.getTransactionCommitMs());
         // A topic that an earlier attempt has completed keeps its offsets.
         if (topic.destination().action() == Destination.Action.DONE) {
             return;
@@ -211,7 +212,10 @@ final class GroupReplay implements OffsetReplay.Offsets {
             bytes -= ENTRY_BYTES + previous.metadata().length();
         }
         long endOffset = topic.partitions().get(key.getPartition()).endOffset();
-        putShareState(group, partition, value != null && value.hasShare() ? ShareStates.clip(value.getShare(), endOffset) : null);
+        putShareState(
+                group,
+                partition,
+                value != null && value.hasShare() ? ShareStates.clip(value.getShare(), endOffset) : null);
         // Kafka clients can commit a negative offset, which is no position.
         if (value != null && value.getOffset() >= 0) {
             long offset = Math.min(value.getOffset(), endOffset);

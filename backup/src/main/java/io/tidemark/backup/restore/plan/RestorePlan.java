@@ -37,7 +37,15 @@ public record RestorePlan(
             List<String> problems,
             List<String> warnings,
             List<String> omissions) {
-        this(timeMs, topics, groups, problems, warnings, omissions, Collections.emptySortedMap(), Collections.emptySortedMap());
+        this(
+                timeMs,
+                topics,
+                groups,
+                problems,
+                warnings,
+                omissions,
+                Collections.emptySortedMap(),
+                Collections.emptySortedMap());
     }
 
     /** A plan that leaves nothing out. */

@@ -34,10 +34,14 @@ public record Inventory(
 
     /** The groups of which something is not carried. */
     public enum GroupKind {
-        SHARE("Share groups", "only their start offsets are copied, so finished records above them are delivered again"),
+        SHARE(
+                "Share groups",
+                "only their start offsets are copied, so finished records above them are delivered again"),
         STREAMS("Streams groups", "only their offsets are copied, and they need group.protocol=classic here"),
         UNKNOWN("Groups of unknown types", "not copied"),
-        CONFIGURED("Group configs", "not copied for these groups, because the mirror's user lacks DescribeConfigs on them");
+        CONFIGURED(
+                "Group configs",
+                "not copied for these groups, because the mirror's user lacks DescribeConfigs on them");
 
         private final String subject;
         private final String consequence;

@@ -44,9 +44,11 @@ public final class GroupConfigSync {
             if (filter.selectsGroup(groupId)) {
                 GroupConfigRecord present = local.getOrDefault(groupId, GroupConfigRecord.getDefaultInstance());
                 GroupConfigRecord wanted = copyOf(row, name);
-                boolean isOurs = present.getConfigsCount() == 0 || present.getMirror().equals(name);
+                boolean isOurs =
+                        present.getConfigsCount() == 0 || present.getMirror().equals(name);
                 // Links from two clusters must not keep replacing each other's copy.
-                boolean replaces = followed.contains(groupId) && (isOurs || present.getMirror().isEmpty());
+                boolean replaces = followed.contains(groupId)
+                        && (isOurs || present.getMirror().isEmpty());
                 if (differ(wanted, present) && (replaces || (isOurs && isUnusedHere.test(groupId)))) {
                     replace(wanted);
                 }
@@ -90,7 +92,8 @@ public final class GroupConfigSync {
     }
 
     private void replace(GroupConfigRecord wanted) {
-        changes.add(ChangeGroupConfigs.newBuilder().setSet(wanted).setReplace(true).build());
+        changes.add(
+                ChangeGroupConfigs.newBuilder().setSet(wanted).setReplace(true).build());
     }
 
     public List<ChangeGroupConfigs> changes() {

@@ -26,7 +26,10 @@ public final class GroupTypes {
         boolean isConverted = isShare
                 && local.getOffsetsCount() > 0
                 && local.getOffsetsList().stream().allMatch(CommittedOffset::getMirrored);
-        if (exists && !isConverted && local.getMembersCount() == 0 && isShare != local.getProtocol().equals("share")) {
+        if (exists
+                && !isConverted
+                && local.getMembersCount() == 0
+                && isShare != local.getProtocol().equals("share")) {
             return "it is a " + type(isShare) + " in the source and a " + type(!isShare)
                     + " here; delete it here, or exclude it";
         }

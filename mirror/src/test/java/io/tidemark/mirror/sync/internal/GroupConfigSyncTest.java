@@ -19,15 +19,21 @@ class GroupConfigSyncTest {
             .setSpec(MirrorSpec.newBuilder().setName("east").addGroups("workers"))
             .build();
 
-    private final ListGroupConfigsResponse.Builder source = ListGroupConfigsResponse.newBuilder().setSupported(true);
+    private final ListGroupConfigsResponse.Builder source =
+            ListGroupConfigsResponse.newBuilder().setSupported(true);
     private final Map<String, GroupConfigRecord> local = new TreeMap<>();
 
     private static GroupConfigRecord row(String groupId, String reset, String mirror) {
-        return GroupConfigRecord.newBuilder().setGroupId(groupId).putConfigs(RESET, reset).setMirror(mirror).build();
+        return GroupConfigRecord.newBuilder()
+                .setGroupId(groupId)
+                .putConfigs(RESET, reset)
+                .setMirror(mirror)
+                .build();
     }
 
     private List<Map<String, String>> copied(boolean isFollowed, boolean isUnused) {
-        return new GroupConfigSync(LINK, source.build(), local, isFollowed ? Set.of("workers") : Set.of(), any -> isUnused)
+        return new GroupConfigSync(
+                        LINK, source.build(), local, isFollowed ? Set.of("workers") : Set.of(), any -> isUnused)
                 .changes().stream()
                         .map(change -> change.getSet().getConfigsMap())
                         .toList();

@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.cli.terminal.Session;
+import io.tidemark.cli.terminal.Terminal;
+import io.tidemark.client.TidemarkException;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.consumer.Acknowledgement;
+import io.tidemark.client.consumer.CoordinatorCalls;
+import io.tidemark.client.consumer.ShareConsumer;
+import io.tidemark.client.consumer.ShareRecord;
+import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.client.metadata.ClusterMetadata;
+import io.tidemark.client.metadata.Connections;
+import io.tidemark.client.producer.Producer;
+import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.testkit.EmbeddedCluster;
+import io.tidemark.v1.ConsumerHeartbeatRequest;
+import io.tidemark.v1.ConsumerHeartbeatResponse;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.GroupServiceGrpc;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Share groups and group configs through the commands and the Java client, against one node. */
+class ShareCommandsTest {
+    private static final EmbeddedCluster CLUSTER = EmbeddedCluster.of(
+            1,
+            Map.of(
+                    "offsets.topic.num.partitions", "1",
+                    "group.share.min.record.lock.duration.ms", "1000",
+                    "group.consumer.min.session.timeout.ms", "200",
+                    "group.consumer.min.heartbeat.interval.ms", "50"));
+
+    @AfterAll
+    static void stop() {
+        CLUSTER.close();
+    }
+
+    @Test
+    void aQueueIsConsumedDescribedResetAndDeleted() {
+        create("jobs", "a", "b", "c");
+        run(0, "group", "reset", "workers", "--share", "--topic", "jobs", "--to", "earliest", "--yes");
+        assertThat(run(0, "consume", "jobs", "--share", "workers", "--max", "1"))
+                .isEqualTo("a\n");
+
+        try (ShareConsumer worker = worker("workers", "jobs")) {
+            List<ShareRecord> held = receive(worker, 2);
+            worker.acknowledge(held.get(1), Acknowledgement.ACCEPT);
+            worker.commitSync();
+            assertThatThrownBy(() -> worker.acknowledge(held.get(1), Acknowledgement.RELEASE))
+                    .isInstanceOf(IllegalStateException.class);
+
+            assertThat(run(0, "group", "describe", "workers")).containsPattern("jobs-0 +1 +3 +1 +\\S+ +1 +1");
+            assertThat(run(0, "group", "list", "--lag")).containsPattern("workers +stable +1 +share +1 +1");
+            assertThat(run(1, "group", "delete", "workers", "--yes")).contains("members");
+        }
+        assertThat(run(0, "consume", "jobs", "--group", "workers", "--share", "--max", "1"))
+                .isEqualTo("b\n");
+
+        run(0, "group", "reset", "workers", "--topic", "jobs", "--to", "2", "--yes");
+        assertThat(run(0, "consume", "jobs", "--share", "workers", "--max", "1"))
+                .isEqualTo("c\n");
+        run(0, "group", "delete", "workers", "--yes");
+        assertThat(run(0, "group", "list")).doesNotContain("workers");
+    }
+
+    @Test
+    void configsPrecedeTheirGroupAndAreChecked() {
+        run(0, "group", "alter", "future", "--set", "share.record.lock.duration.ms=20s");
+
+        assertThat(run(0, "group", "configs", "future"))
+                .containsPattern("share.record.lock.duration.ms +20000 +group")
+                .containsPattern("share.delivery.count.limit +5 +default");
+        assertThat(run(1, "group", "alter", "future", "--set", "share.delivery.count.limit=11"))
+                .contains("2 to 10", "group.share.max.delivery.count.limit");
+        assertThat(run(1, "group", "alter", "future", "--set", "consumer.session.timeout.ms=5000"))
+                .contains("greater than consumer.heartbeat.interval.ms");
+        run(0, "group", "alter", "future", "--remove", "share.record.lock.duration.ms");
+        assertThat(run(0, "group", "configs")).doesNotContain("future");
+    }
+
+    @Test
+    void aConsumerGroupRefusesShareMembers() {
+        create("orders", "a");
+        run(0, "group", "reset", "billing", "--topic", "orders", "--to", "earliest", "--yes");
+
+        assertThat(run(1, "consume", "orders", "--share", "billing")).contains("billing");
+        assertThat(run(2, "consume", "orders", "--share", "x", "--from", "earliest"))
+                .contains("share.auto.offset.reset");
+    }
+
+    @Test
+    void aConsumerGroupsOwnSessionTimeoutRemovesASilentMember() {
+        run(
+                0,
+                "group",
+                "alter",
+                "quick",
+                "--set",
+                "consumer.session.timeout.ms=300",
+                "--set",
+                "consumer.heartbeat.interval.ms=50");
+        ClientConfig config = CLUSTER.clientConfig();
+        try (Connections connections = Connections.of(config);
+                ClusterMetadata metadata = new ClusterMetadata(config, connections)) {
+            ConsumerHeartbeatResponse joined = new CoordinatorCalls("quick", metadata, connections)
+                    .ask(
+                            new CoordinatorCalls.Question<>(
+                                    "join",
+                                    GroupServiceGrpc.getConsumerHeartbeatMethod(),
+                                    epoch -> ConsumerHeartbeatRequest.newBuilder()
+                                            .setGroupId("quick")
+                                            .setMemberId("silent")
+                                            .addTopics("none")
+                                            .build(),
+                                    ConsumerHeartbeatResponse::getError,
+                                    ConsumerHeartbeatResponse::getCoordinator),
+                            60_000)
+                    .value();
+
+            assertThat(List.of(joined.getSessionTimeoutMs(), joined.getHeartbeatIntervalMs()))
+                    .containsExactly(300, 50);
+        }
+        // The node's own timeout is longer than this wait.
+        Polling.await().atMost(Duration.ofSeconds(40)).until(() -> run(0, "group", "describe", "quick")
+                .contains("0 members"));
+    }
+
+    @Test
+    @Tag("full")
+    void anExpiredLockFailsTheCommitAndTheWorkerContinues() {
+        create("slow", "a");
+        run(
+                0,
+                "group",
+                "alter",
+                "slow",
+                "--set",
+                "share.record.lock.duration.ms=1s",
+                "--set",
+                "share.auto.offset.reset=earliest");
+        try (ShareConsumer worker = worker("slow", "slow")) {
+            ShareRecord first = receive(worker, 1).get(0);
+            try (ShareConsumer other = worker("slow", "slow")) {
+                assertThat(receive(other, 1).get(0).deliveryCount()).isEqualTo(2);
+                worker.acknowledge(first, Acknowledgement.ACCEPT);
+                assertThatThrownBy(worker::commitSync)
+                        .isInstanceOfSatisfying(TidemarkException.class, failure -> assertThat(failure.code())
+                                .isEqualTo(ErrorCode.ERROR_CODE_INVALID_RECORD_STATE));
+            }
+            assertThat(receive(worker, 1).get(0).deliveryCount()).isEqualTo(3);
+            worker.commitSync();
+        }
+    }
+
+    private static ShareConsumer worker(String group, String topic) {
+        ShareConsumer worker = ShareConsumer.create(CLUSTER.clientConfig().with("group.id", group));
+        worker.subscribe(List.of(topic));
+        return worker;
+    }
+
+    private static List<ShareRecord> receive(ShareConsumer worker, int count) {
+        List<ShareRecord> records = new ArrayList<>();
+        Polling.await().until(() -> records.addAll(worker.poll(Duration.ofMillis(100))) && records.size() >= count);
+        return records;
+    }
+
+    private static void create(String topic, String... values) {
+        try (Admin admin = Admin.create(CLUSTER.clientConfig());
+                Producer producer = Producer.create(CLUSTER.clientConfig())) {
+            admin.createTopic(topic, 1, 1, Map.of());
+            Stream.of(values)
+                    .map(value -> producer.send(new ProducerRecord(
+                            topic,
+                            OptionalInt.empty(),
+                            OptionalLong.empty(),
+                            null,
+                            value.getBytes(StandardCharsets.UTF_8),
+                            List.of())))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+    }
+
+    /** Returns the standard output of a success, and the standard error of a failure. */
+    private static String run(int exitCode, String... words) {
+        List<String> all = new ArrayList<>(List.of(words));
+        all.addAll(List.of("--bootstrap-server", CLUSTER.bootstrapServers()));
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        int actual = TidemarkCommand.commandLine(
+                        new Session(new Terminal(out, err, false, false), new NetworkClients()))
+                .execute(all.toArray(String[]::new));
+        assertThat(actual).as(err.toString(StandardCharsets.UTF_8)).isEqualTo(exitCode);
+        return (exitCode == 0 ? out : err).toString(StandardCharsets.UTF_8);
+    }
+}
