@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -109,10 +110,16 @@ public final class Diagnostics {
             findings.addAll(sites.run(topic));
         }
         TransactionCheckup.durability(described, configsOf).ifPresent(findings::add);
-        // The listing would wait for a broker that does not respond.
-        if (described.stream().anyMatch(topic -> topic.getName().equals(ReservedNames.TRANSACTION_TOPIC))
-                && findings.stream().noneMatch(finding -> finding.code() == FindingCode.BROKER_UNREACHABLE)) {
-            TransactionCheckup.oldTransactions(admin, nowMs).ifPresent(findings::add);
+        // The listings would wait for a broker that does not respond.
+        if (findings.stream().noneMatch(finding -> finding.code() == FindingCode.BROKER_UNREACHABLE)) {
+            Set<String> names =
+                    described.stream().map(TopicDescription::getName).collect(Collectors.toSet());
+            if (names.contains(ReservedNames.TRANSACTION_TOPIC)) {
+                TransactionCheckup.oldTransactions(admin, nowMs).ifPresent(findings::add);
+            }
+            if (names.contains(ReservedNames.OFFSETS_TOPIC)) {
+                findings.addAll(DeadLetterCheckup.run(admin));
+            }
         }
         Map<Resource, List<Finding>> byResource = findings.stream().collect(Collectors.groupingBy(Finding::resource));
         ReplicaSafety replicas = new ReplicaSafety(racks, quorum);

@@ -101,6 +101,8 @@ public enum FindingCode {
     BALANCER_BLOCKED(Severity.WARNING),
     /** A topic config has no effect or exceeds a limit. */
     TOPIC_CONFIG_NOT_APPLIED(Severity.WARNING),
+    /** A share group drops its dead letters, or cannot write them. */
+    DEAD_LETTERS_NOT_WRITTEN(Severity.WARNING),
     /** A transaction has been unfinished for more than ten minutes. */
     TRANSACTION_OPEN_LONG(Severity.WARNING),
     /** The topic that stores the outcomes of transactions is less durable than a user topic. */

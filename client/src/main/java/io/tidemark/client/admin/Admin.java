@@ -21,6 +21,7 @@ import io.tidemark.v1.ElectionKind;
 import io.tidemark.v1.PartitionOutcome;
 import io.tidemark.v1.QuorumVoter;
 import io.tidemark.v1.Reassignment;
+import io.tidemark.v1.SharePartitionActivity;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicLifetimes;
@@ -198,6 +199,11 @@ public interface Admin extends AutoCloseable {
     /** The last recorded backup and restore drill of each topic. Marked as not supported by older clusters. */
     default DescribeBackupsResponse describeBackups() {
         return DescribeBackupsResponse.getDefaultInstance();
+    }
+
+    /** As {@link GroupAdmin#describeSharePartitions}, for all share groups. */
+    default List<SharePartitionActivity> describeSharePartitions() {
+        return List.of();
     }
 
     /** Takes one step of a leader-loss drill and returns the name of its canary topic. Requires feature level 6. */

@@ -15,7 +15,11 @@ import io.tidemark.v1.AdminServiceGrpc;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.DescribeClusterRequest;
 import io.tidemark.v1.DescribeClusterResponse;
+import io.tidemark.v1.DescribeSharePartitionsRequest;
+import io.tidemark.v1.DescribeSharePartitionsResponse;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.SharePartitionActivity;
+import io.tidemark.v1.ShareServiceGrpc;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
@@ -42,6 +46,22 @@ record EveryBroker(AnyNodeCalls anyNode, Connections connections, int timeoutMs)
         return cluster.getBrokersList().stream()
                 .filter(broker -> !broker.getFenced())
                 .map(broker -> ask(broker, listing, messageOf))
+                .toList();
+    }
+
+    /** An empty id selects all share groups. */
+    List<SharePartitionActivity> sharePartitions(String groupId) {
+        return ask(
+                        new Question<>(
+                                "share partitions",
+                                ShareServiceGrpc.getDescribeSharePartitionsMethod(),
+                                DescribeSharePartitionsRequest.newBuilder()
+                                        .setGroupId(groupId)
+                                        .build(),
+                                DescribeSharePartitionsResponse::getError),
+                        DescribeSharePartitionsResponse::getErrorMessage)
+                .stream()
+                .flatMap(response -> response.getPartitionsList().stream())
                 .toList();
     }
 

@@ -44,6 +44,7 @@ import io.tidemark.v1.PartitionOutcome;
 import io.tidemark.v1.PlanReassignmentsRequest;
 import io.tidemark.v1.QuorumVoter;
 import io.tidemark.v1.Reassignment;
+import io.tidemark.v1.SharePartitionActivity;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicLifetimes;
@@ -305,6 +306,11 @@ final class GrpcAdmin implements Admin {
     @Override
     public String changeDrill(ChangeDrillRequest step) {
         return new BackupStatusCalls(calls, timeoutMs).changeDrill(step);
+    }
+
+    @Override
+    public List<SharePartitionActivity> describeSharePartitions() {
+        return new EveryBroker(calls, connections, timeoutMs).sharePartitions("");
     }
 
     @Override

@@ -24,8 +24,6 @@ import io.tidemark.v1.DeleteGroupRequest;
 import io.tidemark.v1.DeleteGroupResponse;
 import io.tidemark.v1.DescribeGroupRequest;
 import io.tidemark.v1.DescribeGroupResponse;
-import io.tidemark.v1.DescribeSharePartitionsRequest;
-import io.tidemark.v1.DescribeSharePartitionsResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.GroupListing;
 import io.tidemark.v1.GroupServiceGrpc;
@@ -35,7 +33,6 @@ import io.tidemark.v1.ListGroupsRequest;
 import io.tidemark.v1.ListGroupsResponse;
 import io.tidemark.v1.OffsetToCommit;
 import io.tidemark.v1.SharePartitionActivity;
-import io.tidemark.v1.ShareServiceGrpc;
 import io.tidemark.v1.ShareState;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -129,19 +126,7 @@ final class GrpcGroupAdmin implements GroupAdmin {
 
     @Override
     public List<SharePartitionActivity> describeSharePartitions(String groupId) {
-        return new EveryBroker(anyNode, connections, timeoutMs)
-                        .ask(
-                                new AnyNodeCalls.Question<>(
-                                        "share partitions",
-                                        ShareServiceGrpc.getDescribeSharePartitionsMethod(),
-                                        DescribeSharePartitionsRequest.newBuilder()
-                                                .setGroupId(groupId)
-                                                .build(),
-                                        DescribeSharePartitionsResponse::getError),
-                                DescribeSharePartitionsResponse::getErrorMessage)
-                        .stream()
-                        .flatMap(response -> response.getPartitionsList().stream())
-                        .toList();
+        return new EveryBroker(anyNode, connections, timeoutMs).sharePartitions(groupId);
     }
 
     @Override

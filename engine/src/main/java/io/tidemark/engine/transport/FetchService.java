@@ -8,6 +8,7 @@ import io.tidemark.engine.request.FetchRequests;
 import io.tidemark.engine.request.LentResponse;
 import io.tidemark.engine.request.OffsetRequests;
 import io.tidemark.engine.request.Refusal;
+import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.RequestTimeQuota;
 import io.tidemark.engine.request.Responder;
 import io.tidemark.v1.FetchRequest;
@@ -54,9 +55,15 @@ public final class FetchService extends FetchServiceGrpc.FetchServiceImplBase {
 
     @Override
     public StreamObserver<FetchRequest> fetchStream(StreamObserver<FetchResponse> observer) {
-        return new FetchStream(
-                        CallContext.current(), fetches, quota, (ServerCallStreamObserver<FetchResponse>) observer)
-                .start();
+        RequestContext context = CallContext.current();
+        LendingCalls.Call<?, ?> lending = LendingCalls.current();
+        FetchStream.Fetches<FetchRequest, FetchResponse> operation = (request, stream) -> lending == null
+                ? fetches.fetch(context, request, stream.reply(observer::onNext))
+                : fetches.borrow(
+                        context,
+                        request,
+                        stream.reply(response -> lending.send(response, LentFrames::ofConsumer, observer)));
+        return new FetchStream<>(context, operation, quota, (ServerCallStreamObserver<FetchResponse>) observer).start();
     }
 
     @Override

@@ -8,8 +8,6 @@ import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.RequestTimeQuota;
 import io.tidemark.engine.request.Responder;
-import io.tidemark.v1.FetchRequest;
-import io.tidemark.v1.FetchResponse;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,12 +16,11 @@ import org.jspecify.annotations.Nullable;
  * no more memory than a unary call. It never stops reading, since unread requests would hold receive budget for as long as
  * the fetches before them wait. gRPC runs the listener methods one at a time; responses come from any thread.
  */
-final class FetchStream implements StreamObserver<FetchRequest> {
+final class FetchStream<Q, R> implements StreamObserver<Q> {
     private final RequestContext context;
-    private final FetchRequests fetches;
+    private final Fetches<Q, R> fetches;
     private final RequestTimeQuota quota;
-    private final ServerCallStreamObserver<FetchResponse> out;
-    private final LendingCalls.@Nullable Call<?, ?> lending = LendingCalls.current();
+    private final ServerCallStreamObserver<R> out;
 
     /** Used only by the listener methods. */
     private FetchRequests.@Nullable Fetch current;
@@ -35,18 +32,24 @@ final class FetchStream implements StreamObserver<FetchRequest> {
 
     private boolean isEnded;
 
+    /** The operation behind a stream. */
+    interface Fetches<Q, R> {
+        /** Starts a fetch that responds through the stream's {@link FetchStream#reply}. */
+        FetchRequests.Fetch begin(Q request, FetchStream<Q, R> stream);
+
+        /** The stream has ended. This may be called more than once. */
+        default void close() {}
+    }
+
     FetchStream(
-            RequestContext context,
-            FetchRequests fetches,
-            RequestTimeQuota quota,
-            ServerCallStreamObserver<FetchResponse> out) {
+            RequestContext context, Fetches<Q, R> fetches, RequestTimeQuota quota, ServerCallStreamObserver<R> out) {
         this.context = context;
         this.fetches = fetches;
         this.quota = quota;
         this.out = out;
     }
 
-    FetchStream start() {
+    FetchStream<Q, R> start() {
         // The stream is then ready only while nothing is unsent.
         out.setOnReadyThreshold(1);
         out.setOnReadyHandler(this::finishIfSent);
@@ -56,33 +59,31 @@ final class FetchStream implements StreamObserver<FetchRequest> {
     }
 
     @Override
-    public void onNext(FetchRequest request) {
+    public void onNext(Q request) {
         finishIfSent();
         if (current != null) {
             refuse("INVALID_PIPELINING", Refusal.invalid("send a fetch only after the response to the last one"));
         } else if (RequestTimeCalls.isFarAhead(quota, context)) {
             refuse("OVERLOADED", Refusal.overloaded(RequestTimeCalls.exceeded(context) + "; retry with back-off"));
         } else if (isOpen()) {
-            begin(request);
+            current = fetches.begin(request, this);
         }
     }
 
-    private void begin(FetchRequest request) {
-        current = lending == null
-                ? fetches.fetch(context, request, new Reply<>(out::onNext))
-                : fetches.borrow(
-                        context, request, new Reply<>(response -> lending.send(response, LentFrames::ofConsumer, out)));
+    /** A responder that calls {@code send} unless the stream has ended. */
+    <T> Responder<T> reply(Consumer<T> send) {
+        return new Reply<>(send);
     }
 
-    private final class Reply<R> implements Responder<R> {
-        private final Consumer<R> send;
+    private final class Reply<T> implements Responder<T> {
+        private final Consumer<T> send;
 
-        Reply(Consumer<R> send) {
+        Reply(Consumer<T> send) {
             this.send = send;
         }
 
         @Override
-        public void respond(R response) {
+        public void respond(T response) {
             synchronized (FetchStream.this) {
                 if (!isEnded) {
                     hasResponded = true;
@@ -138,6 +139,7 @@ final class FetchStream implements StreamObserver<FetchRequest> {
     private void end() {
         markEnded();
         closeCurrent();
+        fetches.close();
     }
 
     /** Returns whether the stream was still open. */

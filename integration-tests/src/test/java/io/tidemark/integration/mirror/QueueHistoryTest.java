@@ -106,7 +106,7 @@ class QueueHistoryTest {
 
         History(long seed) {
             random = new Random(seed);
-            ending = Ending.values()[Math.floorMod(seed, Ending.values().length)];
+            ending = List.of(Ending.values()).get(Math.floorMod(seed, Ending.values().length));
             queue = "q" + seed + "q";
             output = queue + "-out";
             outputs = TransactionalProducer.create(EAST.cluster.clientConfig().with("transactional.id", output));

@@ -27,7 +27,8 @@ final class SessionCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         super(call);
         this.session = session;
         this.fetch =
-                FetchServiceGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName());
+                FetchServiceGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())
+                        || "ShareFetch".equals(call.getMethodDescriptor().getBareMethodName());
     }
 
     /** Ends the call if its session is over. Returns whether it continues. */

@@ -12,7 +12,6 @@ import io.tidemark.v1.GroupConfigRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Changes the configs of a group, within the size of their table and each user's share of it. */
@@ -62,7 +61,7 @@ public final class GroupConfigChanges {
     /** The row after a change. It has no configs if it is to be removed. */
     public static GroupConfigRecord apply(GroupConfigRecord before, ChangeGroupConfigs change) {
         GroupConfigRecord set = change.getSet();
-        SortedMap<String, String> configs = new TreeMap<>();
+        Map<String, String> configs = new TreeMap<>();
         if (!change.getReplace()) {
             configs.putAll(before.getConfigsMap());
         }
