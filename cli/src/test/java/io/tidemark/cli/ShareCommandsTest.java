@@ -3,6 +3,7 @@ package io.tidemark.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Terminal;
@@ -95,6 +96,27 @@ class ShareCommandsTest {
     }
 
     @Test
+    void aRejectedRecordGetsADeadLetterOnceItsTopicAllowsThat() {
+        create("mail", "dropped");
+        run(0, "topic", "create", "dlq.other", "--config", "errors.deadletterqueue.group.enable=true");
+        run(0, "topic", "create", "dlq.mail", "--partitions", "1");
+        run(0, "group", "alter", "mailers", "--set", "share.auto.offset.reset=earliest", "--set", "errors.deadletterqueue.topic.name=dlq.mail", "--set", "errors.deadletterqueue.copy.record.enable=true");
+        try (ShareConsumer worker = worker("mailers", "mail");
+                Admin admin = Admin.create(CLUSTER.clientConfig())) {
+            worker.acknowledge(receive(worker, 1).get(0), Acknowledgement.REJECT);
+            worker.commitSync();
+            Polling.await().untilAsserted(() -> assertThat(admin.describeSharePartitions())
+                    .anyMatch(partition -> partition.getDeadLetterProblem().contains("dlq.mail")));
+
+            run(0, "topic", "alter", "dlq.mail", "--set", "errors.deadletterqueue.group.enable=true");
+            write("mail", "kept");
+            worker.acknowledge(receive(worker, 1).get(0), Acknowledgement.REJECT);
+            worker.commitSync();
+            Polling.await().untilAsserted(() -> assertThat(run(0, "consume", "dlq.mail")).isEqualTo("kept\n"));
+        }
+    }
+
+    @Test
     void aConsumerGroupRefusesShareMembers() {
         create("orders", "a");
         run(0, "group", "reset", "billing", "--topic", "orders", "--to", "earliest", "--yes");
@@ -181,9 +203,12 @@ class ShareCommandsTest {
     }
 
     private static void create(String topic, String... values) {
-        try (Admin admin = Admin.create(CLUSTER.clientConfig());
-                Producer producer = Producer.create(CLUSTER.clientConfig())) {
-            admin.createTopic(topic, 1, 1, Map.of());
+        run(0, "topic", "create", topic, "--partitions", "1");
+        write(topic, values);
+    }
+
+    private static void write(String topic, String... values) {
+        try (Producer producer = Producer.create(CLUSTER.clientConfig())) {
             Stream.of(values)
                     .map(value -> producer.send(new ProducerRecord(
                             topic,

@@ -201,6 +201,7 @@ final class BrokerRole {
                                 samples().service(),
                                 transactions.service(shares.requests()),
                                 new GroupService(context.groups()),
+                                new GroupService(context.groups()).shares(shared),
                                 new TransactionService(context.transactions(), context.groups()),
                                 new ReplicaFetchService(shared)),
                         List.of(

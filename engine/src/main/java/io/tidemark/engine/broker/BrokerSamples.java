@@ -3,10 +3,13 @@ package io.tidemark.engine.broker;
 
 import io.tidemark.engine.group.Group;
 import io.tidemark.engine.monitor.GroupSamples;
+import io.tidemark.engine.monitor.LagQueries;
 import io.tidemark.engine.monitor.LagReader;
+import io.tidemark.engine.monitor.internal.share.ShareSamples;
 import io.tidemark.engine.observe.ReplicaSamples;
 import io.tidemark.engine.observe.Samples;
 import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.request.internal.share.ShareRequests;
 import io.tidemark.engine.runtime.GroupHost;
 import io.tidemark.engine.runtime.ReplicaSurvey;
 import io.tidemark.engine.transport.LagClient;
@@ -31,6 +34,7 @@ final class BrokerSamples implements AutoCloseable {
     private final ReplicaSurvey survey;
     private final LagReader reader;
     private final LagClient peers;
+    private final ShareRequests shares;
 
     BrokerSamples(BrokerContext broker, GroupHost groups) {
         this.groups = groups;
@@ -41,6 +45,8 @@ final class BrokerSamples implements AutoCloseable {
         survey = new ReplicaSurvey(broker.dataPath().directory(), broker.clock());
         reader = new LagReader(survey, broker.dataPath().authorizer(), broker.clock());
         peers = new LagClient(broker.loops());
+        shares = broker.groups().part(ShareRequests.class);
+        broker.groups().provide(LagQueries.Transport.class, this::send);
     }
 
     LagService service() {
@@ -66,7 +72,9 @@ final class BrokerSamples implements AutoCloseable {
         List<Group> all = groups.committed().get().stream()
                 .flatMap(each -> each.byId().values().stream())
                 .toList();
-        return GroupSamples.of(all, metadata.image(), this::send, detailLimit);
+        Samples samples = GroupSamples.of(all, metadata.image(), this::send, detailLimit);
+        samples.addAll(ShareSamples.of(shares.samples().get(), shares.sessionCount(), metadata.image(), detailLimit));
+        return samples;
     }
 
     private CompletableFuture<ReadLagResponse> send(BrokerImage leader, ReadLagRequest request) {

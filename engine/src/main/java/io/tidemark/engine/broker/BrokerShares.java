@@ -37,6 +37,7 @@ final class BrokerShares {
                 peers,
                 ledger.account(Budget.SHARE, ledger.ceiling(Budget.SHARE))));
         context.groups().provide(ShareRequests.class, requests);
+        groups.useGroupDefaults(ConfigKey.GROUP_CONFIGS.values(context.config().values()));
         requests.start();
     }
 

@@ -106,8 +106,8 @@ public final class GroupCoordinator {
         leaderEpoch = next;
     }
 
-    /** Takes the session timeout of each consumer group from a function of its id. A change applies from the next heartbeat. */
-    public GroupCoordinator withSessionTimeouts(ToIntFunction<String> timeoutMs) {
+    /** Takes the session timeout of each group from a function. A change applies from the next heartbeat. */
+    public GroupCoordinator withSessionTimeouts(ToIntFunction<Group> timeoutMs) {
         sessions.useTimeouts(timeoutMs);
         return this;
     }

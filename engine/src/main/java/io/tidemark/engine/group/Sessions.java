@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * timeouts.
  */
 final class Sessions {
-    private ToIntFunction<String> timeoutMs;
+    private ToIntFunction<Group> timeoutMs;
     private final SortedMap<MemberKey, Session> sessions = new TreeMap<>();
 
     /** A member of a group. */
@@ -45,11 +45,11 @@ final class Sessions {
     }
 
     Sessions(int timeoutMs) {
-        this.timeoutMs = groupId -> timeoutMs;
+        this.timeoutMs = group -> timeoutMs;
     }
 
-    void useTimeouts(ToIntFunction<String> byGroupId) {
-        timeoutMs = byGroupId;
+    void useTimeouts(ToIntFunction<Group> byGroup) {
+        timeoutMs = byGroup;
     }
 
     /** Restarts the sessions of all members of these groups. */
@@ -70,7 +70,7 @@ final class Sessions {
         sessions.computeIfAbsent(new MemberKey(group.groupId(), memberId), absent -> new Session()).endMs = nowMs
                 + (member != null && member.isClassic()
                         ? member.asClassic().sessionTimeoutMs()
-                        : timeoutMs.applyAsInt(group.groupId()));
+                        : timeoutMs.applyAsInt(group));
         follow(group, memberId, nowMs);
     }
 

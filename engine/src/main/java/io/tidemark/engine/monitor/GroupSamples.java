@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.monitor;
 
+import io.tidemark.engine.group.CommittedOffset;
 import io.tidemark.engine.group.Group;
 import io.tidemark.engine.monitor.LagQueries.Position;
 import io.tidemark.engine.observe.Metric;
@@ -8,7 +9,9 @@ import io.tidemark.engine.observe.Samples;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.LagReading;
+import io.tidemark.v1.ShareState;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -69,7 +72,7 @@ public final class GroupSamples {
             Map<UUID, Double> lags = new HashMap<>();
             group.offsets().forEach((key, committed) -> {
                 if (committed.isPosition()) {
-                    lags.merge(key.topicId(), lag(key, committed.offset()), Double::sum);
+                    lags.merge(key.topicId(), unfinished(key, committed), Double::sum);
                 }
             });
             lags.forEach((topicId, lag) -> {
@@ -92,6 +95,15 @@ public final class GroupSamples {
         return range == null
                 ? Double.NaN
                 : (double) Math.max(0, range.getHighWatermark() - Math.max(committed, range.getLogStartOffset()));
+    }
+
+    /** The lag without the records that a share group has finished; NaN if unknown. */
+    private double unfinished(PartitionKey key, CommittedOffset committed) {
+        LagReading range = ranges.get(new Position(key, -1));
+        ShareState state = committed.share();
+        return range == null || state == null
+                ? lag(key, committed.offset())
+                : (double) ShareStates.lag(Math.max(committed.offset(), range.getLogStartOffset()), state, range.getHighWatermark());
     }
 
     /** Whether only transaction markers and aborted records follow the position. */
@@ -126,7 +138,7 @@ public final class GroupSamples {
                     .sum();
             out.add(
                     Metric.GROUP_LAG_RECORDS,
-                    subscription.lagRecords() - (long) unreadable,
+                    Math.max(0, subscription.lagRecords() - (long) unreadable),
                     group.groupId(),
                     subscription.topic().name());
             out.add(

@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,8 +56,24 @@ public final class LagQueries {
         this.transport = transport;
     }
 
+    /** The ranges of the partitions whose leaders respond within one round. It does not block, and the future never fails. */
+    public static CompletableFuture<Map<PartitionKey, LagReading>> ranges(ClusterImage image, Transport transport, Set<PartitionKey> keys) {
+        return new LagQueries(image, transport)
+                .start(keys.stream().map(key -> new Position(key, -1)).collect(Collectors.toSet()))
+                .thenApply(readings -> readings.entrySet().stream()
+                        .collect(Collectors.toMap(each -> each.getKey().key(), Map.Entry::getValue)));
+    }
+
     /** The readings that leaders returned in time. */
     Map<Position, LagReading> read(Set<Position> positions) throws InterruptedException {
+        try {
+            return start(positions).get();
+        } catch (ExecutionException unexpected) {
+            throw new IllegalStateException(unexpected);
+        }
+    }
+
+    private CompletableFuture<Map<Position, LagReading>> start(Set<Position> positions) {
         Map<BrokerImage, List<Position>> byLeader = new HashMap<>();
         for (Position position : positions) {
             PartitionImage partition = image.partition(position.key());
@@ -66,17 +83,17 @@ public final class LagQueries {
             }
         }
         Round round = new Round();
-        try {
-            CompletableFuture.allOf(byLeader.entrySet().stream()
-                            .map(entry -> round.send(entry.getKey(), entry.getValue()))
-                            .toArray(CompletableFuture[]::new))
-                    .get(ROUND_MS, TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException incomplete) {
-            LOG.debug("Some leaders did not respond to a lag query", incomplete);
-        } finally {
-            round.ended = true;
-        }
-        return new HashMap<>(round.readings);
+        return CompletableFuture.allOf(byLeader.entrySet().stream()
+                        .map(entry -> round.send(entry.getKey(), entry.getValue()))
+                        .toArray(CompletableFuture[]::new))
+                .orTimeout(ROUND_MS, TimeUnit.MILLISECONDS)
+                .handle((none, incomplete) -> {
+                    if (incomplete != null) {
+                        LOG.debug("Some leaders did not respond to a lag query", incomplete);
+                    }
+                    round.ended = true;
+                    return new HashMap<>(round.readings);
+                });
     }
 
     private final class Round {

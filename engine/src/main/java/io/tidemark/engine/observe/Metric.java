@@ -174,6 +174,29 @@ public enum Metric {
             "group",
             "topic"),
     GROUP_MEMBERS(Section.GROUP, "tidemark_group_members", "Members of a group that has a lag series", "group"),
+    SHARE_RECORDS_IN_FLIGHT(
+            Section.GROUP,
+            "tidemark_share_records_in_flight",
+            "Records that the members of a share group hold, in a partition that this broker leads",
+            "group",
+            "partition",
+            "topic"),
+    SHARE_PENDING_DEAD_LETTERS(
+            Section.GROUP,
+            "tidemark_share_pending_dead_letters",
+            "Records of that partition whose dead letter has yet to be written",
+            "group",
+            "partition",
+            "topic"),
+    SHARE_RECORDS(
+            Section.GROUP,
+            "tidemark_share_records_total",
+            "Records of that partition by outcome: accepted, released, rejected, exhausted, lock_expired, lost_to_retention, dead_letter_written or dead_letter_dropped",
+            "group",
+            "outcome",
+            "partition",
+            "topic"),
+    SHARE_SESSIONS(Section.GROUP, "tidemark_share_sessions", "Open share sessions, which group.share.max.share.sessions limits"),
 
     TRANSACTIONS(
             Section.TRANSACTION,

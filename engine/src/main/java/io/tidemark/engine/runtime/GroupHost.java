@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import io.tidemark.engine.group.Group;
 import io.tidemark.engine.group.GroupBudget;
 import io.tidemark.engine.group.GroupCoordinator;
 import io.tidemark.engine.group.GroupError;
@@ -25,9 +26,11 @@ import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.SecurityTables;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.GroupConfigs;
 import io.tidemark.security.FairShare;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -66,6 +69,8 @@ public final class GroupHost implements ImageListener {
     /** Regex subscriptions match only the topics that their member may describe, so they must be matched again. */
     private boolean hasNewAcls;
 
+    private volatile Map<String, String> groupDefaults = Map.of();
+
     /**
      * Settings.
      *
@@ -98,6 +103,11 @@ public final class GroupHost implements ImageListener {
         this.metadata = metadata;
         this.topic = new CoordinatorTopic(OffsetsTopic.NAME, metadata, brokerId, settings.replicationFactor());
         this.parts = new CoordinatorThread(brokerId, directory, thread, clock, () -> directory.isFullForCoordinators());
+    }
+
+    /** Sets the node's explicit defaults for group configs, by the names of their settings. */
+    public void useGroupDefaults(Map<String, String> nodeSettings) {
+        groupDefaults = nodeSettings;
     }
 
     /** The memory of all coordinators on this broker. */
@@ -144,8 +154,10 @@ public final class GroupHost implements ImageListener {
                                 .withSessionTimeouts(this::sessionTimeoutMs)));
     }
 
-    private int sessionTimeoutMs(String groupId) {
-        return ConsumerTimes.of(metadata.image(), groupId, settings.groups()).sessionTimeoutMs();
+    private int sessionTimeoutMs(Group group) {
+        return group.isShare()
+                ? GroupConfigs.inForce(metadata.image(), group.groupId(), groupDefaults).number(GroupConfigs.SHARE_SESSION_TIMEOUT_MS)
+                : ConsumerTimes.of(metadata.image(), group.groupId(), settings.groups()).sessionTimeoutMs();
     }
 
     private void tick() {

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.transport;
 
+import io.grpc.BindableService;
 import io.grpc.stub.StreamObserver;
 import io.tidemark.engine.group.GroupSettings;
 import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.request.DataPath;
 import io.tidemark.engine.request.group.GroupRequests;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.GroupHost;
@@ -41,6 +43,11 @@ public final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
     /** Serves every caller, without authorization. */
     public GroupService(GroupHost host, GroupSettings settings, Supplier<ClusterImage> image, Clock clock) {
         this(new GroupRequests(host, settings, image, clock, Authorizer.ALLOW_ALL));
+    }
+
+    /** The service for the share groups of the same coordinators. */
+    public BindableService shares(DataPath path) {
+        return new ShareService(requests, path);
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.tidemark.v1.NodeServiceGrpc;
 import io.tidemark.v1.ProduceServiceGrpc;
 import io.tidemark.v1.ReplicaServiceGrpc;
 import io.tidemark.v1.SecurityServiceGrpc;
+import io.tidemark.v1.ShareServiceGrpc;
 import io.tidemark.v1.TopicStateServiceGrpc;
 import io.tidemark.v1.TransactionPeerServiceGrpc;
 import io.tidemark.v1.TransactionServiceGrpc;
@@ -101,6 +102,8 @@ final class RpcPermissions {
         declare(security, Permission.CLUSTER_ALTER_CONFIGS, "AlterQuotas");
         declare(security, Permission.CLUSTER_DESCRIBE_CONFIGS, "DescribeQuotas");
 
+        declare(ShareServiceGrpc.SERVICE_NAME, Permission.GROUP_READ, "ShareHeartbeat", "ShareFetch");
+        declare(ShareServiceGrpc.SERVICE_NAME, Permission.GROUP_DESCRIBE, "DescribeSharePartitions");
         String transaction = TransactionServiceGrpc.SERVICE_NAME;
         declare(
                 transaction,

@@ -28,6 +28,11 @@ final class Pair implements AutoCloseable {
             "log.index.size.max.bytes=65536",
             "group.consumer.assignment.interval.ms=0",
             "group.consumer.assignor.offload.enable=false",
+            "group.share.assignment.interval.ms=0",
+            "group.share.assignor.offload.enable=false",
+            "share.coordinator.state.topic.replication.factor=1",
+            "share.coordinator.state.topic.min.isr=1",
+            "share.coordinator.state.topic.num.partitions=1",
             "group.coordinator.append.linger.ms=0",
             // So that a request is handled before a later one on another connection.
             "num.network.threads=1",

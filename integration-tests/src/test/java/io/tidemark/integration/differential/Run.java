@@ -22,6 +22,7 @@ final class Run implements AutoCloseable {
     final MigrationSteps migration;
     final AclSteps acls;
     final QuotaSteps quotas;
+    final ShareSteps shares;
     final GroupConfigSteps groupConfigs;
     final UserSteps users;
     final TransactionSteps transactions;
@@ -45,6 +46,7 @@ final class Run implements AutoCloseable {
         migration = new MigrationSteps(client);
         acls = new AclSteps(client, topics);
         quotas = new QuotaSteps(client, topics);
+        shares = new ShareSteps(client, topics);
         groupConfigs = new GroupConfigSteps(client, topics);
         users = new UserSteps(client, topics);
         transactions = new TransactionSteps(client, topics);

@@ -66,6 +66,7 @@ record Step(Kind kind, int seed) {
         CONSUMER_STORY(2, run -> run.stories::consumer),
         MIXED_STORY(2, run -> run.stories::mixed),
         GROUP_CONFIGS(2, run -> run.groupConfigs::alter),
+        SHARE_GROUP(1, run -> run.shares::work),
         TIMED_STORY(-1, run -> run.stories::timed),
         FLAWED_BATCHES(-1, run -> dice -> run.flawed.writeAll(dice.seed())),
         KNOWN_DATA(-1, run -> dice -> run.known.data()),

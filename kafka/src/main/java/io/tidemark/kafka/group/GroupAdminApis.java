@@ -39,6 +39,8 @@ import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +48,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupAdminApis {
     private static final int NOT_FOUND_VERSION = 6;
     private static final String DEFAULT_ASSIGNOR = "uniform";
+    private static final String SHARE_ASSIGNOR = "simple";
     private static final byte CLASSIC_MEMBER = 0;
     private static final byte CONSUMER_MEMBER = 1;
 
@@ -195,6 +198,54 @@ final class GroupAdminApis {
                 .setGroupEpoch(group.groupEpoch())
                 .setAssignmentEpoch(group.groupEpoch())
                 .setAssignorName(group.members().isEmpty() ? DEFAULT_ASSIGNOR : group.assignor());
+    }
+
+    CompletableFuture<ShareGroupDescribeResponseData> describeShare(KafkaCall call, ShareGroupDescribeRequestData request) {
+        return Outcome.ofEach(call, request.groupIds(), groups::describe).thenApply(outcomes -> {
+            ShareGroupDescribeResponseData response = new ShareGroupDescribeResponseData();
+            outcomes.forEach((id, outcome) -> response.groups()
+                    .add(share(call, id, outcome).setAuthorizedOperations(operations(call, id, request.includeAuthorizedOperations()))));
+            return response;
+        });
+    }
+
+    private ShareGroupDescribeResponseData.DescribedGroup share(KafkaCall call, String groupId, Outcome outcome) {
+        var described = new ShareGroupDescribeResponseData.DescribedGroup().setGroupId(groupId);
+        Group group = outcome.group();
+        if (groupId.isEmpty() && outcome.error() != Errors.GROUP_AUTHORIZATION_FAILED) {
+            return described.setErrorCode(Errors.INVALID_GROUP_ID.code());
+        } else if (group == null && outcome.error() != Errors.GROUP_ID_NOT_FOUND) {
+            return described.setErrorCode(outcome.code()).setErrorMessage(outcome.message());
+        } else if (group == null || !group.isShare()) {
+            return described.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code()).setErrorMessage(notFound(groupId, group, "share"));
+        } else if (hasHiddenAssignment(call, group)) {
+            return described
+                    .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())
+                    .setErrorMessage("the group reads a topic that the caller may not describe");
+        }
+        group.members().forEach((id, member) -> described.members().add(shareMember(member(call, group, id, member))));
+        return described
+                .setGroupState(group.hasMembers() ? "Stable" : "Empty")
+                .setGroupEpoch(group.groupEpoch())
+                .setAssignmentEpoch(group.groupEpoch())
+                .setAssignorName(SHARE_ASSIGNOR);
+    }
+
+    private static ShareGroupDescribeResponseData.Member shareMember(ConsumerGroupDescribeResponseData.Member member) {
+        return new ShareGroupDescribeResponseData.Member()
+                .setMemberId(member.memberId())
+                .setMemberEpoch(member.memberEpoch())
+                .setRackId(member.rackId())
+                .setClientId(member.clientId())
+                .setClientHost(member.clientHost())
+                .setSubscribedTopicNames(member.subscribedTopicNames())
+                .setAssignment(new ShareGroupDescribeResponseData.Assignment()
+                        .setTopicPartitions(member.assignment().topicPartitions().stream()
+                                .map(topic -> new ShareGroupDescribeResponseData.TopicPartitions()
+                                        .setTopicId(topic.topicId())
+                                        .setTopicName(topic.topicName())
+                                        .setPartitions(topic.partitions()))
+                                .toList()));
     }
 
     private boolean hasHiddenAssignment(KafkaCall call, Group group) {

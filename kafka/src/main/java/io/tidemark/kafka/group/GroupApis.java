@@ -7,10 +7,14 @@ import io.tidemark.engine.request.group.KafkaGroupRequests;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.KafkaEndpoints;
 import java.util.List;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
@@ -19,6 +23,7 @@ import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
@@ -41,7 +46,7 @@ public final class GroupApis {
                 broker.clock());
         OffsetFetchApi offsets = new OffsetFetchApi(groups, broker.dataPath());
         GroupAdminApis admin = new GroupAdminApis(groups, broker.dataPath());
-        return List.of(
+        Stream<KafkaApi> apis = Stream.of(
                 KafkaApi.of(ApiKeys.FIND_COORDINATOR, 0, 4, FindCoordinatorRequestData.class, finder::find),
                 KafkaApi.of(ApiKeys.JOIN_GROUP, 0, 9, JoinGroupRequestData.class, classic::join),
                 KafkaApi.of(ApiKeys.SYNC_GROUP, 0, 5, SyncGroupRequestData.class, classic::sync),
@@ -77,5 +82,15 @@ public final class GroupApis {
                         ConsumerGroupDescribeRequestData.class,
                         admin::describeConsumer),
                 KafkaApi.of(ApiKeys.DELETE_GROUPS, 0, 2, DeleteGroupsRequestData.class, admin::delete));
+        return Stream.concat(apis, shareAdmin(broker, admin)).toList();
+    }
+
+    private static Stream<KafkaApi> shareAdmin(BrokerContext broker, GroupAdminApis admin) {
+        ShareOffsetApis offsets = new ShareOffsetApis(broker);
+        return Stream.of(
+                KafkaApi.of(ApiKeys.SHARE_GROUP_DESCRIBE, 1, 1, ShareGroupDescribeRequestData.class, admin::describeShare),
+                KafkaApi.of(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, 0, 1, DescribeShareGroupOffsetsRequestData.class, offsets::describe),
+                KafkaApi.of(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, 0, 0, AlterShareGroupOffsetsRequestData.class, offsets::alter),
+                KafkaApi.of(ApiKeys.DELETE_SHARE_GROUP_OFFSETS, 0, 0, DeleteShareGroupOffsetsRequestData.class, offsets::delete));
     }
 }

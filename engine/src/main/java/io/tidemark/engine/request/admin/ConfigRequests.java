@@ -145,7 +145,11 @@ public final class ConfigRequests {
     private record Values(Map<String, String> configs, List<String> problems) {}
 
     private Values nativeValues(AlterConfigsRequest request) {
-        return new Values(TopicConfigs.canonical(request.getSetMap()), TopicConfigs.problems(request.getSetMap()));
+        Map<String, String> own = new TreeMap<>(request.getSetMap());
+        own.remove(DeadLetterTopics.ENABLE);
+        int featureLevel = backend.metadata().image().featureLevel();
+        return new Values(
+                DeadLetterTopics.forCommand(TopicConfigs.canonical(request.getSetMap()), featureLevel), TopicConfigs.problems(own));
     }
 
     private Values kafkaValues(AlterConfigsRequest request) {
