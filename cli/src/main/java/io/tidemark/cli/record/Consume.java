@@ -7,6 +7,7 @@ import io.tidemark.cli.offset.Position;
 import io.tidemark.cli.terminal.ClusterOptions;
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.ExitCode;
+import io.tidemark.cli.terminal.GracefulStop;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.client.TidemarkException;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -223,8 +225,12 @@ public final class Consume implements Callable<Integer> {
         try (GroupAdmin admin = session.clients().groups(config)) {
             reader.explainStart(admin, groupId);
         }
-        try (ShareConsumer consumer = session.clients().shareConsumer(config)) {
-            return reader.copy(consumer, topic, maxRecords);
+        // Leaving the group on a signal lets the other members, or a reset, continue at once.
+        AtomicBoolean isStopped = new AtomicBoolean();
+        GracefulStop stop = new GracefulStop(() -> isStopped.set(true));
+        try (stop;
+                ShareConsumer consumer = session.clients().shareConsumer(config)) {
+            return reader.copy(consumer, topic, maxRecords, isStopped::get);
         }
     }
 

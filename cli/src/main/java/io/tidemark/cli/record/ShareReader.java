@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** Prints the records that a share group gives to this member, and accepts them once they are printed: each at least once. */
 record ShareReader(Terminal terminal, RecordWriter writer, OutputStream out) {
@@ -42,12 +43,12 @@ record ShareReader(Terminal terminal, RecordWriter writer, OutputStream out) {
                         .noneMatch(group -> group.getGroupId().equals(groupId) && group.containsConfigs(RESET));
     }
 
-    /** Runs until {@code recordsMax} records are printed or the output fails. Returns the exit code. */
-    int copy(ShareConsumer consumer, String topic, long recordsMax) throws IOException {
+    /** Runs until {@code recordsMax} records are printed, it is stopped or the output fails. Returns the exit code. */
+    int copy(ShareConsumer consumer, String topic, long recordsMax, BooleanSupplier isStopped) throws IOException {
         consumer.subscribe(List.of(topic));
         long printed = 0;
         boolean isAccepted = true;
-        while (printed < recordsMax && !terminal.isOutputGone()) {
+        while (printed < recordsMax && !isStopped.getAsBoolean() && !terminal.isOutputGone()) {
             List<ShareRecord> polled = consumer.poll(POLL);
             List<ShareRecord> records = polled.subList(0, (int) Math.min(polled.size(), recordsMax - printed));
             for (ShareRecord record : records) {

@@ -83,11 +83,7 @@ final class ShareSteps {
         SimpleRecord[] records = IntStream.range(0, RECORDS)
                 .mapToObj(i -> new SimpleRecord(client.names.time(i), new byte[] {(byte) ('a' + i)}))
                 .toArray(SimpleRecord[]::new);
-        var data = new ProduceRequestData.TopicProduceData().setName(topic);
-        data.partitionData().add(new ProduceRequestData.PartitionProduceData().setRecords(MemoryRecords.withRecords(Compression.NONE, records)));
-        var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(30_000);
-        request.topicData().add(data);
-        client.ask(request);
+        client.ask(DataSteps.produceRequest(client, topic, Map.of(0, MemoryRecords.withRecords(Compression.NONE, records))));
     }
 
     /** When the assignment arrives is the coordinator's choice. */

@@ -225,7 +225,7 @@ final class GroupAdminApis {
         }
         group.members().forEach((id, member) -> described.members().add(shareMember(member(call, group, id, member))));
         return described
-                .setGroupState(group.hasMembers() ? "Stable" : "Empty")
+                .setGroupState(group.members().isEmpty() ? "Empty" : "Stable")
                 .setGroupEpoch(group.groupEpoch())
                 .setAssignmentEpoch(group.groupEpoch())
                 .setAssignorName(SHARE_ASSIGNOR);

@@ -49,7 +49,9 @@ public final class GroupConfigSync {
                 // Links from two clusters must not keep replacing each other's copy.
                 boolean replaces = followed.contains(groupId)
                         && (isOurs || present.getMirror().isEmpty());
-                if (differ(wanted, present) && (replaces || (isOurs && isUnusedHere.test(groupId)))) {
+                // Equal configs are taken over too, or their later removal would not come back after a switch.
+                boolean takesOver = present.getConfigsCount() > 0 && !isOurs;
+                if ((takesOver || differ(wanted, present)) && (replaces || (isOurs && isUnusedHere.test(groupId)))) {
                     replace(wanted);
                 }
             }

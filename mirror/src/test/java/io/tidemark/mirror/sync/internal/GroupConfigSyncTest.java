@@ -59,6 +59,16 @@ class GroupConfigSyncTest {
     }
 
     @Test
+    void aReversedLinkTakesOverEqualConfigsOnce() {
+        source.addGroups(row("workers", "earliest", "east"));
+        local.put("workers", row("workers", "earliest", ""));
+        assertThat(copied(true, true)).hasSize(1);
+
+        local.put("workers", row("workers", "earliest", "east"));
+        assertThat(copied(true, true)).isEmpty();
+    }
+
+    @Test
     void aCopyIsRemovedOnlyIfTheSourceConfirmsThat() {
         local.put("workers", row("workers", "earliest", "east"));
         assertThat(copied(false, true)).containsExactly(Map.of());
