@@ -3,7 +3,6 @@ package io.tidemark.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Terminal;
@@ -100,7 +99,17 @@ class ShareCommandsTest {
         create("mail", "dropped");
         run(0, "topic", "create", "dlq.other", "--config", "errors.deadletterqueue.group.enable=true");
         run(0, "topic", "create", "dlq.mail", "--partitions", "1");
-        run(0, "group", "alter", "mailers", "--set", "share.auto.offset.reset=earliest", "--set", "errors.deadletterqueue.topic.name=dlq.mail", "--set", "errors.deadletterqueue.copy.record.enable=true");
+        run(
+                0,
+                "group",
+                "alter",
+                "mailers",
+                "--set",
+                "share.auto.offset.reset=earliest",
+                "--set",
+                "errors.deadletterqueue.topic.name=dlq.mail",
+                "--set",
+                "errors.deadletterqueue.copy.record.enable=true");
         try (ShareConsumer worker = worker("mailers", "mail");
                 Admin admin = Admin.create(CLUSTER.clientConfig())) {
             worker.acknowledge(receive(worker, 1).get(0), Acknowledgement.REJECT);
@@ -112,7 +121,8 @@ class ShareCommandsTest {
             write("mail", "kept");
             worker.acknowledge(receive(worker, 1).get(0), Acknowledgement.REJECT);
             worker.commitSync();
-            Polling.await().untilAsserted(() -> assertThat(run(0, "consume", "dlq.mail")).isEqualTo("kept\n"));
+            Polling.await().untilAsserted(() -> assertThat(run(0, "consume", "dlq.mail"))
+                    .isEqualTo("kept\n"));
         }
     }
 

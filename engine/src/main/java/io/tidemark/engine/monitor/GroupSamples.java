@@ -103,7 +103,8 @@ public final class GroupSamples {
         ShareState state = committed.share();
         return range == null || state == null
                 ? lag(key, committed.offset())
-                : (double) ShareStates.lag(Math.max(committed.offset(), range.getLogStartOffset()), state, range.getHighWatermark());
+                : (double) ShareStates.lag(
+                        Math.max(committed.offset(), range.getLogStartOffset()), state, range.getHighWatermark());
     }
 
     /** Whether only transaction markers and aborted records follow the position. */

@@ -19,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,7 +56,8 @@ public final class LagQueries {
     }
 
     /** The ranges of the partitions whose leaders respond within one round. It does not block, and the future never fails. */
-    public static CompletableFuture<Map<PartitionKey, LagReading>> ranges(ClusterImage image, Transport transport, Set<PartitionKey> keys) {
+    public static CompletableFuture<Map<PartitionKey, LagReading>> ranges(
+            ClusterImage image, Transport transport, Set<PartitionKey> keys) {
         return new LagQueries(image, transport)
                 .start(keys.stream().map(key -> new Position(key, -1)).collect(Collectors.toSet()))
                 .thenApply(readings -> readings.entrySet().stream()

@@ -104,7 +104,7 @@ public enum Metric {
     SCRAPE_OMITTED(
             Section.NODE,
             "tidemark_scrape_omitted",
-            "Replicas, subscriptions or backups left out by metrics.replica.limit or metrics.detail.limit",
+            "Replicas, subscriptions, share partitions or backups left out by metrics.replica.limit or metrics.detail.limit",
             "kind"),
 
     PARTITIONS(Section.BROKER, "tidemark_partitions", "Replicas on this broker"),
@@ -196,7 +196,10 @@ public enum Metric {
             "outcome",
             "partition",
             "topic"),
-    SHARE_SESSIONS(Section.GROUP, "tidemark_share_sessions", "Open share sessions, which group.share.max.share.sessions limits"),
+    SHARE_SESSIONS(
+            Section.GROUP,
+            "tidemark_share_sessions",
+            "Open share sessions, which group.share.max.share.sessions limits"),
 
     TRANSACTIONS(
             Section.TRANSACTION,

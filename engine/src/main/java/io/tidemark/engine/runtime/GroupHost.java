@@ -156,8 +156,10 @@ public final class GroupHost implements ImageListener {
 
     private int sessionTimeoutMs(Group group) {
         return group.isShare()
-                ? GroupConfigs.inForce(metadata.image(), group.groupId(), groupDefaults).number(GroupConfigs.SHARE_SESSION_TIMEOUT_MS)
-                : ConsumerTimes.of(metadata.image(), group.groupId(), settings.groups()).sessionTimeoutMs();
+                ? GroupConfigs.inForce(metadata.image(), group.groupId(), groupDefaults)
+                        .number(GroupConfigs.SHARE_SESSION_TIMEOUT_MS)
+                : ConsumerTimes.of(metadata.image(), group.groupId(), settings.groups())
+                        .sessionTimeoutMs();
     }
 
     private void tick() {

@@ -11,7 +11,6 @@ import io.tidemark.engine.request.group.GroupRequests;
 import io.tidemark.engine.request.internal.share.ShareConnection;
 import io.tidemark.engine.request.internal.share.ShareDescriptions;
 import io.tidemark.engine.request.internal.share.ShareRequests;
-import io.tidemark.engine.request.internal.share.ShareSample;
 import io.tidemark.v1.DescribeSharePartitionsRequest;
 import io.tidemark.v1.DescribeSharePartitionsResponse;
 import io.tidemark.v1.ShareFetchRequest;
@@ -43,7 +42,8 @@ final class ShareService extends ShareServiceGrpc.ShareServiceImplBase {
         ShareConnection connection = shares.connect();
         FetchStream.Fetches<ShareFetchRequest, ShareFetchResponse> operation = new FetchStream.Fetches<>() {
             @Override
-            public FetchRequests.Fetch begin(ShareFetchRequest request, FetchStream<ShareFetchRequest, ShareFetchResponse> stream) {
+            public FetchRequests.Fetch begin(
+                    ShareFetchRequest request, FetchStream<ShareFetchRequest, ShareFetchResponse> stream) {
                 Responder<ShareFetchResponse> reply = stream.reply(observer::onNext);
                 return shares.fetch(context, connection, request, reply::respond);
             }
@@ -53,7 +53,9 @@ final class ShareService extends ShareServiceGrpc.ShareServiceImplBase {
                 connection.close();
             }
         };
-        return new FetchStream<>(context, operation, path.quotas().requests(), (ServerCallStreamObserver<ShareFetchResponse>) observer)
+        return new FetchStream<>(
+                        context, operation, path.quotas().requests(), (ServerCallStreamObserver<ShareFetchResponse>)
+                                observer)
                 .start();
     }
 

@@ -10,14 +10,9 @@ import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
-import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
-import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
-import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
@@ -60,7 +55,9 @@ final class ShareSteps {
         // Kafka creates its topic for share state on first use.
         client.await("the group has a start offset", () -> {
             AlterShareGroupOffsetsResponseData set = client.ask(reset(0));
-            return set.errorCode() == 0 && set.responses().stream().allMatch(each -> each.partitions().get(0).errorCode() == 0);
+            return set.errorCode() == 0
+                    && set.responses().stream()
+                            .allMatch(each -> each.partitions().get(0).errorCode() == 0);
         });
         client.call(reset(1));
         describeOffsets();
@@ -83,18 +80,27 @@ final class ShareSteps {
         SimpleRecord[] records = IntStream.range(0, RECORDS)
                 .mapToObj(i -> new SimpleRecord(client.names.time(i), new byte[] {(byte) ('a' + i)}))
                 .toArray(SimpleRecord[]::new);
-        client.ask(DataSteps.produceRequest(client, topic, Map.of(0, MemoryRecords.withRecords(Compression.NONE, records))));
+        client.ask(DataSteps.produceRequest(
+                client, topic, Map.of(0, MemoryRecords.withRecords(Compression.NONE, records))));
     }
 
     /** When the assignment arrives is the coordinator's choice. */
     private void join() {
         memberEpoch = client.<ShareGroupHeartbeatResponseData>call(
-                        heartbeat(0).setSubscribedTopicNames(List.of(topic)), (short) 1, response -> response.setAssignment(null))
+                        heartbeat(0).setSubscribedTopicNames(List.of(topic)),
+                        (short) 1,
+                        response -> response.setAssignment(null))
                 .memberEpoch();
         client.await("the member has the partition", () -> {
-            memberEpoch = client.<ShareGroupHeartbeatResponseData>ask(heartbeat(memberEpoch)).memberEpoch();
-            return client.<ShareGroupDescribeResponseData>ask(new ShareGroupDescribeRequestData().setGroupIds(List.of(group)))
-                    .groups().get(0).members().stream()
+            memberEpoch = client.<ShareGroupHeartbeatResponseData>ask(heartbeat(memberEpoch))
+                    .memberEpoch();
+            return client
+                    .<ShareGroupDescribeResponseData>ask(
+                            new ShareGroupDescribeRequestData().setGroupIds(List.of(group)))
+                    .groups()
+                    .get(0)
+                    .members()
+                    .stream()
                     .anyMatch(member -> !member.assignment().topicPartitions().isEmpty());
         });
     }
@@ -128,24 +134,32 @@ final class ShareSteps {
 
     private void acknowledge(int epoch, long offset, byte type) {
         var partition = new ShareAcknowledgeRequestData.AcknowledgePartition();
-        partition.acknowledgementBatches()
+        partition
+                .acknowledgementBatches()
                 .add(new ShareAcknowledgeRequestData.AcknowledgementBatch()
                         .setFirstOffset(offset)
                         .setLastOffset(offset)
                         .setAcknowledgeTypes(List.of(type)));
         var acknowledged = new ShareAcknowledgeRequestData.AcknowledgeTopic().setTopicId(topicId);
         acknowledged.partitions().add(partition);
-        var request = new ShareAcknowledgeRequestData().setGroupId(group).setMemberId(MEMBER).setShareSessionEpoch(epoch);
+        var request = new ShareAcknowledgeRequestData()
+                .setGroupId(group)
+                .setMemberId(MEMBER)
+                .setShareSessionEpoch(epoch);
         request.topics().add(acknowledged);
         client.call(request, version);
     }
 
     private ShareGroupHeartbeatRequestData heartbeat(int epoch) {
-        return new ShareGroupHeartbeatRequestData().setGroupId(group).setMemberId(MEMBER).setMemberEpoch(epoch);
+        return new ShareGroupHeartbeatRequestData()
+                .setGroupId(group)
+                .setMemberId(MEMBER)
+                .setMemberEpoch(epoch);
     }
 
     private void describe() {
-        client.call(new ShareGroupDescribeRequestData().setGroupIds(List.of(group)).setIncludeAuthorizedOperations(true));
+        client.call(
+                new ShareGroupDescribeRequestData().setGroupIds(List.of(group)).setIncludeAuthorizedOperations(true));
     }
 
     private void describeOffsets() {
@@ -159,7 +173,8 @@ final class ShareSteps {
     }
 
     private AlterShareGroupOffsetsRequestData reset(long startOffset) {
-        var partition = new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition().setStartOffset(startOffset);
+        var partition = new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestPartition()
+                .setStartOffset(startOffset);
         var request = new AlterShareGroupOffsetsRequestData().setGroupId(group);
         request.topics()
                 .add(new AlterShareGroupOffsetsRequestData.AlterShareGroupOffsetsRequestTopic()
@@ -171,6 +186,7 @@ final class ShareSteps {
     private DeleteShareGroupOffsetsRequestData deletion() {
         return new DeleteShareGroupOffsetsRequestData()
                 .setGroupId(group)
-                .setTopics(List.of(new DeleteShareGroupOffsetsRequestData.DeleteShareGroupOffsetsRequestTopic().setTopicName(topic)));
+                .setTopics(List.of(new DeleteShareGroupOffsetsRequestData.DeleteShareGroupOffsetsRequestTopic()
+                        .setTopicName(topic)));
     }
 }

@@ -3,7 +3,6 @@ package io.tidemark.integration.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.tidemark.integration.Polling;
 import io.tidemark.testkit.EmbeddedCluster;
@@ -39,7 +38,9 @@ class KafkaShareAdminTest {
             Map<String, Object> config = Map.of("bootstrap.servers", cluster.kafkaBootstrap(), "group.id", "workers");
             try (Admin admin = Admin.create(config);
                     var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
-                admin.createTopics(List.of(new NewTopic("jobs", 1, (short) 1))).all().get();
+                admin.createTopics(List.of(new NewTopic("jobs", 1, (short) 1)))
+                        .all()
+                        .get();
                 for (String job : List.of("a", "b", "c")) {
                     producer.send(new ProducerRecord<>("jobs", job)).get();
                 }
@@ -71,7 +72,9 @@ class KafkaShareAdminTest {
                     .singleElement()
                     .satisfies(group -> assertThat(group.groupState()).isEqualTo(GroupState.STABLE))
                     .satisfies(group -> assertThat(group.members()).hasSize(1));
-            assertThatThrownBy(() -> admin.alterShareGroupOffsets("workers", Map.of(JOBS, 0L)).all().get())
+            assertThatThrownBy(() -> admin.alterShareGroupOffsets("workers", Map.of(JOBS, 0L))
+                            .all()
+                            .get())
                     .hasCauseInstanceOf(GroupNotEmptyException.class);
         }
     }

@@ -200,11 +200,13 @@ final class GroupAdminApis {
                 .setAssignorName(group.members().isEmpty() ? DEFAULT_ASSIGNOR : group.assignor());
     }
 
-    CompletableFuture<ShareGroupDescribeResponseData> describeShare(KafkaCall call, ShareGroupDescribeRequestData request) {
+    CompletableFuture<ShareGroupDescribeResponseData> describeShare(
+            KafkaCall call, ShareGroupDescribeRequestData request) {
         return Outcome.ofEach(call, request.groupIds(), groups::describe).thenApply(outcomes -> {
             ShareGroupDescribeResponseData response = new ShareGroupDescribeResponseData();
             outcomes.forEach((id, outcome) -> response.groups()
-                    .add(share(call, id, outcome).setAuthorizedOperations(operations(call, id, request.includeAuthorizedOperations()))));
+                    .add(share(call, id, outcome)
+                            .setAuthorizedOperations(operations(call, id, request.includeAuthorizedOperations()))));
             return response;
         });
     }
@@ -217,7 +219,9 @@ final class GroupAdminApis {
         } else if (group == null && outcome.error() != Errors.GROUP_ID_NOT_FOUND) {
             return described.setErrorCode(outcome.code()).setErrorMessage(outcome.message());
         } else if (group == null || !group.isShare()) {
-            return described.setErrorCode(Errors.GROUP_ID_NOT_FOUND.code()).setErrorMessage(notFound(groupId, group, "share"));
+            return described
+                    .setErrorCode(Errors.GROUP_ID_NOT_FOUND.code())
+                    .setErrorMessage(notFound(groupId, group, "share"));
         } else if (hasHiddenAssignment(call, group)) {
             return described
                     .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code())

@@ -88,9 +88,25 @@ public final class GroupApis {
     private static Stream<KafkaApi> shareAdmin(BrokerContext broker, GroupAdminApis admin) {
         ShareOffsetApis offsets = new ShareOffsetApis(broker);
         return Stream.of(
-                KafkaApi.of(ApiKeys.SHARE_GROUP_DESCRIBE, 1, 1, ShareGroupDescribeRequestData.class, admin::describeShare),
-                KafkaApi.of(ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, 0, 1, DescribeShareGroupOffsetsRequestData.class, offsets::describe),
-                KafkaApi.of(ApiKeys.ALTER_SHARE_GROUP_OFFSETS, 0, 0, AlterShareGroupOffsetsRequestData.class, offsets::alter),
-                KafkaApi.of(ApiKeys.DELETE_SHARE_GROUP_OFFSETS, 0, 0, DeleteShareGroupOffsetsRequestData.class, offsets::delete));
+                KafkaApi.of(
+                        ApiKeys.SHARE_GROUP_DESCRIBE, 1, 1, ShareGroupDescribeRequestData.class, admin::describeShare),
+                KafkaApi.of(
+                        ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
+                        0,
+                        1,
+                        DescribeShareGroupOffsetsRequestData.class,
+                        offsets::describe),
+                KafkaApi.of(
+                        ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
+                        0,
+                        0,
+                        AlterShareGroupOffsetsRequestData.class,
+                        offsets::alter),
+                KafkaApi.of(
+                        ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
+                        0,
+                        0,
+                        DeleteShareGroupOffsetsRequestData.class,
+                        offsets::delete));
     }
 }

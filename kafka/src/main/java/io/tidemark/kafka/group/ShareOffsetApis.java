@@ -67,13 +67,17 @@ final class ShareOffsetApis {
         this.leaders = groups.part(LagQueries.Transport.class);
     }
 
-    CompletableFuture<DescribeShareGroupOffsetsResponseData> describe(KafkaCall call, DescribeShareGroupOffsetsRequestData request) {
+    CompletableFuture<DescribeShareGroupOffsetsResponseData> describe(
+            KafkaCall call, DescribeShareGroupOffsetsRequestData request) {
         // A repeated group must not multiply the response.
         Map<String, DescribeShareGroupOffsetsRequestGroup> wanted = new LinkedHashMap<>();
         request.groups().forEach(group -> wanted.putIfAbsent(group.groupId(), group));
         return Entries.run(call, call.executor(), CONCURRENT_GROUPS, wanted.keySet(), id -> stored(call, id)
-                        .thenComposeAsync(outcome -> describe(call, Objects.requireNonNull(wanted.get(id)), outcome), call.executor()))
-                .thenApply(results -> new DescribeShareGroupOffsetsResponseData().setGroups(List.copyOf(results.values())));
+                        .thenComposeAsync(
+                                outcome -> describe(call, Objects.requireNonNull(wanted.get(id)), outcome),
+                                call.executor()))
+                .thenApply(results ->
+                        new DescribeShareGroupOffsetsResponseData().setGroups(List.copyOf(results.values())));
     }
 
     private CompletableFuture<Outcome> stored(KafkaCall call, String groupId) {
@@ -86,15 +90,20 @@ final class ShareOffsetApis {
         var response = new DescribeShareGroupOffsetsResponseGroup().setGroupId(request.groupId());
         Group group = outcome.group();
         if (group == null && outcome.error() != Errors.GROUP_ID_NOT_FOUND) {
-            return CompletableFuture.completedFuture(response.setErrorCode(outcome.code()).setErrorMessage(outcome.message()));
+            return CompletableFuture.completedFuture(
+                    response.setErrorCode(outcome.code()).setErrorMessage(outcome.message()));
         }
         Map<PartitionKey, CommittedOffset> offsets = group != null && group.isShare() ? group.offsets() : Map.of();
         ClusterImage image = path.image().get();
         Map<PartitionKey, DescribeShareGroupOffsetsResponsePartition> found = new HashMap<>();
         selected(call, request, offsets.keySet(), image).forEach((name, numbers) -> {
-            boolean isDenied = path.authorizer().check(call.context(), Permission.TOPIC_DESCRIBE, Entries.boundedName(name)) != null;
+            boolean isDenied =
+                    path.authorizer().check(call.context(), Permission.TOPIC_DESCRIBE, Entries.boundedName(name))
+                            != null;
             TopicImage topic = isDenied ? null : image.topic(name);
-            var described = new DescribeShareGroupOffsetsResponseTopic().setTopicName(name).setTopicId(idOf(topic));
+            var described = new DescribeShareGroupOffsetsResponseTopic()
+                    .setTopicName(name)
+                    .setTopicId(idOf(topic));
             for (int number : numbers) {
                 var partition = new DescribeShareGroupOffsetsResponsePartition()
                         .setPartitionIndex(number)
@@ -111,7 +120,8 @@ final class ShareOffsetApis {
         return LagQueries.ranges(image, leaders, call.version() == 0 ? Set.of() : found.keySet())
                 .thenApplyAsync(
                         ranges -> {
-                            found.forEach((key, partition) -> fill(partition, Objects.requireNonNull(offsets.get(key)), ranges.get(key)));
+                            found.forEach((key, partition) ->
+                                    fill(partition, Objects.requireNonNull(offsets.get(key)), ranges.get(key)));
                             return response;
                         },
                         call.responseExecutor());
@@ -119,30 +129,40 @@ final class ShareOffsetApis {
 
     /** The named partitions, or all that have a start offset and that the caller may describe. */
     private Map<String, Set<Integer>> selected(
-            KafkaCall call, DescribeShareGroupOffsetsRequestGroup request, Set<PartitionKey> stored, ClusterImage image) {
+            KafkaCall call,
+            DescribeShareGroupOffsetsRequestGroup request,
+            Set<PartitionKey> stored,
+            ClusterImage image) {
         Map<String, Set<Integer>> selected = new LinkedHashMap<>();
         if (request.topics() != null) {
-            request.topics().forEach(topic -> selected.computeIfAbsent(topic.topicName(), name -> new LinkedHashSet<>()).addAll(topic.partitions()));
+            request.topics().forEach(topic -> selected.computeIfAbsent(topic.topicName(), name -> new LinkedHashSet<>())
+                    .addAll(topic.partitions()));
             return selected;
         }
         for (PartitionKey key : stored) {
             TopicImage topic = image.topics().get(key.topicId());
-            if (topic != null && !topic.isDeleted() && path.authorizer().allows(call.context(), Permission.TOPIC_DESCRIBE, topic.name())) {
-                selected.computeIfAbsent(topic.name(), name -> new LinkedHashSet<>()).add(key.partition());
+            if (topic != null
+                    && !topic.isDeleted()
+                    && path.authorizer().allows(call.context(), Permission.TOPIC_DESCRIBE, topic.name())) {
+                selected.computeIfAbsent(topic.name(), name -> new LinkedHashSet<>())
+                        .add(key.partition());
             }
         }
         return selected;
     }
 
-    private static void fill(DescribeShareGroupOffsetsResponsePartition partition, CommittedOffset offset, @Nullable LagReading range) {
+    private static void fill(
+            DescribeShareGroupOffsetsResponsePartition partition, CommittedOffset offset, @Nullable LagReading range) {
         ShareState state = Objects.requireNonNullElse(offset.share(), ShareStates.EMPTY);
         partition.setStartOffset(offset.offset()).setLeaderEpoch(state.getLeaderEpoch());
         if (range != null) {
-            partition.setLag(ShareStates.lag(Math.max(offset.offset(), range.getLogStartOffset()), state, range.getHighWatermark()));
+            partition.setLag(ShareStates.lag(
+                    Math.max(offset.offset(), range.getLogStartOffset()), state, range.getHighWatermark()));
         }
     }
 
-    CompletableFuture<AlterShareGroupOffsetsResponseData> alter(KafkaCall call, AlterShareGroupOffsetsRequestData request) {
+    CompletableFuture<AlterShareGroupOffsetsResponseData> alter(
+            KafkaCall call, AlterShareGroupOffsetsRequestData request) {
         CommitOffsetsRequest.Builder commit = CommitOffsetsRequest.newBuilder().setGroupId(request.groupId());
         request.topics().forEach(topic -> topic.partitions().forEach(partition -> commit.addOffsetsBuilder()
                 .setTopic(Entries.boundedName(topic.topicName()))
@@ -156,12 +176,14 @@ final class ShareOffsetApis {
                     .toCompletableFuture()
                     .thenApplyAsync(done -> altered(request, done), call.responseExecutor());
         } catch (RejectedRequestException rejected) {
-            return CompletableFuture.completedFuture(
-                    response.setErrorCode(Outcome.error(request.groupId(), rejected).code()).setErrorMessage(rejected.getMessage()));
+            return CompletableFuture.completedFuture(response.setErrorCode(
+                            Outcome.error(request.groupId(), rejected).code())
+                    .setErrorMessage(rejected.getMessage()));
         }
     }
 
-    private AlterShareGroupOffsetsResponseData altered(AlterShareGroupOffsetsRequestData request, CommitOffsetsResponse done) {
+    private AlterShareGroupOffsetsResponseData altered(
+            AlterShareGroupOffsetsRequestData request, CommitOffsetsResponse done) {
         AlterShareGroupOffsetsResponseData response = new AlterShareGroupOffsetsResponseData();
         if (done.getError() != ErrorCode.ERROR_CODE_UNSPECIFIED) {
             return response.setErrorCode(groupError(done.getError())).setErrorMessage(done.getErrorMessage());
@@ -174,7 +196,8 @@ final class ShareOffsetApis {
                 altered.partitions()
                         .add(new AlterShareGroupOffsetsResponsePartition()
                                 .setPartitionIndex(partition.partitionIndex())
-                                .setErrorCode(KafkaErrors.of(result.getError(), Permission.Resource.TOPIC).code())
+                                .setErrorCode(KafkaErrors.of(result.getError(), Permission.Resource.TOPIC)
+                                        .code())
                                 .setErrorMessage(MemberFields.nullIfEmpty(result.getErrorMessage())));
                 if (result.getError() != ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {
                     altered.setTopicId(idOf(path.image().get().topic(topic.topicName())));
@@ -185,7 +208,8 @@ final class ShareOffsetApis {
         return response;
     }
 
-    CompletableFuture<DeleteShareGroupOffsetsResponseData> delete(KafkaCall call, DeleteShareGroupOffsetsRequestData request) {
+    CompletableFuture<DeleteShareGroupOffsetsResponseData> delete(
+            KafkaCall call, DeleteShareGroupOffsetsRequestData request) {
         String groupId = request.groupId();
         return Outcome.of(groupId, () -> {
                     path.authorizer().require(call.context(), Permission.GROUP_DELETE, groupId);
@@ -199,19 +223,24 @@ final class ShareOffsetApis {
         DeleteShareGroupOffsetsResponseData response = new DeleteShareGroupOffsetsResponseData();
         Group group = outcome.group();
         if (group == null || !group.isShare()) {
-            return CompletableFuture.completedFuture(response
-                    .setErrorCode(group == null ? outcome.code() : Errors.GROUP_ID_NOT_FOUND.code())
-                    .setErrorMessage(group == null ? outcome.message() : "the group is not a share group"));
+            return CompletableFuture.completedFuture(
+                    response.setErrorCode(group == null ? outcome.code() : Errors.GROUP_ID_NOT_FOUND.code())
+                            .setErrorMessage(group == null ? outcome.message() : "the group is not a share group"));
         }
         Map<UUID, List<Integer>> stored = MemberFields.byTopic(group.offsets().keySet());
-        DeleteOffsetsRequest.Builder deletion = DeleteOffsetsRequest.newBuilder().setGroupId(request.groupId());
+        DeleteOffsetsRequest.Builder deletion =
+                DeleteOffsetsRequest.newBuilder().setGroupId(request.groupId());
         request.topics().stream().map(topic -> topic.topicName()).distinct().forEach(name -> {
-            boolean isDenied = path.authorizer().check(call.context(), Permission.TOPIC_READ, Entries.boundedName(name)) != null;
+            boolean isDenied =
+                    path.authorizer().check(call.context(), Permission.TOPIC_READ, Entries.boundedName(name)) != null;
             TopicImage topic = isDenied ? null : path.image().get().topic(name);
             List<Integer> partitions = topic == null ? null : stored.get(topic.topicId());
-            var result = new DeleteShareGroupOffsetsResponseTopic().setTopicName(name).setTopicId(idOf(topic));
+            var result = new DeleteShareGroupOffsetsResponseTopic()
+                    .setTopicName(name)
+                    .setTopicId(idOf(topic));
             if (partitions == null) {
-                result.setErrorCode((isDenied ? Errors.TOPIC_AUTHORIZATION_FAILED : Errors.UNKNOWN_TOPIC_OR_PARTITION).code());
+                result.setErrorCode(
+                        (isDenied ? Errors.TOPIC_AUTHORIZATION_FAILED : Errors.UNKNOWN_TOPIC_OR_PARTITION).code());
             } else {
                 deletion.addTopicsBuilder().setTopic(name).addAllPartitions(partitions);
             }
@@ -222,9 +251,12 @@ final class ShareOffsetApis {
                 .thenApplyAsync(done -> deleted(response, done), call.responseExecutor());
     }
 
-    private static DeleteShareGroupOffsetsResponseData deleted(DeleteShareGroupOffsetsResponseData response, DeleteOffsetsResponse done) {
+    private static DeleteShareGroupOffsetsResponseData deleted(
+            DeleteShareGroupOffsetsResponseData response, DeleteOffsetsResponse done) {
         if (done.getError() != ErrorCode.ERROR_CODE_UNSPECIFIED) {
-            return new DeleteShareGroupOffsetsResponseData().setErrorCode(groupError(done.getError())).setErrorMessage(done.getErrorMessage());
+            return new DeleteShareGroupOffsetsResponseData()
+                    .setErrorCode(groupError(done.getError()))
+                    .setErrorMessage(done.getErrorMessage());
         }
         Map<String, ErrorCode> failed = new HashMap<>();
         done.getPartitionsList().stream()
@@ -233,7 +265,8 @@ final class ShareOffsetApis {
         for (var topic : response.responses()) {
             ErrorCode error = failed.get(topic.topicName());
             if (error != null) {
-                topic.setErrorCode(KafkaErrors.of(error, Permission.Resource.TOPIC).code());
+                topic.setErrorCode(
+                        KafkaErrors.of(error, Permission.Resource.TOPIC).code());
             }
         }
         return response;

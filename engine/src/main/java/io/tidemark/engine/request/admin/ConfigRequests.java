@@ -149,7 +149,8 @@ public final class ConfigRequests {
         own.remove(DeadLetterTopics.ENABLE);
         int featureLevel = backend.metadata().image().featureLevel();
         return new Values(
-                DeadLetterTopics.forCommand(TopicConfigs.canonical(request.getSetMap()), featureLevel), TopicConfigs.problems(own));
+                DeadLetterTopics.forCommand(TopicConfigs.canonical(request.getSetMap()), featureLevel),
+                TopicConfigs.problems(own));
     }
 
     private Values kafkaValues(AlterConfigsRequest request) {

@@ -23,18 +23,30 @@ final class TopicCreation {
 
     ClusterCommand toCommand(CreateTopicRequest request) {
         ClusterCommand.CreateTopic plain = toCommand(request, UUID.randomUUID());
-        return withConfigs(plain, DeadLetterTopics.forCommand(plain.configs(), parts.metadata().image().featureLevel()));
+        return withConfigs(
+                plain,
+                DeadLetterTopics.forCommand(
+                        plain.configs(), parts.metadata().image().featureLevel()));
     }
 
     /** As {@link #toCommand}, with the configs under Kafka's rules. */
     ClusterCommand.CreateTopic toKafkaCommand(CreateTopicRequest request, UUID topicId) {
         ClusterCommand.CreateTopic plain = toCommand(request, topicId);
-        return withConfigs(plain, KafkaTopicConfigs.forCommand(plain.configs(), parts.metadata().image().featureLevel()));
+        return withConfigs(
+                plain,
+                KafkaTopicConfigs.forCommand(
+                        plain.configs(), parts.metadata().image().featureLevel()));
     }
 
-    private static ClusterCommand.CreateTopic withConfigs(ClusterCommand.CreateTopic plain, SortedMap<String, String> configs) {
+    private static ClusterCommand.CreateTopic withConfigs(
+            ClusterCommand.CreateTopic plain, SortedMap<String, String> configs) {
         return new ClusterCommand.CreateTopic(
-                plain.name(), plain.topicId(), plain.partitionCount(), plain.replicationFactor(), configs, plain.assignment());
+                plain.name(),
+                plain.topicId(),
+                plain.partitionCount(),
+                plain.replicationFactor(),
+                configs,
+                plain.assignment());
     }
 
     ClusterCommand.CreateTopic toCommand(CreateTopicRequest request, UUID topicId) {

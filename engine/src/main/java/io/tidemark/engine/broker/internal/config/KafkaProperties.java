@@ -107,7 +107,7 @@ final class KafkaProperties {
                 "transaction.partition.",
                 "transaction.state.log.load.",
                 "transaction.state.log.segment.");
-        settings.hint("share groups are not supported; remove it", "share.");
+        settings.hint("the group coordinator stores the state of share groups; remove it", "share.");
         settings.hint(
                 "set ssl.certificate.location and ssl.ca.location to PEM files or stores, with ssl.key.password.file and"
                         + " ssl.truststore.password.file",

@@ -31,7 +31,12 @@ public final class ShareSamples {
                 String group = sample.groupId();
                 String partition = Integer.toString(sample.key().partition());
                 out.add(Metric.SHARE_RECORDS_IN_FLIGHT, sample.acquired(), group, partition, topic.name());
-                out.add(Metric.SHARE_PENDING_DEAD_LETTERS, sample.awaitingDeadLetters(), group, partition, topic.name());
+                out.add(
+                        Metric.SHARE_PENDING_DEAD_LETTERS,
+                        sample.awaitingDeadLetters(),
+                        group,
+                        partition,
+                        topic.name());
                 for (ShareTotals.Kind kind : ShareTotals.Kind.values()) {
                     String outcome = kind.name().toLowerCase(Locale.ROOT);
                     out.add(Metric.SHARE_RECORDS, sample.totals().get(kind), group, outcome, partition, topic.name());
