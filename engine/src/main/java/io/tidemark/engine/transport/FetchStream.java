@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.transport;
 
+import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.netty.util.internal.ThreadExecutorMap;
 import io.tidemark.engine.request.FetchRequests;
 import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.RequestTimeQuota;
 import io.tidemark.engine.request.Responder;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +29,7 @@ final class FetchStream<Q, R> implements StreamObserver<Q> {
     private FetchRequests.@Nullable Fetch current;
 
     private boolean isHalfClosed;
+    private boolean isDeferring;
 
     /** Guarded by this, like {@link #isEnded}. */
     private boolean hasResponded;
@@ -61,7 +65,23 @@ final class FetchStream<Q, R> implements StreamObserver<Q> {
     @Override
     public void onNext(Q request) {
         finishIfSent();
-        if (current != null) {
+        Executor loop = ThreadExecutorMap.currentExecutor();
+        if (current != null && !isDeferring && loop != null && hasResponded()) {
+            // If another thread has sent the response, gRPC may report that write in a task that is still queued on
+            // this loop.
+            isDeferring = true;
+            loop.execute(Context.current().wrap(() -> {
+                finishIfSent();
+                isDeferring = false;
+                begin(request);
+            }));
+        } else {
+            begin(request);
+        }
+    }
+
+    private void begin(Q request) {
+        if (current != null || isDeferring) {
             refuse("INVALID_PIPELINING", Refusal.invalid("send a fetch only after the response to the last one"));
         } else if (RequestTimeCalls.isFarAhead(quota, context)) {
             refuse("OVERLOADED", Refusal.overloaded(RequestTimeCalls.exceeded(context) + "; retry with back-off"));
@@ -104,6 +124,10 @@ final class FetchStream<Q, R> implements StreamObserver<Q> {
         }
     }
 
+    private synchronized boolean hasResponded() {
+        return hasResponded;
+    }
+
     private synchronized boolean isOpen() {
         return !isEnded;
     }
@@ -126,7 +150,7 @@ final class FetchStream<Q, R> implements StreamObserver<Q> {
     @Override
     public void onCompleted() {
         isHalfClosed = true;
-        if (current == null && markEnded()) {
+        if (current == null && !isDeferring && markEnded()) {
             out.onCompleted();
         }
     }
