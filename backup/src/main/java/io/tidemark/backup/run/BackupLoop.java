@@ -52,6 +52,7 @@ final class BackupLoop implements AutoCloseable {
     private final UserCapture users;
     private final HiddenTopics hidden;
     private final ClusterReport report;
+    private final GroupConfigCapture groupConfigs;
     private long progressedMs = MonotonicClock.nowMs();
     private @Nullable String listingProblem;
     private boolean isListingDenied;
@@ -73,6 +74,7 @@ final class BackupLoop implements AutoCloseable {
         this.acls = recorder.writer().acls();
         this.users = new UserCapture(source, options, acls);
         this.hidden = new HiddenTopics(source, options);
+        this.groupConfigs = new GroupConfigCapture(source, options, recorder.writer());
         this.queue = new ReadQueue(source, new ReadThrottle(options.bytesPerSecond, progressedMs));
     }
 
@@ -218,6 +220,7 @@ final class BackupLoop implements AutoCloseable {
             requireVisible(topics.keySet());
             requireSameHistory(topics.keySet());
             List<MissedTopic> found = findMissed(topics, afterMs);
+            groupConfigs.save(beforeMs);
             topics = hidden.onListing(capture.catalog(), topics);
             source.acls().ifPresent(current -> acls.save(beforeMs, current));
             users.save(beforeMs);

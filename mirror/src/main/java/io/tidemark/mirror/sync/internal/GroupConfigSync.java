@@ -49,14 +49,22 @@ public final class GroupConfigSync {
                 // Links from two clusters must not keep replacing each other's copy.
                 boolean replaces = followed.contains(groupId)
                         && (isOurs || present.getMirror().isEmpty());
-                if (differ(wanted, present) && (replaces || (isOurs && isUnusedHere.test(groupId)))) {
+                // Equal configs are taken over too, or their later removal would not come back after a switch.
+                boolean takesOver = present.getConfigsCount() > 0 && !isOurs;
+                if ((takesOver || differ(wanted, present)) && (replaces || (isOurs && isUnusedHere.test(groupId)))) {
                     replace(wanted);
                 }
             }
         }
-        // A group that is not followed may be missing from the listing because an ACL hides it altogether.
+        // A followed group is never hidden altogether.
         local.forEach((groupId, present) -> {
-            if (present.getMirror().equals(name) && !listed.contains(groupId) && followed.contains(groupId)) {
+            boolean isRemoved = source.getSupported()
+                    && !listed.contains(groupId)
+                    && (followed.contains(groupId) || !source.getMayHideGroups());
+            if (isRemoved
+                    && present.getMirror().equals(name)
+                    && filter.selectsGroup(groupId)
+                    && (followed.contains(groupId) || isUnusedHere.test(groupId))) {
                 replace(GroupConfigRecord.newBuilder().setGroupId(groupId).build());
             }
         });
