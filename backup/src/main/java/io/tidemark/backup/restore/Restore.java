@@ -76,8 +76,7 @@ public final class Restore {
         this.options = options;
         TargetState state = target.describe(!options.has(Flag.SKIP_GROUPS));
         this.groups = new GroupRestore(target);
-        RestorePlan planned = withGroupConfigs(
-                repository, RestorePlanner.plan(contents, state, options));
+        RestorePlan planned = withGroupConfigs(repository, RestorePlanner.plan(contents, state, options));
         this.tier = new TierTakeover(target, state, planned);
         if (options.has(Flag.FROM_TIER) && planned.problems().isEmpty()) {
             tier.plan(planned, contents.lastSelected());

@@ -61,6 +61,9 @@ public final class Links {
         Stream.of(spec.getTopicsList(), spec.getGroupsList(), spec.getExcludeTopicsList(), spec.getExcludeGroupsList())
                 .forEach(NameFilter::new);
         validate(spec.getAccess());
+        if (spec.getRedirectClients()) {
+            requireFollowable(spec);
+        }
     }
 
     private static void validate(MirrorAccess access) {
@@ -78,9 +81,6 @@ public final class Links {
             require(
                     SecurityNames.problem("a prefix", prefix) == null && !prefix.contains(Acls.WILDCARD),
                     "an ACL prefix is the plain start of a name, with 1 to 255 characters and no wildcard");
-        }
-        if (spec.getRedirectClients()) {
-            requireFollowable(spec);
         }
     }
 

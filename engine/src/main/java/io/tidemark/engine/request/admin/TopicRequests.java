@@ -274,9 +274,10 @@ public final class TopicRequests {
             } else {
                 repeated += seen.add(name) ? 0 : topic.partitions().size();
                 ControlLimits.check(repeated, ControlLimits.ENTRIES_MAX, "partitions in repeated topics");
-                var described = Descriptions.of(topic, rackBroken, ConfigNotes.of(topic, image.clusterConfigs(), limits));
-                response.addTopics(
-                        Descriptions.withMove(Descriptions.withTiers(described, topic, image), image, context.network()));
+                var described =
+                        Descriptions.of(topic, rackBroken, ConfigNotes.of(topic, image.clusterConfigs(), limits));
+                response.addTopics(Descriptions.withMove(
+                        Descriptions.withTiers(described, topic, image), image, context.network()));
             }
         }
         return response.build();
