@@ -80,6 +80,10 @@ final class Run implements AutoCloseable {
         client.close();
     }
 
+    void subscribe(Dice dice) {
+        new SubscriptionSteps(client, dice).run(dice);
+    }
+
     void claimSharedNames() {
         client.claimSharedNames();
     }

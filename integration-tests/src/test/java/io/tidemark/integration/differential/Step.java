@@ -67,6 +67,7 @@ record Step(Kind kind, int seed) {
         MIXED_STORY(2, run -> run.stories::mixed),
         TIMED_STORY(-1, run -> run.stories::timed),
         FLAWED_BATCHES(-1, run -> dice -> run.flawed.writeAll(dice.seed())),
+        SUBSCRIPTIONS(-1, run -> run::subscribe),
         KNOWN_DATA(-1, run -> dice -> run.known.data()),
         KNOWN_GROUPS(-1, run -> dice -> run.known.groups()),
         KNOWN_TRANSACTIONS(-1, run -> dice -> run.transactions.provokeKnownDifferences()),
