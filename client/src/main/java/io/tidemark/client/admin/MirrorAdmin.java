@@ -53,6 +53,7 @@ import java.util.function.IntSupplier;
 public final class MirrorAdmin {
     private static final int POLL_MS = 25;
     private static final int OPERATIONS_FEATURE_LEVEL = 8;
+    private static final int REDIRECT_FEATURE_LEVEL = 11;
 
     /** A broker needs five seconds to find that the source is unreachable. */
     private static final int SOURCE_ATTEMPT_MS = 20_000;
@@ -69,6 +70,9 @@ public final class MirrorAdmin {
 
     /** Creates a link. Fails if the source is unreachable or is this cluster. Succeeds if an identical link exists. */
     public MirrorDescription create(MirrorSpec spec) {
+        if (spec.getRedirectClients()) {
+            requireLevel("create mirror " + spec.getName(), REDIRECT_FEATURE_LEVEL);
+        }
         if (spec.getExcludeTopicsCount() + spec.getExcludeGroupsCount() > 0) {
             requireOperations("create mirror " + spec.getName());
         }
@@ -124,6 +128,9 @@ public final class MirrorAdmin {
 
     /** Changes the settings that are present in the request. */
     public MirrorDescription alter(AlterMirrorRequest request) {
+        if (request.hasRedirectClients()) {
+            requireLevel("alter mirror " + request.getName(), REDIRECT_FEATURE_LEVEL);
+        }
         if (request.toBuilder()
                         .clearName()
                         .clearPaused()
@@ -147,10 +154,14 @@ public final class MirrorAdmin {
 
     /** An older broker would ignore the request's new fields and report success. */
     private void requireOperations(String what) {
-        if (featureLevel.getAsInt() < OPERATIONS_FEATURE_LEVEL) {
+        requireLevel(what, OPERATIONS_FEATURE_LEVEL);
+    }
+
+    private void requireLevel(String what, int level) {
+        if (featureLevel.getAsInt() < level) {
             throw new TidemarkException(
                     ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
-                    what + ": this needs feature level " + OPERATIONS_FEATURE_LEVEL
+                    what + ": this needs feature level " + level
                             + "; upgrade all nodes, then run `tidemark features upgrade`",
                     Outcome.NOT_WRITTEN);
         }

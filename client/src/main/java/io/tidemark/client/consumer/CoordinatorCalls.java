@@ -40,8 +40,8 @@ public final class CoordinatorCalls {
     private final ClusterMetadata metadata;
     private volatile @Nullable Coordinator coordinator;
 
-    /** The cluster in which the coordinator was found; empty if that is not known yet. */
-    private volatile String clusterId = "";
+    /** The value of {@link #clusterChanges} before the coordinator was looked up. */
+    private volatile int foundAfterChanges;
 
     /** Calls to the coordinator of this group. */
     public CoordinatorCalls(String groupId, ClusterMetadata metadata, Connections connections) {
@@ -210,9 +210,9 @@ public final class CoordinatorCalls {
         return CallFault.isAccessFailure(error) || (isTransaction && isRefused);
     }
 
-    /** The cluster that the client belongs to; empty before its first metadata. */
-    String clusterId() {
-        return metadata.clusterId();
+    /** How often the client has moved to another cluster. */
+    int clusterChanges() {
+        return metadata.clusterChanges();
     }
 
     /** The coordinator's address; null if it is not known. */
@@ -228,12 +228,8 @@ public final class CoordinatorCalls {
     }
 
     private Coordinator find(long timeoutMs) {
-        String current = metadata.clusterId();
-        if (!clusterId.isEmpty() && !clusterId.equals(current)) {
-            coordinator = null;
-        }
-        clusterId = current;
-        Coordinator known = coordinator;
+        int changes = clusterChanges();
+        Coordinator known = foundAfterChanges == changes ? coordinator : null;
         long deadlineMs = MonotonicClock.nowMs() + timeoutMs;
         while (known == null) {
             FindCoordinatorResponse answer = anyNode.ask(search, timeoutMs).value();
@@ -243,6 +239,7 @@ public final class CoordinatorCalls {
             }
             known = Coordinator.of(answer.getCoordinator());
             coordinator = known;
+            foundAfterChanges = changes;
             long leftMs = deadlineMs - MonotonicClock.nowMs();
             if (known == null && leftMs <= 0) {
                 throw new TidemarkException(

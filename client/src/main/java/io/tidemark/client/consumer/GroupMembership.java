@@ -58,8 +58,8 @@ final class GroupMembership implements AutoCloseable {
     private int sessionTimeoutMs = Integer.MAX_VALUE;
     private long lastGoodMs;
 
-    /** The cluster and the coordinator of the last heartbeat. Only for the heartbeat thread. */
-    private String joinedClusterId = "";
+    /** The client's changes of cluster before the last heartbeat, and its coordinator. Only for the heartbeat thread. */
+    private int clusterChanges;
 
     private @Nullable NodeAddress joinedAt;
     private long lastPollMs = MonotonicClock.nowMs();
@@ -225,10 +225,10 @@ final class GroupMembership implements AutoCloseable {
         }
         SortedSet<String> names = topics.get();
         int waitMs = isApplied() ? intervalMs : 0;
-        String clusterId = calls.clusterId();
+        int changes = calls.clusterChanges();
         ConsumerHeartbeatResponse answer = heartbeat(names, waitMs);
         if (answer != null) {
-            joinedClusterId = clusterId;
+            clusterChanges = changes;
             joinedAt = calls.address();
             onAnswer(answer);
         }
@@ -251,17 +251,15 @@ final class GroupMembership implements AutoCloseable {
     /** A member that stayed in the old cluster's group would keep a reversed mirror from copying the group's offsets. */
     private boolean endLifeIfMoved() {
         NodeAddress former = joinedAt;
-        if (joinedClusterId.isEmpty() || joinedClusterId.equals(calls.clusterId())) {
+        if (former == null || clusterChanges == calls.clusterChanges()) {
             return false;
         }
-        joinedClusterId = "";
+        joinedAt = null;
         LeaveGroupRequest leave = LeaveGroupRequest.newBuilder()
                 .setGroupId(settings.groupId())
                 .setMemberId(startIncarnation())
                 .build();
-        if (former != null) {
-            calls.notifyFormer(former, GroupServiceGrpc.getLeaveGroupMethod(), leave);
-        }
+        calls.notifyFormer(former, GroupServiceGrpc.getLeaveGroupMethod(), leave);
         return true;
     }
 

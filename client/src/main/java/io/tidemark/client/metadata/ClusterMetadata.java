@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,9 +36,6 @@ public final class ClusterMetadata implements AutoCloseable {
     private static final int CONFIRMING_ANSWERS = 4;
 
     private static final int CONFIRM_TIMEOUT_MS = 2_000;
-
-    /** How often to ask while a switch affects one of the topics. */
-    private static final int MOVING_POLL_MS = 500;
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterMetadata.class);
 
@@ -66,6 +64,7 @@ public final class ClusterMetadata implements AutoCloseable {
 
     private volatile ClusterView view = ClusterView.empty();
     private volatile String clusterId = "";
+    private final AtomicInteger clusterChanges = new AtomicInteger();
     private long nextPeriodicMs = MonotonicClock.nowMs();
     private long topicAnswers;
     private boolean hasAnswer;
@@ -104,6 +103,11 @@ public final class ClusterMetadata implements AutoCloseable {
     /** The id of the cluster that the view describes; empty before the first response. It can change after a failover. */
     public String clusterId() {
         return clusterId;
+    }
+
+    /** How often the client has moved to another cluster. */
+    public int clusterChanges() {
+        return clusterChanges.get();
     }
 
     /** The promotions of a topic's log, oldest first, as of its latest description. */
@@ -294,8 +298,8 @@ public final class ClusterMetadata implements AutoCloseable {
         synchronized (lock) {
             while (!closed) {
                 long nowMs = MonotonicClock.nowMs();
-                if (followsRedirects && moves.isAnyMoving()) {
-                    nextPeriodicMs = Math.min(nextPeriodicMs, nowMs + MOVING_POLL_MS);
+                if (followsRedirects) {
+                    nextPeriodicMs = Math.min(nextPeriodicMs, moves.nextPollMs(nowMs));
                 }
                 if (nowMs >= nextPeriodicMs && !watched.isEmpty()) {
                     nextPeriodicMs = nowMs + maxAgeMs;
@@ -382,7 +386,8 @@ public final class ClusterMetadata implements AutoCloseable {
             }
             if (choice.accepts(answer.getClusterId(), bootstrap.contains(node), MonotonicClock.nowMs())) {
                 foreign.remove(node);
-                if (!clusterId.isEmpty() && !clusterId.equals(choice.clusterId())) {
+                boolean hasMoved = !clusterId.isEmpty() && !clusterId.equals(choice.clusterId());
+                if (hasMoved) {
                     LOG.warn(
                             "Cluster {} {}; continuing with cluster {} at {}",
                             clusterId,
@@ -398,6 +403,8 @@ public final class ClusterMetadata implements AutoCloseable {
                 }
                 clusterId = choice.clusterId();
                 view = view.with(answer);
+                // Last, so that whoever sees the change finds only the new cluster's nodes.
+                clusterChanges.addAndGet(hasMoved ? 1 : 0);
             } else if (bootstrap.contains(node) && !answer.getClusterId().isEmpty()) {
                 foreign.add(node);
             }

@@ -15,8 +15,15 @@ final class TopicMoves {
     /** How long a node of the new cluster may not know of its promotion yet. */
     private static final int LAG_MAX_MS = 5_000;
 
+    /** How often to ask during a switch, and for how long. A standby's readers and clients that stay behind then ask less often. */
+    private static final int SWITCH_POLL_MS = 500;
+
+    private static final int SWITCH_MS = 30_000;
+    private static final int SETTLED_POLL_MS = 10_000;
+
     private final Map<String, Report> reports = new HashMap<>();
     private long trustedFromMs = Long.MIN_VALUE;
+    private long switchEndMs = Long.MIN_VALUE;
 
     private record Report(
             long index, boolean exists, @Nullable TopicMove move, List<LogFork> forks) {}
@@ -31,7 +38,11 @@ final class TopicMoves {
                 !topic.getTopicId().isEmpty(),
                 topic.hasMove() ? topic.getMove() : null,
                 topic.getStatus().getForksList());
-        reports.merge(topic.getName(), next, (known, same) -> known.index() > index ? known : next);
+        Report known = reports.get(topic.getName());
+        if (known == null || known.index() <= index) {
+            reports.put(topic.getName(), next);
+            switchEndMs = topic.hasMove() && (known == null || known.move() == null) ? nowMs + SWITCH_MS : switchEndMs;
+        }
         return true;
     }
 
@@ -60,9 +71,11 @@ final class TopicMoves {
         return common;
     }
 
-    /** Whether a switch has touched one of the topics, so that the next step may come without any failed request. */
-    boolean isAnyMoving() {
-        return reports.values().stream().anyMatch(report -> report.move() != null);
+    /** When to ask again at the latest. The next step of a switch may come without any failed request. */
+    long nextPollMs(long nowMs) {
+        return reports.values().stream().anyMatch(report -> report.move() != null)
+                ? nowMs + (nowMs < switchEndMs ? SWITCH_POLL_MS : SETTLED_POLL_MS)
+                : Long.MAX_VALUE;
     }
 
     List<LogFork> forks(String topic) {

@@ -46,7 +46,10 @@ final class MovedGroups {
         boolean isMemberHeartbeat = request instanceof KafkaGroupRequest.ClassicHeartbeat
                 || (request instanceof KafkaGroupRequest.ConsumerHeartbeat heartbeat
                         && heartbeat.caller().epoch() > 0);
-        if (!isMemberHeartbeat || !isMoved(group, topics)) {
+        if (!isMemberHeartbeat) {
+            return false;
+        } else if (!isMoved(group, topics)) {
+            removalMs.remove(group.groupId());
             return false;
         }
         if (group.hasMembers()) {

@@ -336,19 +336,6 @@ public final class PartitionReplica {
         return leader != null && log.producers().isOfUnknown(batch);
     }
 
-    /** Whether this replica leads, and the batch's producer has not written here, or not since the promotion. */
-    public boolean resumesProducer(ByteBuffer batch) {
-        return startsProducer(batch)
-                || (leader != null
-                        && log.producers()
-                                .isOfIdleSince(
-                                        batch,
-                                        leader.leadership()
-                                                .assignment()
-                                                .access()
-                                                .forkOffset()));
-    }
-
     private int pendingFetches() {
         return leader != null ? leader.pendingFetches() : follower == null ? 0 : follower.pendingFetches();
     }

@@ -132,7 +132,7 @@ public final class ProducerStates {
     }
 
     /** Whether the batch's producer has written here, but nothing from this offset on. */
-    boolean isOfIdleSince(ByteBuffer batch, long offset) {
+    private boolean isOfIdleSince(ByteBuffer batch, long offset) {
         ProducerWindow window = offset > 0 ? windows.get(RecordBatch.producerId(batch)) : null;
         return window != null && window.endsBy(offset);
     }

@@ -340,12 +340,14 @@ public final class ProduceRequests {
                 ? null
                 : new ProduceInput.Transaction(request.getTransactionalId(), !request.getPartitionAdded(), user);
         boolean stamps = settings.usesLogAppendTime(topic);
+        // A producer that is known only from copied batches may resume too.
+        boolean isPromoted = topic.status().getForksCount() > 0;
         HostInput input = (host, nowMs) -> {
             if (shard.producerQuota().admits(user, host, batch, path.memory().limits(), nowMs)) {
                 if (stamps) {
                     call.stamp(clock.wallMs());
                 }
-                boolean resumes = host.replica().resumesProducer(batch)
+                boolean resumes = (isPromoted || host.replica().startsProducer(batch))
                         && mayResume.test(host.replica().leaderEpoch());
                 host.produce(
                         call,

@@ -61,7 +61,8 @@ public final class TransactionCaller implements TransactionGrants {
     private final TransactionPeers peers;
     private final GroupHost groups;
     private final Supplier<ClusterImage> latest;
-    private final Set<Pending> pending = new LinkedHashSet<>();
+    private final Runnable createTopic;
+private final Set<Pending> pending = new LinkedHashSet<>();
     private ClusterImage image = ClusterImage.EMPTY;
     private boolean isStopped;
 
@@ -89,8 +90,9 @@ public final class TransactionCaller implements TransactionGrants {
 
     /** {@code peers} also carries the calls to this broker. */
     TransactionCaller(
-            CoordinatorThread thread, TransactionPeers peers, GroupHost groups, Supplier<ClusterImage> latest) {
-        this.thread = thread;
+            CoordinatorThread thread, TransactionPeers peers, GroupHost groups, Supplier<ClusterImage> latest, Runnable createTopic) {
+this.createTopic = createTopic;
+ this.thread = thread;
         this.peers = peers;
         this.groups = groups;
         this.latest = latest;
@@ -104,6 +106,10 @@ public final class TransactionCaller implements TransactionGrants {
         if (latest.get().featureLevel() < FeatureLevel.TRANSACTIONS) {
             done.accept(TransactionHost.UNSUPPORTED);
             return;
+        }
+        if (TransactionTopic.of(latest.get()) == null) {
+            // A producer that has followed a switch has never looked for a coordinator here, and needs one to refuse it.
+            createTopic.run();
         }
         call(
                 TransactionCall.newBuilder().setGrant(grant).build(),

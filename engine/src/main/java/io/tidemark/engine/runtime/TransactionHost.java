@@ -142,7 +142,7 @@ public final class TransactionHost implements ImageListener {
                 Budget.TRANSACTION_REQUESTS.beside(Budget.TRANSACTION_IDS, settings.memoryBytes())));
         pendingEnds = new PendingRequests(settings.memoryBytes());
         participants = new LocalParticipants(parts.partitions(), parts.groups(), parts.metadata()::image);
-        caller = new TransactionCaller(thread, this::send, parts.groups(), parts.metadata()::image);
+        caller = new TransactionCaller(thread, this::send, parts.groups(), parts.metadata()::image, this::createTopic);
         orphans = new OrphanCheck(
                 parts.clock(),
                 new OrphanCheck.Calls(participants::open, caller::lookUp, participants::write),

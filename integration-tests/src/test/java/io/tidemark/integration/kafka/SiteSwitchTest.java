@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
@@ -45,9 +46,11 @@ import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -207,7 +210,7 @@ class SiteSwitchTest {
             eventually(() -> assertThat(topic(eastAdmin, "native").getMove().getAddressesList())
                     .containsExactly(west.address(1)));
 
-            assertThatThrownBy(() -> pinned.send(record("refused")).join()).hasMessageContaining("writ");
+            assertThatThrownBy(() -> pinned.send(record("refused")).join()).hasMessageContaining("TOPIC_NOT_WRITABLE");
             assertThat(producer.send(record("moved")).join().offset()).isEqualTo(1);
             eventually(() -> {
                 rewinding
@@ -219,6 +222,26 @@ class SiteSwitchTest {
                     .isInstanceOfSatisfying(TidemarkException.class, failure -> assertThat(failure.code())
                             .isEqualTo(ErrorCode.ERROR_CODE_OFFSET_OUT_OF_RANGE)));
         }
+    }
+
+    @Test
+    @Tag("full")
+    void aTransactionalProducerIsToldToInitializeAgain() {
+        mirror("paid", true);
+        Map<String, Object> settings = Map.of("bootstrap.servers", east.kafkaBootstrap(), "transactional.id", "payer");
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            producer.initTransactions();
+            pay(producer);
+            eventually(() -> westAdmin.mirrors().switchover("paid"));
+
+            assertThatThrownBy(() -> pay(producer)).hasStackTraceContaining("initialize a new producer");
+        }
+    }
+
+    private static void pay(KafkaProducer<String, String> producer) {
+        producer.beginTransaction();
+        var unused = producer.send(new org.apache.kafka.clients.producer.ProducerRecord<>("paid", "1"));
+        producer.commitTransaction();
     }
 
     @Test

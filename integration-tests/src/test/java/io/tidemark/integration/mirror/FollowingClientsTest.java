@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.integration.mirror;
 
+import org.junit.jupiter.api.Test;
 import static io.tidemark.integration.mirror.RunningApplication.PARTITIONS;
 import static io.tidemark.integration.mirror.RunningApplication.PASSWORD;
 import static io.tidemark.integration.mirror.RunningApplication.USER;
@@ -29,8 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -104,9 +104,17 @@ class FollowingClientsTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void applicationsFollowEverySwitch(boolean incremental) throws IOException {
+    @Test
+    void applicationsFollowEverySwitchWithAFailbackThatCopiesInFull() throws IOException {
+        switchBackAndForth(false);
+    }
+
+    @Test
+    void applicationsFollowEverySwitchWithAnIncrementalFailback() throws IOException {
+        switchBackAndForth(true);
+    }
+
+    private void switchBackAndForth(boolean incremental) throws IOException {
         startApplications();
         awaitProgress("start");
 

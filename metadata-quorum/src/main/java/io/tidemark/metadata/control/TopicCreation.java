@@ -5,6 +5,7 @@ import io.tidemark.metadata.command.ClusterCommand.CreateTopic;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.control.internal.draft.ClusterDraft;
+import io.tidemark.metadata.control.internal.mirror.ForkHistory;
 import io.tidemark.metadata.control.internal.mirror.LinkChanges;
 import io.tidemark.metadata.control.internal.mirror.StatusRules;
 import io.tidemark.metadata.control.internal.placement.InSyncMinimum;
@@ -15,6 +16,7 @@ import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.LogFork;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
@@ -33,6 +35,7 @@ final class TopicCreation {
     private final ClusterDraft cluster;
     private final CreateTopic command;
     private final TopicStatus status;
+    private List<LogFork> sourceForks = List.of();
 
     private TopicCreation(ClusterDraft cluster, CreateTopic command, TopicStatus status) {
         this.status = status;
@@ -62,7 +65,9 @@ final class TopicCreation {
                 .addAllOrigins(wanted.getOriginsList())
                 .setCleanupHeld(wanted.getCleanupHeld())
                 .build();
-        return new TopicCreation(cluster, command.topic(), status).decide();
+        TopicCreation creation = new TopicCreation(cluster, command.topic(), status);
+        creation.sourceForks = command.linkVersion() == 0 ? List.of() : wanted.getForksList();
+        return creation.decide();
     }
 
     private Decision decide() {
@@ -100,7 +105,8 @@ final class TopicCreation {
             }
             partitions.add(partition);
         }
-        cluster.add(new TopicImage(command.topicId(), command.name(), partitions, configs).withStatus(status));
+        TopicImage topic = new TopicImage(command.topicId(), command.name(), partitions, configs).withStatus(status);
+        cluster.add(ForkHistory.onCreation(cluster, topic, sourceForks));
         return created();
     }
 

@@ -23,7 +23,7 @@ final class ForkSync {
         List<List<TopicAlteration>> chunks = new ArrayList<>();
         long roomBytes = 0;
         for (TopicSync.Pair pair : followed) {
-            List<LogFork> forks = newestThatFit(forksOf.apply(pair.source().topicId()));
+            List<LogFork> forks = forksOf.apply(pair.source().topicId());
             if (forks.isEmpty()
                     || pair.local().state() != TopicState.TOPIC_STATE_MIRROR
                     || forks.equals(pair.local().status().getForksList())) {
@@ -43,7 +43,8 @@ final class ForkSync {
         return chunks;
     }
 
-    private static List<LogFork> newestThatFit(List<LogFork> forks) {
+    /** Leaves out the oldest forks of a topic with very many partitions. */
+    static List<LogFork> newestThatFit(List<LogFork> forks) {
         int first = forks.size();
         long bytes = 0;
         while (first > 0 && bytes + forks.get(first - 1).getSerializedSize() <= CHANGE_MAX_BYTES) {

@@ -8,6 +8,7 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.v1.AlterMirrorRequest;
 import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorRedirect;
 import java.util.List;
@@ -22,6 +23,7 @@ final class RedirectSender {
     private @Nullable MirrorRedirect sent;
     private List<MirrorProblem> problems = List.of();
     private long renewAtMs;
+    private long retryAtMs = Long.MIN_VALUE;
 
     RedirectSender(TargetCluster target) {
         this.target = target;
@@ -31,10 +33,20 @@ final class RedirectSender {
     List<MirrorProblem> update(SourceControl source, MirrorLink link) {
         MirrorRedirect wanted = new Redirects(target).of(link);
         long nowMs = target.broker().clock().monotonicMs();
-        if (!wanted.equals(sent) || (wanted.getEnabled() && nowMs >= renewAtMs)) {
-            problems = send(source, link, wanted);
-            sent = wanted;
-            renewAtMs = nowMs + RENEW_MS;
+        boolean isSteady = link.getPhase() == MirrorPhase.MIRROR_PHASE_MIRRORING;
+        boolean isDue = !wanted.equals(sent) || (wanted.getEnabled() && nowMs >= renewAtMs);
+        try {
+            if (isDue && (!isSteady || nowMs >= retryAtMs)) {
+                problems = send(source, link, wanted);
+                sent = wanted;
+                renewAtMs = nowMs + RENEW_MS;
+            }
+        } catch (TidemarkException failure) {
+            if (!isSteady) {
+                throw failure;
+            }
+            // Topics and offsets are still copied while the source has no quorum.
+            retryAtMs = nowMs + RENEW_MS;
         }
         return wanted.getEnabled() ? problems : List.of();
     }

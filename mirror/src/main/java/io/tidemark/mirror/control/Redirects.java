@@ -114,7 +114,7 @@ final class Redirects {
         return listener.getBrokersCount() <= Links.BROKERS_MAX
                 && listener.getBrokersList().stream()
                         .allMatch(broker -> broker.getBrokerId() >= 0
-                                && broker.getHost().matches("[!-~]{1,255}")
+                                && broker.getHost().matches("[A-Za-z0-9._:%-]{1,255}")
                                 && broker.getPort() > 0
                                 && broker.getPort() <= Character.MAX_VALUE);
     }

@@ -27,6 +27,7 @@ import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.mirror.sync.internal.Omissions;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.CreateTopicRequest;
+import io.tidemark.v1.LogFork;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorProblemKind;
@@ -122,16 +123,20 @@ final class TopicFollower {
 
     /** A copy that is promoted in its turn must know the source's promotions, to begin above their leader epochs. */
     private void adoptForks(MirrorLink link, TopicSync sync) {
-        if (source instanceof InspectedSource inspected
-                && target.image().featureLevel() >= FeatureLevel.FOLLOWING_CLIENTS) {
-            for (List<TopicAlteration> chunk : ForkSync.changes(sync.followed(), inspected::forks)) {
-                ChangeMirror change = Links.change(link).addAllTopics(chunk).build();
-                // Forks that the controller would refuse must not keep the link from copying.
-                if (target.tryOut(new TopicStateCommands.ChangeLink(change)).isOk()) {
-                    target.submit(change.toBuilder());
-                }
+        for (List<TopicAlteration> chunk : ForkSync.changes(sync.followed(), this::forksOf)) {
+            ChangeMirror change = Links.change(link).addAllTopics(chunk).build();
+            // Forks that the controller would refuse must not keep the link from copying.
+            if (target.tryOut(new TopicStateCommands.ChangeLink(change)).isOk()) {
+                target.submit(change.toBuilder());
             }
         }
+    }
+
+    private List<LogFork> forksOf(UUID sourceTopicId) {
+        return source instanceof InspectedSource inspected
+                        && target.image().featureLevel() >= FeatureLevel.FOLLOWING_CLIENTS
+                ? ForkSync.newestThatFit(inspected.forks(sourceTopicId))
+                : List.of();
     }
 
     /** Adds the time at which the source first confirmed a deletion. Later cuts need nothing of that topic. */
@@ -182,7 +187,9 @@ final class TopicFollower {
                 .build();
         return new TopicStateCommands.Create(
                 new TopicStateRequests(target.broker().admin()).withDefaults(request, UUID.randomUUID()),
-                TopicSync.statusOf(link, topic),
+                TopicSync.statusOf(link, topic).toBuilder()
+                        .addAllForks(forksOf(topic.topicId()))
+                        .build(),
                 link.getVersion());
     }
 
