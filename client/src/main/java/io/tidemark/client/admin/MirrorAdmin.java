@@ -54,6 +54,7 @@ public final class MirrorAdmin {
     private static final int POLL_MS = 25;
     private static final int OPERATIONS_FEATURE_LEVEL = 8;
     private static final int ACCESS_FEATURE_LEVEL = 11;
+    private static final int REDIRECT_FEATURE_LEVEL = 11;
 
     /** A broker needs five seconds to find that the source is unreachable. */
     private static final int SOURCE_ATTEMPT_MS = 20_000;
@@ -70,6 +71,9 @@ public final class MirrorAdmin {
 
     /** Creates a link. Fails if the source is unreachable or is this cluster. Succeeds if an identical link exists. */
     public MirrorDescription create(MirrorSpec spec) {
+        if (spec.getRedirectClients()) {
+            requireLevel("create mirror " + spec.getName(), REDIRECT_FEATURE_LEVEL);
+        }
         if (spec.getExcludeTopicsCount() + spec.getExcludeGroupsCount() > 0) {
             requireOperations("create mirror " + spec.getName());
         }
@@ -128,6 +132,9 @@ public final class MirrorAdmin {
 
     /** Changes the settings that are present in the request. */
     public MirrorDescription alter(AlterMirrorRequest request) {
+        if (request.hasRedirectClients()) {
+            requireLevel("alter mirror " + request.getName(), REDIRECT_FEATURE_LEVEL);
+        }
         if (request.toBuilder()
                         .clearName()
                         .clearPaused()
