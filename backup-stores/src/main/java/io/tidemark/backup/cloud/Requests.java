@@ -30,6 +30,8 @@ final class Requests implements AutoCloseable {
             new ThreadPoolExecutor(0, IN_FLIGHT_MAX, 1, TimeUnit.MINUTES, new SynchronousQueue<>(), task -> {
                 Thread thread = new Thread(task, "tidemark-store-request");
                 thread.setDaemon(true);
+                // The SDKs find their plugins through it, and a broker does not have them on its class path.
+                thread.setContextClassLoader(Requests.class.getClassLoader());
                 return thread;
             });
 

@@ -18,14 +18,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands on two clusters that share one store. */
 @Timeout(180)
-class TierCommandsTest {
+class TierOperationsTest {
     private static Path store;
     private static Site east;
     private static Site west;
 
     private final Path directory;
 
-    TierCommandsTest(@TempDir Path directory) {
+    TierOperationsTest(@TempDir Path directory) {
         this.directory = directory;
     }
 
