@@ -145,12 +145,10 @@ public final class ConfigRequests {
     private record Values(Map<String, String> configs, List<String> problems) {}
 
     private Values nativeValues(AlterConfigsRequest request) {
-        Map<String, String> own = new TreeMap<>(request.getSetMap());
-        own.remove(DeadLetterTopics.ENABLE);
         int featureLevel = backend.metadata().image().featureLevel();
         return new Values(
                 DeadLetterTopics.forCommand(TopicConfigs.canonical(request.getSetMap()), featureLevel),
-                TopicConfigs.problems(own));
+                DeadLetterTopics.problems(request.getSetMap()));
     }
 
     private Values kafkaValues(AlterConfigsRequest request) {

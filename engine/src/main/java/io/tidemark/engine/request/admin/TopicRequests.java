@@ -14,7 +14,6 @@ import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.control.ConfigNotes;
 import io.tidemark.metadata.control.RackSpread;
-import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
@@ -67,7 +66,7 @@ public final class TopicRequests {
                 context,
                 request,
                 request,
-                TopicConfigs::problems,
+                DeadLetterTopics::problems,
                 () -> creation.toCommand(request),
                 CompletableFuture::completedFuture);
     }
