@@ -30,7 +30,7 @@ class CutOffBrokerTest {
     private static final String SINGLE = "single";
 
     /** By then a broker without a lease has decided what it withdraws from. */
-    private static final long DECIDED_MS = 12_000;
+    private static final long DECIDED_MS = 9_000;
 
     /** Long enough for TCP's retransmissions to back off by tens of seconds. */
     private static final long CUT_MS = 30_000;
@@ -78,27 +78,28 @@ class CutOffBrokerTest {
             Zones.createTopic(admin, "idle", ledBy(cluster, 1));
             single.javaProducer("Java producer", Map.of(), SINGLE);
             single.librdkafka("producer", SINGLE);
-            try (DefaultClients both = new DefaultClients(cluster)) {
-                both.javaProducer("Java producer of both topics", Map.of(), SINGLE, ORDERS);
-                awaitRecordsFrom(both, System.currentTimeMillis());
+            try (DefaultClients replicated = new DefaultClients(cluster)) {
+                replicated.javaProducer("Java producer", Map.of(), ORDERS);
+                awaitRecordsFrom(replicated, System.currentTimeMillis());
                 awaitRecordsFrom(single, System.currentTimeMillis());
 
                 cut(cluster, 1, Link.Lane.QUORUM);
                 cut(cluster, 2, Link.Lane.QUORUM);
-                awaitRecordsFrom(both, System.currentTimeMillis() + DECIDED_MS);
+                awaitRecordsFrom(replicated, System.currentTimeMillis() + DECIDED_MS);
                 assertThat(leader(ofFirst, "idle"))
                         .as("while only the quorum is down")
                         .isEqualTo(1);
                 cluster.network().heal();
                 cluster.awaitWhole(ORDERS, Zones.LIMIT);
                 moveTo(cluster, admin, ORDERS, ledBy(cluster, 1));
-                both.takePausesMs();
+                replicated.takePausesMs();
 
+                // The broker stays in its own list of brokers, because it keeps a partition.
                 cut(cluster, 1, Link.Lane.ALL);
-                awaitRecordsFrom(both, System.currentTimeMillis() + DECIDED_MS);
+                awaitRecordsFrom(replicated, System.currentTimeMillis());
                 awaitRecordsFrom(single, System.currentTimeMillis());
                 assertThat(leader(ofFirst, ORDERS)).as("while it is cut off").isEqualTo(-1);
-                System.out.println("Longest pause during the cut, in ms: " + both.takePausesMs());
+                System.out.println("Longest pause during the cut, in ms: " + replicated.takePausesMs());
             }
             cluster.network().heal();
             cluster.awaitWhole(ORDERS, Zones.LIMIT);

@@ -37,7 +37,8 @@ final class DefaultClients implements AutoCloseable {
 
     private static final Duration PACE = Duration.ofMillis(100);
     private static final String LIBRDKAFKA = """
-            import sys, time, confluent_kafka as kafka
+            import os, sys, threading, time, confluent_kafka as kafka
+            threading.Thread(target=lambda: (sys.stdin.read(), os._exit(0)), daemon=True).start()  # Ends with the test.
             role, servers, topic = sys.argv[1:]
             if role == "producer":
                 producer = kafka.Producer({"bootstrap.servers": servers})
@@ -99,7 +100,7 @@ final class DefaultClients implements AutoCloseable {
         this.log = cluster.setup().directory().resolve("librdkafka.log");
     }
 
-    void javaProducer(String name, Map<String, Object> extra, String... topics) {
+    void javaProducer(String name, Map<String, Object> extra, String topic) {
         Map<String, Object> config = new HashMap<>(extra);
         config.put("bootstrap.servers", bootstrap);
         boolean isTransactional = config.containsKey("transactional.id");
@@ -113,11 +114,9 @@ final class DefaultClients implements AutoCloseable {
                     if (isTransactional) {
                         producer.beginTransaction();
                     }
-                    for (String topic : topics) {
-                        producer.send(new org.apache.kafka.clients.producer.ProducerRecord<>(
-                                        topic, Zones.encode(nowMs)))
-                                .get();
-                    }
+
+                    producer.send(new org.apache.kafka.clients.producer.ProducerRecord<>(topic, Zones.encode(nowMs)))
+                            .get();
                     if (isTransactional) {
                         producer.commitTransaction();
                     }
@@ -177,15 +176,11 @@ final class DefaultClients implements AutoCloseable {
 
     /** @param role "producer" or "group" */
     void librdkafka(String role, String topic) throws IOException {
-        external("librdkafka " + role, List.of(PYTHON, "-c", LIBRDKAFKA, role, bootstrap, topic));
-    }
-
-    private void external(String name, List<String> command) throws IOException {
-        Process process = new ProcessBuilder(command)
+        Process process = new ProcessBuilder(PYTHON, "-c", LIBRDKAFKA, role, bootstrap, topic)
                 .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();
         processes.add(process);
-        start(name, done -> {
+        start("librdkafka " + role, done -> {
             try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
                 lines.lines().forEach(line -> done.accept(Long.parseLong(line)));
             }

@@ -74,6 +74,13 @@ class LeftOutTest {
                 .containsExactlyInAnyOrder("min.insync.replicas", "remote.storage.enable", "vendor.key");
     }
 
+    @Test
+    void aMinimumOfRacksIsNamedIfTheCopyLacksIt() {
+        assertThat(omitted(Map.of("min.insync.racks", "1"))).isEmpty();
+        assertThat(omitted(Map.of("min.insync.racks", "2"))).containsExactly("min.insync.racks");
+        assertThat(ConfigSync.of(Map.of("min.insync.racks", "2")).accepted()).isEmpty();
+    }
+
     private List<String> omitted(Map<String, String> configs) {
         return Omissions.configs(configs, west.image, new UUID(1, 1));
     }
