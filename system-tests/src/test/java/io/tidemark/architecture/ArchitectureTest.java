@@ -43,6 +43,7 @@ class ArchitectureTest {
             "io.tidemark.backup.catalog..",
             "io.tidemark.backup.restore.plan..",
             "io.tidemark.record..",
+            "io.tidemark.share..",
             "io.tidemark.engine.replication..",
             "io.tidemark.engine.group..",
             "io.tidemark.engine.transaction..",
@@ -91,6 +92,7 @@ class ArchitectureTest {
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage(
                             "io.tidemark.engine.group..",
+                            "io.tidemark.share..",
                             "io.tidemark.metadata.image..",
                             GENERATED,
                             "com.google.protobuf..",
@@ -185,6 +187,19 @@ class ArchitectureTest {
             .that(resideInAnyPackage("io.tidemark.engine..", "io.tidemark.metadata.."))
             .should()
             .dependOnClassesThat(resideInAnyPackage("io.tidemark.client..", "io.tidemark.cli.."));
+
+    @ArchTest
+    static final ArchRule theTierSeesOnlyTheStoresOfTheBackup = noClasses()
+            .that(resideInAPackage("io.tidemark.tier.."))
+            .should()
+            .dependOnClassesThat(resideInAPackage("io.tidemark.backup..")
+                    .and(DescribedPredicate.not(resideInAPackage("io.tidemark.backup.store.."))));
+
+    @ArchTest
+    static final ArchRule theEngineSeesNoObjectStore = noClasses()
+            .that(resideInAnyPackage("io.tidemark.engine..", "io.tidemark.metadata.."))
+            .should()
+            .dependOnClassesThat(resideInAnyPackage("io.tidemark.tier..", "io.tidemark.backup.."));
 
     @ArchTest
     static final ArchRule theClientSeesOnlyTheContract = noClasses()

@@ -3,12 +3,14 @@ package io.tidemark.backup.restore;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.backup.catalog.TopicSettings;
+import io.tidemark.backup.restore.internal.GroupTarget;
 import io.tidemark.backup.restore.plan.TargetState;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupAdmin;
+import io.tidemark.client.admin.internal.TierClient;
 import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
@@ -27,7 +29,10 @@ import io.tidemark.v1.ConfigSource;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.DescribeReplicasResponse;
+import io.tidemark.v1.DescribeTierResponse;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.TakeOverTierRequest;
+import io.tidemark.v1.TierOffer;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicStatus;
 import java.nio.ByteBuffer;
@@ -45,7 +50,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /** {@link RestoreTarget} on the client API. */
-final class ClusterTarget implements RestoreTarget {
+final class ClusterTarget implements RestoreTarget, GroupTarget {
     private static final int MIN_RACKS_FEATURE_LEVEL = 11;
     private static final Duration POLL = Duration.ofSeconds(1);
     /** Bounds the responses in flight, whatever the number of brokers. */
@@ -54,6 +59,7 @@ final class ClusterTarget implements RestoreTarget {
     private final Admin admin;
     private final GroupAdmin groups;
     private final TransferClient transfer;
+    private final TierClient tier;
     private final int stallTimeoutMs;
 
     ClusterTarget(ClientConfig config) {
@@ -61,6 +67,7 @@ final class ClusterTarget implements RestoreTarget {
         this.admin = Admin.create(config);
         this.groups = GroupAdmin.create(config);
         this.transfer = TransferClient.create(config);
+        this.tier = new TierClient(config);
     }
 
     @Override
@@ -82,7 +89,26 @@ final class ClusterTarget implements RestoreTarget {
                 defaults,
                 admin.describeTopics(List.of()),
                 active,
-                rackCount(brokers));
+                rackCount(brokers),
+                hasTier());
+    }
+
+    /** If the caller may not ask, the creation of a tiered topic gives the answer. */
+    private boolean hasTier() {
+        try {
+            DescribeTierResponse store = tier.describe();
+            return !store.getUrl().isEmpty() && !store.getTierId().isEmpty();
+        } catch (TidemarkException e) {
+            if (e.code() != ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {
+                throw e;
+            }
+            return true;
+        }
+    }
+
+    @Override
+    public List<TierOffer> takeOverTier(TakeOverTierRequest request) {
+        return tier.takeOver(request);
     }
 
     private int rackCount(List<BrokerDescription> brokers) {
@@ -181,6 +207,11 @@ final class ClusterTarget implements RestoreTarget {
     }
 
     @Override
+    public GroupAdmin groupAdmin() {
+        return groups;
+    }
+
+    @Override
     public void commit(String group, Map<TopicPartition, OffsetAndMetadata> offsets) {
         groups.alterGroupOffsets(group, offsets);
     }
@@ -224,6 +255,7 @@ final class ClusterTarget implements RestoreTarget {
 
     @Override
     public void close() {
+        tier.close();
         transfer.close();
         groups.close();
         admin.close();

@@ -4,6 +4,8 @@ package io.tidemark.backup.restore;
 import com.google.protobuf.ByteString;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.catalog.Timeline;
+import io.tidemark.backup.catalog.TopicHistory;
+import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.restore.plan.BackupContents;
 import io.tidemark.backup.restore.plan.Destination;
@@ -12,12 +14,14 @@ import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.restore.plan.RestoreOptions.Flag;
 import io.tidemark.backup.restore.plan.RestorePlan;
 import io.tidemark.backup.restore.plan.RestorePlanner;
+import io.tidemark.backup.restore.plan.TargetState;
 import io.tidemark.backup.restore.plan.TopicPlan;
 import io.tidemark.backup.source.TopicIds;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.v1.CreateTopicRequest;
+import io.tidemark.v1.ListGroupConfigsResponse;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicState;
@@ -59,7 +63,9 @@ public final class Restore {
     private final RestoreTarget target;
     private final RestoreOptions options;
     private final RestorePlan plan;
+    private final GroupRestore groups;
     private final List<String> nextSteps;
+    private final TierTakeover tier;
     private final Map<UUID, ByteString> targetIds = new HashMap<>();
     private boolean started;
 
@@ -68,16 +74,41 @@ public final class Restore {
         RepositoryContents contents = new RepositoryContents(repository, options.timeMs());
         this.target = target;
         this.options = options;
-        RestorePlan planned = RestorePlanner.plan(contents, target.describe(!options.has(Flag.SKIP_GROUPS)), options);
+        TargetState state = target.describe(!options.has(Flag.SKIP_GROUPS));
+        this.groups = new GroupRestore(target);
+        RestorePlan planned = withGroupConfigs(repository, RestorePlanner.plan(contents, state, options));
+        this.tier = new TierTakeover(target, state, planned);
+        if (options.has(Flag.FROM_TIER) && planned.problems().isEmpty()) {
+            tier.plan(planned, contents.lastSelected());
+        }
         this.nextSteps = planned.problems().isEmpty() ? Standbys.steps(planned.pending(), target) : List.of();
         this.plan = new RestorePlan(
                 planned.timeMs(),
                 planned.topics(),
                 planned.groups(),
                 planned.problems(),
-                Stream.concat(planned.warnings().stream(), nextSteps.stream()).toList(),
-                planned.omissions());
+                Stream.of(planned.warnings(), tier.warnings(), nextSteps)
+                        .flatMap(List::stream)
+                        .toList(),
+                planned.omissions(),
+                planned.shareStates(),
+                planned.groupConfigs());
         this.backup = contents.lastSelected();
+    }
+
+    private RestorePlan withGroupConfigs(Repository repository, RestorePlan planned) {
+        // A drill deletes its groups, and their configs would outlive them.
+        boolean skipsConfigs =
+                options.has(Flag.SKIP_GROUPS) || !options.scratchPrefix().isEmpty();
+        boolean takesAllTopics = repository.catalog().topics().stream()
+                .map(TopicHistory::name)
+                .allMatch(name -> name.equals(TopicSettings.GROUP_OFFSETS) || options.selects(name));
+        return groups.complete(
+                planned,
+                skipsConfigs || planned.pending().isEmpty()
+                        ? ListGroupConfigsResponse.getDefaultInstance()
+                        : repository.groupConfigsAt(options.timeMs().orElse(Long.MAX_VALUE)),
+                takesAllTopics);
     }
 
     /** Plans a restore without changing anything. */
@@ -93,6 +124,11 @@ public final class Restore {
     /** The plan's warnings about what has to be done on other clusters after the restore. */
     public List<String> nextSteps() {
         return nextSteps;
+    }
+
+    /** The approximate size of the records that {@link #run()} took over from tiered storage. Its result does not count them. */
+    public long adoptedBytes() {
+        return tier.bytes();
     }
 
     /** Carries out the plan. It can be called once. */
@@ -118,6 +154,7 @@ public final class Restore {
             throw new IllegalStateException("this restore has already run; prepare a new one to resume");
         }
         started = true;
+        groups.configure(plan);
         List<PartitionCopy> copies = new ArrayList<>();
         plan.pending().forEach(topic -> copies.addAll(open(topic)));
         LogTransfer transfer = new LogTransfer(target, copies, progress);
@@ -134,7 +171,18 @@ public final class Restore {
                             .map(range -> Objects.requireNonNull(verified.get(range.timelineId())))
                             .toList());
         }
-        plan.groups().forEach((group, offsets) -> commit(group, offsets, workingNames));
+        for (Map.Entry<String, SortedMap<TopicPartition, OffsetAndMetadata>> group :
+                plan.groups().entrySet()) {
+            boolean isRestored = plan.shareStates().containsKey(group.getKey())
+                    ? groups.commit(plan, group.getKey(), workingNames)
+                    : commit(group.getKey(), group.getValue(), workingNames);
+            if (!isRestored) {
+                throw new BackupException(
+                        BackupException.Kind.FENCED,
+                        "The offsets of group " + group.getKey()
+                                + " differ from those just restored. Stop whatever changes this group, then resume the restore.");
+            }
+        }
         return new RestoreResult(plan, Collections.unmodifiableSortedMap(topics));
     }
 
@@ -150,6 +198,7 @@ public final class Restore {
                     new TransferPartition(destination.workingName(), id, timeline.partition(), destination.owner());
             copies.add(new PartitionCopy(partition, range, timeline.approximateEndOffset()));
         }
+        tier.adopt(topic, id, copies);
         return copies;
     }
 
@@ -172,8 +221,8 @@ public final class Restore {
                         .build());
     }
 
-    /** Offsets belong to the topic id, so they follow the topic to its final name. */
-    private void commit(
+    /** Offsets belong to the topic id, so they follow the topic to its final name. Returns whether they read back equal. */
+    private boolean commit(
             String group, Map<TopicPartition, OffsetAndMetadata> planned, Map<String, String> workingNames) {
         List<Map.Entry<TopicPartition, OffsetAndMetadata>> offsets = new ArrayList<>();
         planned.forEach((partition, offset) -> offsets.add(Map.entry(
@@ -182,12 +231,7 @@ public final class Restore {
         for (List<Map.Entry<TopicPartition, OffsetAndMetadata>> slice : slices(offsets, OFFSETS_PER_COMMIT)) {
             target.commit(group, slice.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
         }
-        if (!target.committed(group).entrySet().containsAll(offsets)) {
-            throw new BackupException(
-                    BackupException.Kind.FENCED,
-                    "The offsets of group " + group
-                            + " differ from those just restored. Stop whatever changes this group, then resume the restore.");
-        }
+        return target.committed(group).entrySet().containsAll(offsets);
     }
 
     private Stream<TopicAlteration> publication(TopicPlan topic) {
@@ -213,7 +257,7 @@ public final class Restore {
         return Stream.of(aside, opened);
     }
 
-    private static <T> List<List<T>> slices(List<T> all, int size) {
+    static <T> List<List<T>> slices(List<T> all, int size) {
         return IntStream.iterate(0, from -> from < all.size(), from -> from + size)
                 .mapToObj(from -> all.subList(from, Math.min(all.size(), from + size)))
                 .toList();

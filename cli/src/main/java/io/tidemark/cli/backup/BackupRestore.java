@@ -102,6 +102,13 @@ final class BackupRestore implements Callable<Integer> {
             description = "Start retention and compaction after the restore; they may delete old records at once.")
     private boolean releasesHold;
 
+    @Option(
+            names = "--from-tier",
+            description =
+                    "Take over the objects that a lost cluster left in this cluster's tiered storage, and copy only the"
+                            + " later records. The old cluster must never run again.")
+    private boolean fromTier;
+
     @Mixin
     private ConsentOptions consent = new ConsentOptions();
 
@@ -129,13 +136,21 @@ final class BackupRestore implements Callable<Integer> {
             if (!repository.acls().isEmpty()) {
                 session.terminal().news("ACLs are restored separately, by 'tidemark backup restore-acls'");
             }
+            if (repository.acls().usersSeenMs(Long.MAX_VALUE).isPresent()) {
+                session.terminal().news("Users and quotas are restored separately, by 'tidemark backup restore-users'");
+            }
             if (!plan.problems().isEmpty() || !consent.isConfirmed()) {
                 printer.notRun(plan);
                 return plan.problems().isEmpty() ? ExitCode.OK : ExitCode.ERROR;
             }
             long startMs = MonotonicClock.nowMs();
             RestoreResult result = run(restore);
-            printer.result(result, MonotonicClock.nowMs() - startMs, !releasesHold, restore.nextSteps());
+            printer.result(
+                    result,
+                    MonotonicClock.nowMs() - startMs,
+                    !releasesHold,
+                    restore.nextSteps(),
+                    restore.adoptedBytes());
             return plan.omissions().isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY;
         }
     }
@@ -166,6 +181,7 @@ final class BackupRestore implements Callable<Integer> {
         }
         options = replaces ? options.with(Flag.REPLACE) : options;
         options = allowsGaps ? options.with(Flag.ALLOW_GAPS) : options;
+        options = fromTier ? options.with(Flag.FROM_TIER) : options;
         options = forced ? options.with(Flag.FILTER_COMPACTED) : options;
         return releasesHold ? options.with(Flag.RELEASE_HOLD) : options;
     }

@@ -7,8 +7,10 @@ enum Scenario {
     replication,
     /** A topic is corrupted and deleted, then restored to the millisecond before. */
     backup,
-    /** A whole cluster is killed under load, and its mirror takes over. */
+    /** Kafka clients keep running through a switchover, the loss of a site and a failback. */
     mirror,
     /** Transactions stay whole through a killed broker, a lost site and a restore. */
-    bank
+    bank,
+    /** A topic outgrows what its nodes keep on disk, and one node is lost with its disk. */
+    tier
 }

@@ -17,7 +17,9 @@ import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.client.metadata.ClusterMetadata;
 import io.tidemark.client.metadata.Connections;
 import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.CommittedOffset;
+import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.DeleteGroupRequest;
 import io.tidemark.v1.DeleteGroupResponse;
 import io.tidemark.v1.DescribeGroupRequest;
@@ -26,10 +28,15 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.GroupListing;
 import io.tidemark.v1.GroupServiceGrpc;
 import io.tidemark.v1.LeaderHint;
+import io.tidemark.v1.ListGroupConfigsResponse;
 import io.tidemark.v1.ListGroupsRequest;
 import io.tidemark.v1.ListGroupsResponse;
+import io.tidemark.v1.OffsetToCommit;
+import io.tidemark.v1.SharePartitionActivity;
+import io.tidemark.v1.ShareState;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,6 +57,7 @@ final class GrpcGroupAdmin implements GroupAdmin {
     private final ClusterMetadata metadata;
     private final AnyNodeCalls anyNode;
     private final int timeoutMs;
+    private final ShareOffsetCalls shareOffsets;
     /** One for each group, so that its commits have an order. */
     private final Map<String, GroupOffsets> offsetsOf = new ConcurrentHashMap<>();
 
@@ -59,6 +67,7 @@ final class GrpcGroupAdmin implements GroupAdmin {
         this.metadata = new ClusterMetadata(config, connections);
         this.anyNode = new AnyNodeCalls(metadata, connections);
         this.timeoutMs = config.get(ClientKeys.DEFAULT_API_TIMEOUT_MS);
+        this.shareOffsets = new ShareOffsetCalls(anyNode, timeoutMs);
     }
 
     @Override
@@ -116,6 +125,11 @@ final class GrpcGroupAdmin implements GroupAdmin {
     }
 
     @Override
+    public List<SharePartitionActivity> describeSharePartitions(String groupId) {
+        return new EveryBroker(anyNode, connections, timeoutMs).sharePartitions(groupId);
+    }
+
+    @Override
     public void deleteGroup(String groupId) {
         String what = "delete group " + groupId;
         Answer<DeleteGroupResponse> reply = ask(
@@ -142,15 +156,38 @@ final class GrpcGroupAdmin implements GroupAdmin {
     }
 
     @Override
+    public void alterShareGroupOffsets(String groupId, List<OffsetToCommit> offsets) {
+        shareOffsets.set(groupId, calls(groupId), offsets);
+    }
+
+    @Override
+    public void alterGroupConfigs(String groupId, Map<String, String> set, Collection<String> remove) {
+        new GroupConfigCalls(anyNode, timeoutMs).alter(groupId, set, remove);
+    }
+
+    @Override
+    public List<ConfigEntry> describeGroupConfigs(String groupId) {
+        return new GroupConfigCalls(anyNode, timeoutMs).describe(groupId);
+    }
+
+    @Override
+    public ListGroupConfigsResponse listGroupConfigs() {
+        return new GroupConfigCalls(anyNode, timeoutMs).list();
+    }
+
+    @Override
     public Map<TopicPartition, GroupLag> lag(DescribeGroupResponse group) {
         Map<TopicPartition, Long> committed = new LinkedHashMap<>();
+        Map<TopicPartition, ShareState> states = new LinkedHashMap<>();
         for (CommittedOffset offset : group.getOffsetsList()) {
             if (!offset.getTopic().isEmpty()) {
                 committed.put(new TopicPartition(offset.getTopic(), offset.getPartition()), offset.getOffset());
+                states.put(new TopicPartition(offset.getTopic(), offset.getPartition()), offset.getShare());
             }
         }
         Map<TopicPartition, GroupLag> lags = new LinkedHashMap<>();
-        try (Consumer consumer = Consumer.create(config.with("max.partition.fetch.bytes", "1"))) {
+        try (Consumer consumer =
+                Consumer.create(config.with("max.partition.fetch.bytes", "1").with("follow.redirects", "false"))) {
             Map<TopicPartition, Long> starts = consumer.beginningOffsets(committed.keySet());
             Map<TopicPartition, Long> ends = new LinkedHashMap<>(consumer.endOffsets(committed.keySet()));
             Map<TopicPartition, Long> unread = new LinkedHashMap<>();
@@ -177,10 +214,11 @@ final class GrpcGroupAdmin implements GroupAdmin {
                         : timestampMs == null || timestampMs < 0
                                 ? OptionalLong.empty()
                                 : OptionalLong.of(Math.max(0, nowMs - timestampMs));
-                lags.put(
-                        partition,
-                        new GroupLag(
-                                offset, starts.getOrDefault(partition, 0L), ends.getOrDefault(partition, 0L), lagMs));
+                long start = starts.getOrDefault(partition, 0L);
+                long end = ends.getOrDefault(partition, 0L);
+                long first = Math.max(offset, start);
+                long unfinished = ShareStates.lag(first, states.getOrDefault(partition, ShareStates.EMPTY), end);
+                lags.put(partition, new GroupLag(offset, start, end, lagMs, Math.max(0, end - first) - unfinished));
             });
         }
         return lags;

@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,9 +41,11 @@ public final class GroupCoordinator {
     private final ClassicGroups classic;
     private final KafkaConsumers kafkaConsumers;
     private final MixedGroups mixed;
+    private final ShareGroups shares;
     /** KIP-848 members whose regex has been matched against the current topics. */
     private final Set<Sessions.MemberKey> matched = new TreeSet<>();
 
+    private final MovedGroups moved = new MovedGroups();
     private final WaitingHeartbeats waiting = new WaitingHeartbeats();
     private final SortedMap<Long, GroupRequest> questions = new TreeMap<>();
     private GroupTopics topics;
@@ -78,6 +81,7 @@ public final class GroupCoordinator {
         this.kafkaConsumers = new KafkaConsumers(membership);
         this.mixed = new MixedGroups(settings, membership);
         this.sessions = new Sessions(settings.sessionTimeoutMs());
+        this.shares = new ShareGroups(writes, sessions, leaderEpoch);
     }
 
     /** The state was read: all of it committed, and nothing else. */
@@ -103,6 +107,12 @@ public final class GroupCoordinator {
         leaderEpoch = next;
     }
 
+    /** Takes the session timeout of each group from a function. A change applies from the next heartbeat. */
+    public GroupCoordinator withSessionTimeouts(ToIntFunction<Group> timeoutMs) {
+        sessions.useTimeouts(timeoutMs);
+        return this;
+    }
+
     /** Every broker can coordinate a group that has both classic and KIP-848 members. */
     public void allowMigration() {
         allowsMigration = true;
@@ -114,6 +124,7 @@ public final class GroupCoordinator {
         matched.clear();
         hasDeferredAssignments = false;
         if (isWritable) {
+            moved.onTopics(writes.decided(), topics, time.nowMs());
             for (Group group : new ArrayList<>(writes.decided().byId().values())) {
                 GroupDraft draft = writes.draft(group.groupId());
                 draft.reassignIfStale(topics, time.wallMs());
@@ -149,6 +160,10 @@ public final class GroupCoordinator {
             out.accept(new Confirm(token));
         } else if (!isWritable && (!isHeartbeat(request) || inDoubt.contains(request.groupId()))) {
             fail(token, GroupError.COORDINATOR_NOT_AVAILABLE, out);
+        } else if (moved.refuses(request, writes.decided().group(request.groupId()), topics, time.nowMs())) {
+            fail(token, GroupError.NOT_COORDINATOR, out);
+        } else if (shares.handles(request)) {
+            shares.onRequest(token, request, topics, time, draft -> carryOut(draft, time, out), out);
         } else if (request instanceof Heartbeat heartbeat) {
             onHeartbeat(token, heartbeat, time, out);
         } else if (request instanceof KafkaGroupRequest.ConsumerHeartbeat heartbeat) {
@@ -166,6 +181,7 @@ public final class GroupCoordinator {
     private static boolean isHeartbeat(GroupRequest request) {
         return request instanceof Heartbeat
                 || request instanceof KafkaGroupRequest.ConsumerHeartbeat
+                || request instanceof KafkaGroupRequest.ShareHeartbeat
                 || request instanceof KafkaGroupRequest.ClassicHeartbeat;
     }
 
@@ -265,7 +281,7 @@ public final class GroupCoordinator {
         } else if (request instanceof GroupRequest.Delete) {
             return OffsetChanges.deleteGroup(draft);
         } else if (request instanceof KafkaGroupRequest.CommitOffsets commit) {
-            return KafkaConsumers.commit(draft, commit, sessions);
+            return KafkaConsumers.commit(draft, commit, sessions, topics);
         } else if (request instanceof KafkaGroupRequest.RemoveMembers remove) {
             return KafkaConsumers.remove(draft, remove, topics, wallMs);
         }
@@ -288,7 +304,7 @@ public final class GroupCoordinator {
         writes.decide(draft);
         for (Waiting each : told) {
             waiting.remove(each.request().groupId(), each.request().memberId());
-            writes.answer(new Answer(each.token(), answerTo(each, draft.group())), out);
+            writes.answer(new Answer(each.token(), each.replyIn(draft.group())), out);
         }
         Group group = draft.group();
         draft.records().forEach(record -> {
@@ -316,16 +332,6 @@ public final class GroupCoordinator {
         return GroupError.NONE;
     }
 
-    private static GroupReply answerTo(Waiting waiting, Group group) {
-        String memberId = waiting.request().memberId();
-        if (!group.members().containsKey(memberId)) {
-            return Membership.failed(GroupError.UNKNOWN_MEMBER);
-        }
-        return group.current(memberId).isAway()
-                ? Membership.failed(GroupError.FENCED_MEMBER_EPOCH)
-                : Membership.assigned(group, memberId);
-    }
-
     /** Reconciles waiting members until none makes progress, since a partition that one revokes may go to another. */
     private List<Waiting> reconcileWaiting(GroupDraft draft) {
         List<Waiting> members = waiting.of(draft.group().groupId());
@@ -340,7 +346,7 @@ public final class GroupCoordinator {
             }
         }
         return members.stream()
-                .filter(each -> !(answerTo(each, draft.group()) instanceof GroupReply.Assigned assigned)
+                .filter(each -> !(each.replyIn(draft.group()) instanceof GroupReply.Assigned assigned)
                         || isNews(each.request(), assigned))
                 .toList();
     }
@@ -416,11 +422,16 @@ public final class GroupCoordinator {
                     waiting.remove(due.request().groupId(), due.request().memberId());
             if (removed != null) {
                 Group group = writes.decided().group(due.request().groupId());
-                writes.answerHeartbeat(group.groupId(), new Answer(due.token(), answerTo(due, group)), out);
+                writes.answerHeartbeat(group.groupId(), new Answer(due.token(), due.replyIn(group)), out);
             }
         }
         if (!isWritable) {
             return;
+        }
+        for (Group group : moved.takeDue(writes.decided(), topics, time.nowMs())) {
+            out.accept(new Announce("removes the members of group " + group.groupId() + ": its topics have moved"));
+            sessions.end(group);
+            classic.endSessions(group.groupId(), time, out);
         }
         for (Sessions.MemberKey gone : sessions.expired(time.nowMs())) {
             GroupDraft draft = writes.draft(gone.groupId());

@@ -36,7 +36,8 @@ final class LeaderWrites {
             leadership.reject(input.replyToken(), fenced, false, out);
             return;
         }
-        SequenceCheck sequence = log.producers().check(input.batch());
+        SequenceCheck sequence = log.producers()
+                .check(input.batch(), leadership.assignment().access().forkOffset());
         if (input.mayResume() && sequence.error() == ReplicaError.UNKNOWN_PRODUCER_ID) {
             sequence = SequenceCheck.next();
         }
@@ -179,12 +180,7 @@ final class LeaderWrites {
 
     private void complete(PendingProduce produce, int holders, boolean flushed, Effects out) {
         out.emit(new Effect.CompleteProduce(
-                produce.replyToken(),
-                produce.baseOffset(),
-                log.logStartOffset(),
-                holders,
-                flushed,
-                produce.duplicate()));
+                produce.replyToken(), produce.baseOffset(), log.firstOffset(), holders, flushed, produce.duplicate()));
     }
 
     private void reject(PendingProduces produces, long nextOffset, Effects out) {

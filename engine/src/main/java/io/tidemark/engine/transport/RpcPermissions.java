@@ -14,6 +14,8 @@ import io.tidemark.v1.NodeServiceGrpc;
 import io.tidemark.v1.ProduceServiceGrpc;
 import io.tidemark.v1.ReplicaServiceGrpc;
 import io.tidemark.v1.SecurityServiceGrpc;
+import io.tidemark.v1.ShareServiceGrpc;
+import io.tidemark.v1.TierServiceGrpc;
 import io.tidemark.v1.TopicStateServiceGrpc;
 import io.tidemark.v1.TransactionPeerServiceGrpc;
 import io.tidemark.v1.TransactionServiceGrpc;
@@ -80,6 +82,8 @@ final class RpcPermissions {
         declare(admin, Permission.TOPIC_DESCRIBE, "ListTopics", "DescribeTopics");
         declare(admin, Permission.TOPIC_ALTER_CONFIGS, "AlterConfigs");
         declare(admin, Permission.TOPIC_DESCRIBE_CONFIGS, "DescribeConfigs");
+        declare(admin, Permission.GROUP_ALTER_CONFIGS, "AlterGroupConfigs");
+        declare(admin, Permission.GROUP_DESCRIBE_CONFIGS, "DescribeGroupConfigs", "ListGroupConfigs");
         declare(admin, Permission.CLUSTER_DESCRIBE, "RecordBackups", "DescribeBackups");
         declare(admin, Permission.CLUSTER_DESCRIBE, "DescribeReplicas", "PlanReassignments", "DescribeBalancer");
         declare(
@@ -94,11 +98,13 @@ final class RpcPermissions {
 
     static {
         String security = SecurityServiceGrpc.SERVICE_NAME;
-        declare(security, Permission.CLUSTER_ALTER_SECURITY, "AlterUsers", "CreateAcls", "DeleteAcls");
+        declare(security, Permission.CLUSTER_ALTER_SECURITY, "AlterUsers", "ExportUsers", "CreateAcls", "DeleteAcls");
         declare(security, Permission.CLUSTER_DESCRIBE, "DescribeUsers", "DescribeAcls");
         declare(security, Permission.CLUSTER_ALTER_CONFIGS, "AlterQuotas");
         declare(security, Permission.CLUSTER_DESCRIBE_CONFIGS, "DescribeQuotas");
 
+        declare(ShareServiceGrpc.SERVICE_NAME, Permission.GROUP_READ, "ShareHeartbeat", "ShareFetch");
+        declare(ShareServiceGrpc.SERVICE_NAME, Permission.GROUP_DESCRIBE, "DescribeSharePartitions");
         String transaction = TransactionServiceGrpc.SERVICE_NAME;
         declare(
                 transaction,
@@ -113,6 +119,10 @@ final class RpcPermissions {
                 "ListTransactions",
                 "DescribeTransaction");
         declare(transaction, Permission.CLUSTER_ALTER, "AbortTransaction");
+
+        String tier = TierServiceGrpc.SERVICE_NAME;
+        declare(tier, Permission.CLUSTER_DESCRIBE, "DescribeTier");
+        declare(tier, Permission.CLUSTER_ALTER, "ListTierTopics", "MountTier", "TakeOverTier");
     }
 
     private RpcPermissions() {}

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -32,6 +33,9 @@ import org.slf4j.LoggerFactory;
 final class Exchange implements KafkaCall {
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
 
+    /** Longer than any operation waits. A handler that is not done by then has dropped its request without completing. */
+    private static final long ABANDONED_MAX_MS = 60_000;
+
     private final KafkaConnection connection;
     private final ApiKeys key;
     private final short version;
@@ -41,6 +45,9 @@ final class Exchange implements KafkaCall {
     private final MemoryPool.Lease lease;
     private final List<Runnable> endActions = new ArrayList<>(2);
     private CompletableFuture<? extends ApiMessage> outcome = new CompletableFuture<>();
+
+    /** Completes with the handler, without keeping its response. */
+    private CompletableFuture<Boolean> handled = CompletableFuture.completedFuture(true);
 
     /** Kept for an error response, until the request overlaps with the next. */
     private @Nullable ByteBuffer bodyBytes;
@@ -76,7 +83,10 @@ final class Exchange implements KafkaCall {
             outcome = CompletableFuture.failedFuture(failed);
         }
         if (!outcome.isDone()) {
-            Future<?> unused = outcome.whenComplete((response, failure) -> connection.advanceLater());
+            handled = outcome.handle((response, failure) -> {
+                connection.advanceLater();
+                return true;
+            });
         }
     }
 
@@ -131,7 +141,13 @@ final class Exchange implements KafkaCall {
             ended = true;
         }
         bodyBytes = null;
-        lease.release();
+        if (handled.isDone() || key == ApiKeys.PRODUCE || key == ApiKeys.FETCH || !endActions.isEmpty()) {
+            lease.release();
+        } else {
+            // The client has left, but nothing cancels this handler, and no other budget counts its parsed request.
+            Future<?> unused = handled.completeOnTimeout(true, ABANDONED_MAX_MS, TimeUnit.MILLISECONDS)
+                    .thenRun(lease::release);
+        }
         endActions.forEach(Runnable::run);
         endActions.clear();
     }
@@ -186,6 +202,11 @@ final class Exchange implements KafkaCall {
             }
             connection.onOverlap();
         }
+    }
+
+    /** Closes the connection once the response has been sent. Any thread. */
+    void closeAfterResponse() {
+        onEnd(connection::closeLater);
     }
 
     @Override

@@ -15,7 +15,10 @@ import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.mirror.source.SourceAddress;
+import io.tidemark.security.Acls;
+import io.tidemark.security.SecurityNames;
 import io.tidemark.v1.ChangeMirror;
+import io.tidemark.v1.MirrorAccess;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorProblemKind;
@@ -57,6 +60,42 @@ public final class Links {
                 "the sync interval must be between 50 ms and one hour");
         Stream.of(spec.getTopicsList(), spec.getGroupsList(), spec.getExcludeTopicsList(), spec.getExcludeGroupsList())
                 .forEach(NameFilter::new);
+        validate(spec.getAccess());
+        if (spec.getRedirectClients()) {
+            requireFollowable(spec);
+        }
+    }
+
+    private static void validate(MirrorAccess access) {
+        var unused = new NameFilter(access.getUsersList());
+        require(
+                access.getPasswords()
+                        || access.getQuotas()
+                        || access.getAcls()
+                        || access.getUsersCount() + access.getAdoptedUsersCount() == 0,
+                "selecting users has no effect unless the mirror copies their passwords, quotas or ACLs");
+        require(
+                access.getAcls() || access.getAclPrefixesCount() == 0,
+                "an ACL prefix has no effect unless the mirror copies all ACLs");
+        for (String prefix : access.getAclPrefixesList()) {
+            require(
+                    SecurityNames.problem("a prefix", prefix) == null && !prefix.contains(Acls.WILDCARD),
+                    "an ACL prefix is the plain start of a name, with 1 to 255 characters and no wildcard");
+        }
+    }
+
+    private static void requireFollowable(MirrorSpec spec) {
+        require(
+                controlsSource(MirrorLink.newBuilder().setSpec(spec).build()),
+                "only a Tidemark source can redirect its clients; give its address without kafka://");
+        require(
+                spec.getPrefix().isEmpty(),
+                "clients cannot be redirected to topics with another name; omit the prefix");
+        // A fetch does not name its group.
+        require(
+                !spec.getSkipGroups() && spec.getGroupsCount() + spec.getExcludeGroupsCount() == 0,
+                "a mirror that redirects clients must copy the offsets of all groups that read its topics, or the others would"
+                        + " lose their positions; filter topics instead of groups");
     }
 
     /** Throws {@link LinkException} with the message unless the condition holds. */
