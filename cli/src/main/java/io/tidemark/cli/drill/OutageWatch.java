@@ -5,6 +5,7 @@ import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.diagnostics.PartitionHealth;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -104,7 +105,7 @@ record OutageWatch(Admin admin, Terminal terminal, DrillTarget target, CanaryLed
         return admin.describeTopics(List.of()).stream()
                 .flatMap(topic -> topic.getPartitionsList().stream())
                 .allMatch(partition -> !partition.getReplicasList().contains(target.id())
-                        || partition.getIsrCount() >= partition.getMinIsr());
+                        || !new PartitionHealth(partition).isUnderMinIsr());
     }
 
     private void warmUp() throws InterruptedException {

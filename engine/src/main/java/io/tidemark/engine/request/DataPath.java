@@ -49,7 +49,8 @@ public record DataPath(
         this(directory, image, authorizer, memory, metrics, decoding, ClientQuotas.none());
     }
 
-    TopicAccess topics() {
+    /** Resolves topics. Its hints name no leader for the partitions that this broker has withdrawn from. */
+    public TopicAccess topics() {
         return new TopicAccess(image, authorizer, "", key -> directory.hasWithdrawnFrom(key));
     }
 

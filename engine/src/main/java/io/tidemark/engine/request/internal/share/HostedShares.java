@@ -68,7 +68,8 @@ final class HostedShares {
                     "topic \"" + topic.name() + "\" is being restored; read it when the restore has finished");
         }
         return topic.partitions().get(key.partition()).leader()
-                        == parts.thread().brokerId()
+                                == parts.thread().brokerId()
+                        && !parts.path().directory().hasWithdrawnFrom(key)
                 ? null
                 : NOT_LEADER;
     }
@@ -110,6 +111,11 @@ final class HostedShares {
 
     void tick() {
         follow();
+        hosted.forEach((id, share) -> {
+            if (parts.path().directory().hasWithdrawnFrom(id.key())) {
+                share.close(NOT_LEADER, 0);
+            }
+        });
         List.copyOf(hosted.values()).forEach(HostedShare::tick);
         hosted.values().removeIf(HostedShare::isGone);
     }

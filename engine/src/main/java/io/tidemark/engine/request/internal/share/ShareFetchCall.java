@@ -175,7 +175,7 @@ final class ShareFetchCall {
     }
 
     private TopicAccess topics() {
-        return new TopicAccess(parts.path().image(), parts.path().authorizer()).seenBy(context);
+        return parts.path().topics().seenBy(context);
     }
 
     private void acknowledge(Part part) {
