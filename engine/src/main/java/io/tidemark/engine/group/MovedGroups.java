@@ -44,6 +44,7 @@ final class MovedGroups {
     /** Whether to send the request's client to another coordinator. */
     boolean refuses(GroupRequest request, Group group, GroupTopics topics, long nowMs) {
         boolean isMemberHeartbeat = request instanceof KafkaGroupRequest.ClassicHeartbeat
+                || (request instanceof KafkaGroupRequest.ShareHeartbeat share && share.memberEpoch() > 0)
                 || (request instanceof KafkaGroupRequest.ConsumerHeartbeat heartbeat
                         && heartbeat.caller().epoch() > 0);
         if (!isMemberHeartbeat) {

@@ -11,11 +11,12 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.FormerIds;
 import io.tidemark.metadata.image.internal.SiteMoves;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -30,6 +31,8 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -65,6 +68,8 @@ final class Redirection {
                             OFFSET_COMMIT,
                             HEARTBEAT,
                             CONSUMER_GROUP_HEARTBEAT,
+                            SHARE_GROUP_HEARTBEAT,
+                            SHARE_FETCH,
                             FIND_COORDINATOR,
                             INIT_PRODUCER_ID ->
                         new KafkaApi(
@@ -111,6 +116,13 @@ final class Redirection {
                 return produce(produce);
             } else if (body instanceof FetchRequestData fetch) {
                 return fetch(fetch);
+            } else if (body instanceof ShareFetchRequestData fetch) {
+                // Of the errors of a whole request, only this one makes a share consumer refresh its metadata.
+                return refuseOrPass(
+                        destinations.of(fetch.topics().stream()
+                                .map(topic -> nameOf(topic.topicId(), 0, 0))
+                                .toList()),
+                        Errors.UNKNOWN_TOPIC_ID);
             } else if (body instanceof FindCoordinatorRequestData find) {
                 return findCoordinator(find);
             } else if (body instanceof OffsetCommitRequestData commit) {
@@ -229,9 +241,7 @@ final class Redirection {
                         : CompletableFuture.completedFuture(
                                 new FetchResponseData().setErrorCode(Errors.FETCH_SESSION_ID_NOT_FOUND.code()));
             }
-            List<String> names = new ArrayList<>();
-            request.topics().forEach(topic -> names.add(nameOf(topic, image)));
-            if (destinations.of(names) == null) {
+            if (destinations.of(request.topics().stream().map(this::nameOf).toList()) == null) {
                 client.checkedFetchIndex = image.index();
                 return pass();
             }
@@ -239,15 +249,20 @@ final class Redirection {
             return CompletableFuture.completedFuture(RedirectResponses.refuse(request));
         }
 
-        private String nameOf(FetchRequestData.FetchTopic wanted, ClusterImage image) {
-            var id = KafkaIds.fromKafka(wanted.topicId());
-            TopicImage topic = wanted.partitions().stream()
-                    .limit(1)
-                    .map(first -> formerIds.successor(image, id, first.partition(), first.currentLeaderEpoch()))
-                    .filter(Objects::nonNull)
-                    .findFirst()
-                    .orElse(image.topics().get(id));
-            return topic == null ? wanted.topic() : topic.name();
+        private String nameOf(FetchRequestData.FetchTopic wanted) {
+            if (wanted.topicId().equals(Uuid.ZERO_UUID) || wanted.partitions().isEmpty()) {
+                return wanted.topic();
+            }
+            FetchRequestData.FetchPartition first = wanted.partitions().get(0);
+            return nameOf(wanted.topicId(), first.partition(), first.currentLeaderEpoch());
+        }
+
+        /** Empty if no topic has the id, or continues one that had it. */
+        private String nameOf(Uuid topicId, int partition, int leaderEpoch) {
+            UUID id = KafkaIds.fromKafka(topicId);
+            TopicImage successor = formerIds.successor(destinations.image(), id, partition, leaderEpoch);
+            TopicImage topic = successor == null ? destinations.image().topics().get(id) : successor;
+            return topic == null ? "" : topic.name();
         }
 
         /** A transactional producer looks for its coordinator before it names a topic, so it follows only a whole cluster. */
@@ -264,9 +279,12 @@ final class Redirection {
         /** The coordinator knows whether a group has moved. */
         private CompletableFuture<? extends ApiMessage> heartbeat() {
             return pass().thenApply(response -> {
-                short error = api.key() == ApiKeys.HEARTBEAT
-                        ? ((HeartbeatResponseData) response).errorCode()
-                        : ((ConsumerGroupHeartbeatResponseData) response).errorCode();
+                short error =
+                        switch (api.key()) {
+                            case HEARTBEAT -> ((HeartbeatResponseData) response).errorCode();
+                            case SHARE_GROUP_HEARTBEAT -> ((ShareGroupHeartbeatResponseData) response).errorCode();
+                            default -> ((ConsumerGroupHeartbeatResponseData) response).errorCode();
+                        };
                 if (error == Errors.NOT_COORDINATOR.code()) {
                     disconnectJava();
                 }

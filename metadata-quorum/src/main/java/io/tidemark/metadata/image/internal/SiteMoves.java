@@ -28,6 +28,9 @@ public final class SiteMoves {
     public static final Table<String, MirrorRedirect> REDIRECTS =
             Table.of("mirror_redirects", MirrorRedirect.parser(), SiteMoves::holder);
 
+    /** A longer name is invalid, and must not be matched against expressions. */
+    private static final int NAME_MAX_CHARS = 249;
+
     private SiteMoves() {}
 
     /** The holder of the link's fences. */
@@ -83,7 +86,9 @@ public final class SiteMoves {
     }
 
     private static boolean selects(MirrorRedirect redirect, String name) {
-        return !OwnedNames.isExempt(name)
+        return !name.isEmpty()
+                && name.length() <= NAME_MAX_CHARS
+                && !OwnedNames.isExempt(name)
                 && OwnedNames.selects("", redirect.getTopicsList(), redirect.getExcludeTopicsList(), name);
     }
 
