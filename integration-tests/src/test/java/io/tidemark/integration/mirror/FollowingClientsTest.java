@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.integration.mirror;
 
-import org.junit.jupiter.api.Test;
 import static io.tidemark.integration.mirror.RunningApplication.PARTITIONS;
 import static io.tidemark.integration.mirror.RunningApplication.PASSWORD;
 import static io.tidemark.integration.mirror.RunningApplication.USER;
@@ -28,9 +27,9 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +48,11 @@ class FollowingClientsTest {
             .getOrDefault(
                     "TEST_KAFKA_CLIENTS_DIR", System.getProperty("user.home") + "/.cache/tidemark/kafka-clients"));
     private static final String FRANZ_GO = System.getenv().getOrDefault("TEST_FRANZ_GO_SWITCH", "");
+
+    /** For a shorter run, give {@code -Dfollowing.nodes=1} or select applications with {@code -Dfollowing.clients=REGEX}. */
+    private static final int NODES = Integer.getInteger("following.nodes", 3);
+
+    private static final String SELECTED = System.getProperty("following.clients", ".*");
 
     private final List<RunningApplication> applications = new ArrayList<>();
 
@@ -74,7 +78,7 @@ class FollowingClientsTest {
 
     private LinkSite site(String side) throws IOException {
         LinkSite site = new LinkSite(EmbeddedCluster.secure(
-                3,
+                NODES,
                 Map.of(
                         "offsets.topic.num.partitions",
                         "3",
@@ -121,7 +125,7 @@ class FollowingClientsTest {
         awaitCopying(west);
         west.mirrors.switchover(LINK);
         awaitArrival("switchover", west, east);
-        name.moveTo(west.cluster.address(2));
+        name.moveTo(west.cluster.address(NODES));
 
         // The pause leaves records that the consumers have read and the standby lacks.
         awaitCopying(east);
@@ -129,7 +133,7 @@ class FollowingClientsTest {
         awaitProgress("pause");
         west.cluster.nodeIds().forEach(west.cluster::kill);
         east.mirrors.failover(LINK);
-        name.moveTo(east.cluster.address(3));
+        name.moveTo(east.cluster.address(NODES));
         awaitProgress("failover");
 
         west.startStoppedNodes();
@@ -150,55 +154,64 @@ class FollowingClientsTest {
     }
 
     private void startApplications() throws IOException {
-        RunningApplication kafka = add("java", "classic", "consumer", "assigned");
-        RunningApplication tidemark = add("tidemark", "consumer", "assigned");
-        RunningApplication current = add("librdkafka", "classic", "consumer", "assigned");
-        RunningApplication older = add("librdkafka-older", "classic", "assigned");
-        RunningApplication franz = FRANZ_GO.isEmpty() ? null : add("franz-go", "classic", "consumer", "assigned");
+        add("java", "classic", "consumer", "assigned");
+        add("tidemark", "consumer", "assigned");
+        add("librdkafka", "classic", "consumer", "assigned");
+        add("librdkafka-older", "classic", "assigned");
+        if (!FRANZ_GO.isEmpty()) {
+            add("franz-go", "classic", "consumer", "assigned");
+        }
         west.mirrors.create(MirrorSpec.newBuilder()
                 .setName(LINK)
                 .setSource(east.cluster.bootstrapServers())
                 .setRedirectClients(true)
                 .build());
         awaitCopying(west);
-        changeLeaders(east, 2);
-        changeLeaders(west, 3);
+        changeLeaders(east, 1);
+        changeLeaders(west, NODES);
 
-        Path ca = directory.resolve("ca.pem");
-        JavaApplications.runKafka(
-                kafka,
-                Map.of(
-                        "bootstrap.servers",
-                        name.address(),
-                        "security.protocol",
-                        "SASL_SSL",
-                        "ssl.truststore.type",
-                        "PEM",
-                        "ssl.truststore.location",
-                        ca.toString(),
-                        "sasl.mechanism",
-                        "SCRAM-SHA-256",
-                        "sasl.jaas.config",
-                        "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"" + USER
-                                + "\" password=\"" + PASSWORD + "\";"));
-        JavaApplications.runTidemark(
-                tidemark,
-                ClientConfig.of(name.address())
-                        .with("ssl.ca.location", ca.toString())
-                        .with("sasl.username", USER)
-                        .with("sasl.password", PASSWORD));
-        current.launch(python("python-current"), name.address(), ca, log(current));
-        older.launch(python("python"), name.address(), ca, log(older));
-        if (franz != null) {
-            franz.launch(List.of(FRANZ_GO), name.address(), ca, log(franz));
+        for (RunningApplication application : applications) {
+            start(application, directory.resolve("ca.pem"));
         }
     }
 
-    private RunningApplication add(String topic, String... readers) {
-        east.admin.createTopic(topic, PARTITIONS, 3, Map.of());
-        RunningApplication application = new RunningApplication(topic, readers);
-        applications.add(application);
-        return application;
+    private void start(RunningApplication application, Path ca) throws IOException {
+        switch (application.topic) {
+            case "java" ->
+                JavaApplications.runKafka(
+                        application,
+                        Map.of(
+                                "bootstrap.servers",
+                                name.address(),
+                                "security.protocol",
+                                "SASL_SSL",
+                                "ssl.truststore.type",
+                                "PEM",
+                                "ssl.truststore.location",
+                                ca.toString(),
+                                "sasl.mechanism",
+                                "SCRAM-SHA-256",
+                                "sasl.jaas.config",
+                                "org.apache.kafka.common.security.scram.ScramLoginModule required username=\"" + USER
+                                        + "\" password=\"" + PASSWORD + "\";"));
+            case "tidemark" ->
+                JavaApplications.runTidemark(
+                        application,
+                        ClientConfig.of(name.address())
+                                .with("ssl.ca.location", ca.toString())
+                                .with("sasl.username", USER)
+                                .with("sasl.password", PASSWORD));
+            case "librdkafka" -> application.launch(python("python-current"), name.address(), ca, log(application));
+            case "librdkafka-older" -> application.launch(python("python"), name.address(), ca, log(application));
+            default -> application.launch(List.of(FRANZ_GO), name.address(), ca, log(application));
+        }
+    }
+
+    private void add(String topic, String... readers) {
+        if (topic.matches(SELECTED)) {
+            east.admin.createTopic(topic, PARTITIONS, NODES, Map.of());
+            applications.add(new RunningApplication(topic, readers));
+        }
     }
 
     private static List<String> python(String environment) {
@@ -216,7 +229,7 @@ class FollowingClientsTest {
         site.startStoppedNodes();
         for (RunningApplication application : applications) {
             await(() -> assertThat(site.topic(application.topic).getPartitionsList())
-                    .allMatch(partition -> partition.getIsrCount() == 3));
+                    .allMatch(partition -> partition.getIsrCount() == NODES));
             site.admin.electLeaders(ElectionKind.ELECTION_KIND_PREFERRED, application.topic, List.of());
         }
     }

@@ -114,9 +114,7 @@ public final class TopicAlterations {
             TopicFences.record(topic.status(), alteration.getFence(), status);
         }
         TopicFences.endUnlessReadOnly(status);
-        if (alteration.getTruncateInEpochsCount() > 0) {
-            TopicTruncations.record(alteration, cluster.timeMs(), status);
-        }
+
         boolean entersState = status.getState() != topic.status().getState();
         if (entersState && TopicStates.isCopy(status.getState())) {
             status.clearForkOffsets().clearForkEpochs().clearSourceForkEpochs();
@@ -138,6 +136,10 @@ public final class TopicAlterations {
             status.clearOrigins().addAllOrigins(alteration.getOriginsList());
         }
         ForkHistory.onAlteration(cluster, topic, alteration, status);
+        if (alteration.getTruncateInEpochsCount() > 0) {
+            TopicTruncations.record(
+                    alteration, cluster.timeMs(), ForkHistory.lowestEpoch(cluster, status.build()), status);
+        }
         return topic.withStatus(status.build())
                 .withName(alteration.hasNewName() ? alteration.getNewName() : topic.name());
     }

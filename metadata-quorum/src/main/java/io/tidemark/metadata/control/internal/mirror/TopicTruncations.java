@@ -33,12 +33,12 @@ final class TopicTruncations {
     }
 
     /** The change of state starts the next leader epoch, which is the first whose records count. */
-    static void record(TopicAlteration alteration, long timeMs, TopicStatus.Builder after) {
+    static void record(TopicAlteration alteration, long timeMs, int lowestEpoch, TopicStatus.Builder after) {
         after.clearTruncations();
         for (int number = 0; number < alteration.getTruncateInEpochsCount(); number++) {
             after.addTruncationsBuilder()
                     .setOffset(alteration.getForkOffsets(number))
-                    .setLeaderEpoch(alteration.getTruncateInEpochs(number) + 1)
+                    .setLeaderEpoch(Math.max(lowestEpoch, alteration.getTruncateInEpochs(number) + 1))
                     .setTimeMs(timeMs);
         }
     }
