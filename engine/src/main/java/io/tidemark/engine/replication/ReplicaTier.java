@@ -110,7 +110,7 @@ final class ReplicaTier {
         }
         int uploaded = tier.epochs().leaderEpochAt(lastShared);
         int local = log.epochs().leaderEpochAt(lastShared);
-        return uploaded < 0 || local < 0 ? log.logEndOffset() < tier.endOffset() : uploaded != local;
+        return (uploaded < 0 || local < 0) ? log.logEndOffset() < tier.endOffset() : uploaded != local;
     }
 
     /** A log that was reset to the tier's end before a failback lowered that has no epoch to show it. */

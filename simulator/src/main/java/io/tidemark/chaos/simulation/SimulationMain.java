@@ -7,12 +7,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * Runs many seeds, {@code [--first N] [--seeds N] [--minutes N] [--threads N] [--swarm]}, or one with a trace, {@code --seed N
@@ -128,7 +128,7 @@ public final class SimulationMain {
             }
         }
         if (options.containsKey("tier")
-                && Stream.of("mirror", "replay", "shrink").anyMatch(options::containsKey)) {
+                && !Collections.disjoint(options.keySet(), List.of("mirror", "replay", "shrink"))) {
             System.err.println("--tier cannot be combined with --mirror, --replay or --shrink");
             System.exit(2);
         }

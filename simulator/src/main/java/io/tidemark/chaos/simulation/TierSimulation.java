@@ -173,12 +173,12 @@ final class TierSimulation {
         return world;
     }
 
+    /** Leadership may still return to a preferred replica meanwhile. */
     private void readAll(TierRecord row) {
         PartitionKey key = Tiers.key(row);
-        SimBroker leader = leaderOf(key);
         long limitMs = world.nowMs() + REST_MS;
         long offset = 0;
-        while (leader != null && world.violation() == null) {
+        for (SimBroker leader = leaderOf(key); leader != null && world.violation() == null; leader = leaderOf(key)) {
             ReplicaState state = Objects.requireNonNull(leader.stateOf(key));
             offset = Math.max(offset, state.logStartOffset());
             if (offset >= state.highWatermark()) {
@@ -190,7 +190,7 @@ final class TierSimulation {
             while (!response.isDone() && world.violation() == null) {
                 world.runUntil(world.nowMicros() + 5_000);
                 if (world.nowMs() > limitMs) {
-                    world.violated("every tiered offset is readable", key + " at " + offset + " under " + row);
+                    world.violated("every tiered offset is readable", key + " at " + offset + " of " + state);
                 }
             }
             offset = response.isDone() ? judge(row, offset, response.join().getPartitions(0)) : offset;

@@ -23,6 +23,8 @@ import io.tidemark.chaos.simulation.faults.FaultPlan;
 import io.tidemark.chaos.simulation.faults.Operator;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.replication.ReplicaState;
+import io.tidemark.engine.replication.internal.tier.TierBounds;
+import io.tidemark.engine.tier.internal.TierEpochs;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.image.MirrorLinks;
@@ -30,16 +32,20 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
+import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.ImportRequest;
 import io.tidemark.v1.ImportResponse;
 import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.TierRecord;
 import io.tidemark.v1.TopicAlteration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -60,12 +66,20 @@ class FailbackSimulationTest {
         long first = Long.getLong("failback.seed", 1);
         int checked = 0;
         for (long seed = first; seed < first + Integer.getInteger("failback.runs", 120); seed++) {
-            checked += run(seed);
+            checked += run(seed, false);
         }
         assertThat(checked).as("truncations before any unclean election").isPositive();
     }
 
-    private static int run(long seed) {
+    @Test
+    void theTierOfATopicKeepsNoVoidedRecordEither() {
+        assertThat(LongStream.rangeClosed(1, 30)
+                        .mapToInt(seed -> run(seed, true))
+                        .sum())
+                .isPositive();
+    }
+
+    private static int run(long seed, boolean isTiered) {
         SimulationConfig config = SimulationConfig.of(seed, false);
         if (config.retentionBytes() >= 0) {
             return 0;
@@ -76,7 +90,7 @@ class FailbackSimulationTest {
         Stage stage = Simulation.empty(seed, config, new FaultPlan(faults));
         // The oracle's own history knows no failbacks.
         stage.oracle().suspendLogInvariants();
-        OldSource source = new OldSource(stage);
+        OldSource source = new OldSource(stage, isTiered ? new SimTier(stage) : null);
         stage.world().runUntil((config.faultsMs() + 3_000) * 1_000);
         while (!source.settled
                 && stage.world().violation() == null
@@ -95,13 +109,15 @@ class FailbackSimulationTest {
         private final TreeMap<Long, Integer> forks = new TreeMap<>(Map.of(0L, -1));
 
         private final Operator operator;
+        private final @Nullable SimTier tier;
         private long nextOffset;
         private long committed;
         private int truncations;
         private boolean settled;
 
-        OldSource(Stage stage) {
+        OldSource(Stage stage, @Nullable SimTier tier) {
             super(stage, SimNetwork.FIRST_CLIENT);
+            this.tier = tier;
             this.operator = new Operator(stage);
             step();
         }
@@ -121,6 +137,7 @@ class FailbackSimulationTest {
                     return;
                 } else {
                     noteTruncation(topic);
+                    checkTier(topic);
                     check(new PartitionKey(topic.topicId(), 0), partition);
                     act(topic, partition);
                 }
@@ -142,6 +159,22 @@ class FailbackSimulationTest {
                         nextOffset = committed;
                         truncations++;
                     });
+        }
+
+        private void checkTier(TopicImage topic) {
+            TierRecord row = Tiers.of(stage().quorum().image(), new PartitionKey(topic.topicId(), 0));
+            if (row == null) {
+                if (tier != null) {
+                    tier.configure(topic, "remote.storage.enable=true", "local.retention.bytes=0", "segment.ms=300");
+                }
+                return;
+            }
+            TierBounds bounds = TierEpochs.bounds(row);
+            forks.subMap(bounds.startOffset(), bounds.endOffset()).forEach((offset, leaderEpoch) -> {
+                if (bounds.epochs().leaderEpochAt(offset) < leaderEpoch) {
+                    world().violated("voided records leave the tier", "offset " + offset + " of " + bounds);
+                }
+            });
         }
 
         private void check(PartitionKey key, PartitionImage partition) {

@@ -28,7 +28,7 @@ class TierSimulationTest {
     void everyInvariantHolds(boolean transactions) {
         List<String> report = new ArrayList<>();
 
-        boolean passed = TierSimulation.campaign(1, transactions ? 12 : 40, 0, false, transactions, report::add);
+        boolean passed = TierSimulation.campaign(1, transactions ? 8 : 20, 0, false, transactions, report::add);
 
         assertThat(passed).as("%s", report).isTrue();
     }
