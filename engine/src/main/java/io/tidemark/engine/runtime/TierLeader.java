@@ -154,7 +154,7 @@ final class TierLeader {
             running = next(row, topic, policy, upload, nowMs);
         }
         if (running != null && !running.isBusy) {
-            advance(running, nowMs);
+            advance(running);
         }
     }
 
@@ -271,7 +271,7 @@ final class TierLeader {
                 nowMs);
     }
 
-    private void advance(Running job, long nowMs) {
+    private void advance(Running job) {
         TierChange change = job.done == null ? null : job.done.change();
         if (change != null) {
             commit(job, change);
@@ -297,7 +297,7 @@ final class TierLeader {
             onFinished(job, done, job.base.getVersion());
         } else {
             job.done = step instanceof TierJob.Done done ? done : null;
-            advance(job, nowMs);
+            advance(job);
         }
     }
 
