@@ -25,7 +25,7 @@ public final class RootWriter {
     private final LongSupplier random;
     private final List<TierExtent> added = new ArrayList<>();
 
-    /** @param row the row that the commit will replace */
+    /** For the commit that will replace the row. */
     public RootWriter(TierStore store, IndexCache cache, String prefix, TierRecord row, LongSupplier random) {
         this.store = store;
         this.cache = cache;

@@ -46,7 +46,7 @@ public record TierPolicy(
      */
     public record Upload(long dueOffset, long upperOffset) {}
 
-    /** @param mayExpire false while the topic's state suspends its retention, which does not suspend the local one */
+    /** The policy of a topic. A state in which it may not expire records does not suspend its local retention. */
     public static TierPolicy of(
             TierConfigs configs, RetentionPolicy retention, boolean mayExpire, LogConfig log, long objectMaxBytes) {
         RetentionPolicy local = new RetentionPolicy(

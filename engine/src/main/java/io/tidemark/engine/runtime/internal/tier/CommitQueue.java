@@ -43,7 +43,7 @@ public final class CommitQueue {
         this.clock = clock;
     }
 
-    /** @param done gets the outcome on any thread. Only the image shows what has been committed. */
+    /** Queues a change. Its outcome arrives on any thread, but only the image shows what has been committed. */
     public void submit(TierChange change, boolean urgent, Consumer<ErrorCode> done) {
         synchronized (this) {
             queue.add(new Queued(change, done));

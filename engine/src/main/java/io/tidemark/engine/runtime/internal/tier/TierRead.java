@@ -15,7 +15,7 @@ public final class TierRead {
     private volatile long compactedEndOffset;
     private volatile String failure = "";
 
-    /** @param user whose share of the loads it counts for */
+    /** Its load counts towards the user's share. */
     public TierRead(String user, long deadlineMs) {
         this.user = user;
         this.deadlineMs = deadlineMs;
