@@ -78,6 +78,15 @@ external:
   # Without TLS, anyone who reaches the listener has full access.
   allowPlaintext: false
 
+# Tiered storage. See docs/operations/tiering.md.
+tier:
+  # An s3://, azure:// or gs:// location.
+  url: ""
+  # A Secret of environment variables with the store's credentials.
+  envSecret: ""
+  # Annotations of the nodes' service account, which bind it to a cloud role.
+  serviceAccountAnnotations: {}
+
 # Resources of the Prometheus operator.
 monitoring:
   # With TLS, this opens /metrics to everyone who reaches a pod.
@@ -98,6 +107,20 @@ backup:
   serviceAccount: ""
   # Further arguments of "backup run".
   arguments: []
+  # CronJobs on that repository. See docs/operations/scheduled-jobs.md.
+  drill:
+    # A drill needs the disk space of a real restore; limit it with arguments such as [--topic, orders].
+    enabled: false
+    schedule: "17 3 * * 0"
+    arguments: []
+    deadlineSeconds: 43200
+  prune:
+    enabled: false
+    schedule: "17 1 * * *"
+    # Required: the history to keep, such as 30d. Older points in time are deleted.
+    keep: ""
+    arguments: []
+    deadlineSeconds: 43200
 
 # The read-only web console, for kubectl port-forward.
 console:

@@ -27,7 +27,7 @@ public enum FindingCode {
     CLOCK_SKEW(Severity.WARNING),
     /** A partition has no leader. */
     PARTITION_OFFLINE(Severity.ERROR),
-    /** A partition has too few in-sync replicas to accept writes with acks=all. */
+    /** A partition has too few in-sync replicas, or has them in too few racks, to accept writes with acks=all. */
     PARTITION_UNDER_MIN_ISR(Severity.ERROR),
     /** A replica of a partition is out of sync. */
     PARTITION_UNDER_REPLICATED(Severity.WARNING),
@@ -71,7 +71,7 @@ public enum FindingCode {
     STOP_BLOCKS_RECOVERY(Severity.ERROR),
     /** The broker to stop is a partition's only in-sync replica. */
     STOP_TAKES_PARTITION_OFFLINE(Severity.ERROR),
-    /** Stopping the broker would take a partition below min.insync.replicas. */
+    /** Stopping the broker would take a partition below min.insync.replicas or min.insync.racks. */
     STOP_BREAKS_MIN_ISR(Severity.ERROR),
     /** The quorum would have no live majority after the broker stops. */
     STOP_LOSES_QUORUM(Severity.ERROR),
@@ -101,10 +101,22 @@ public enum FindingCode {
     BALANCER_BLOCKED(Severity.WARNING),
     /** A topic config has no effect or exceeds a limit. */
     TOPIC_CONFIG_NOT_APPLIED(Severity.WARNING),
+    /** A share group drops its dead letters, or cannot write them. */
+    DEAD_LETTERS_NOT_WRITTEN(Severity.WARNING),
     /** A transaction has been unfinished for more than ten minutes. */
     TRANSACTION_OPEN_LONG(Severity.WARNING),
     /** The topic that stores the outcomes of transactions is less durable than a user topic. */
-    TRANSACTION_STATE_LESS_DURABLE(Severity.WARNING);
+    TRANSACTION_STATE_LESS_DURABLE(Severity.WARNING),
+    /** A node responds but knows no controller, while the other nodes have one. */
+    NODE_CUT_OFF(Severity.WARNING),
+    /** A topic's min.insync.racks needs every rack that a partition is in, so the loss of one stops writes with acks=all. */
+    TOPIC_MIN_RACKS_ALL(Severity.WARNING),
+    /** How much of a tiered topic is local, in the store and waiting for its upload. */
+    TOPIC_TIERED(Severity.INFO),
+    /** An upload of a tiered topic has been due for more than five minutes. */
+    TIER_UPLOADS_OVERDUE(Severity.WARNING),
+    /** A broker cannot use the store of a tiered topic, or has found a missing or corrupt object. */
+    TIER_STORE_FAILING(Severity.WARNING);
 
     private final Severity severity;
 

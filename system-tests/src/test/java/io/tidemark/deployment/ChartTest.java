@@ -38,10 +38,14 @@ class ChartTest {
             settings.node.id=4                                            | the chart sets node.id itself
             settings.super.users={a,b}                                    | super.users is a list
             tls.certManager=true                                          | set tls.enabled=true
+            tier.url=/var/lib/tidemark/tier                               | a store that all pods share
             external.enabled=true                                         | external.host is not set
             external.enabled=true,external.host=k                         | external.host needs {id}
             external.enabled=true,external.host=k,external.type=NodePort  | gives everyone full access
             backup.enabled=true,backup.repository=/tmp/b,backup.claim=c   | must outlive its pod
+            backup.drill.enabled=true                                     | set backup.enabled=true
+            backup.prune.enabled=true                                     | backup.prune.keep is not set
+            backup.prune.keep=30                                          | /backup/prune/keep
             monitoring.rules=rules.yml                                    | pass the file with --set-file
             """)
     void anInvalidValueIsExplained(String values, String explanation) throws Exception {
@@ -88,6 +92,19 @@ class ChartTest {
     }
 
     @Test
+    void theTierReachesTheNodesWithItsCredentials() throws Exception {
+        String values =
+                "tier.url=s3://logs/tier?region=eu-west-1,tier.envSecret=keys,tier.serviceAccountAnnotations.role=r";
+
+        assertThat(properties(1, "--set", values)).contains("remote.log.storage.url=s3://logs/tier?region=eu-west-1");
+        assertThat(render("statefulset", "--set", values))
+                .contains("secretRef: {name: \"keys\"}", "serviceAccountName: tm");
+        assertThat(render("serviceaccount", "--set", values)).contains("annotations: {\"role\":\"r\"}");
+        // An upgrade with --reuse-values from an older chart has no such values.
+        assertThat(render("statefulset", "--set", "tier=null")).isEqualTo(render("statefulset"));
+    }
+
+    @Test
     void certManagerIsAskedForEachNodesIdentityAndNames() throws Exception {
         String certificates = render("certificates", "--set", "tls.enabled=true,tls.certManager=true,replicas=4");
 
@@ -102,6 +119,16 @@ class ChartTest {
     void theShippedAlertsBecomeARuleResource() throws Exception {
         assertThat(render("monitoring", "--set-file", "monitoring.rules=packaging/prometheus/tidemark-rules.yml"))
                 .contains("kind: PrometheusRule", "alert: TidemarkNoActiveController", "{{ $value }}");
+    }
+
+    @Test
+    void theDrillAndThePruneRunOnTheBackupsRepositoryAndHost() throws Exception {
+        String[] jobs =
+                render("schedules", "--values", "build/every-chart-option.yaml").split("kind: CronJob", -1);
+
+        assertThat(jobs[1]).contains("[\"drill\",\"restore\",\"--repo\",\"/backup/main\"", "podAffinity", "secretRef");
+        assertThat(jobs[2])
+                .contains("\"prune\",\"--keep\",\"30d\",\"--record\",\"--yes\"", "concurrencyPolicy: Forbid");
     }
 
     private static String properties(int id, String... options) throws IOException, InterruptedException {

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * timeouts.
  */
 final class Sessions {
-    private final int timeoutMs;
+    private ToIntFunction<Group> timeoutMs;
     private final SortedMap<MemberKey, Session> sessions = new TreeMap<>();
 
     /** A member of a group. */
@@ -44,7 +45,11 @@ final class Sessions {
     }
 
     Sessions(int timeoutMs) {
-        this.timeoutMs = timeoutMs;
+        this.timeoutMs = group -> timeoutMs;
+    }
+
+    void useTimeouts(ToIntFunction<Group> byGroup) {
+        timeoutMs = byGroup;
     }
 
     /** Restarts the sessions of all members of these groups. */
@@ -63,8 +68,18 @@ final class Sessions {
     void heard(Group group, String memberId, long nowMs) {
         Member member = group.members().get(memberId);
         sessions.computeIfAbsent(new MemberKey(group.groupId(), memberId), absent -> new Session()).endMs = nowMs
-                + (member != null && member.isClassic() ? member.asClassic().sessionTimeoutMs() : timeoutMs);
+                + (member != null && member.isClassic()
+                        ? member.asClassic().sessionTimeoutMs()
+                        : timeoutMs.applyAsInt(group));
         follow(group, memberId, nowMs);
+    }
+
+    /** Lets the sessions of all the group's members expire. */
+    void end(Group group) {
+        for (String memberId : group.members().keySet()) {
+            sessions.computeIfAbsent(new MemberKey(group.groupId(), memberId), absent -> new Session()).endMs =
+                    Long.MIN_VALUE;
+        }
     }
 
     /** A classic member has called, and the response requires it to rejoin. */

@@ -26,7 +26,7 @@ public enum Metric {
     CLUSTER_PARTITIONS_AT_MIN_ISR(
             Section.CLUSTER,
             "tidemark_cluster_partitions_at_min_isr",
-            "Partitions with exactly min.insync.replicas in sync: one more failure stops acks=all writes"),
+            "Partitions at min.insync.replicas or min.insync.racks: one more failure can stop acks=all writes"),
     CLUSTER_PARTITIONS_UNDER_MIN_ISR(
             Section.CLUSTER,
             "tidemark_cluster_partitions_under_min_isr",
@@ -65,6 +65,14 @@ public enum Metric {
             "tidemark_topic_restore_drill_passed",
             "1 if the last restore drill passed, 0 if it failed",
             "topic"),
+    RESTORE_DRILL_AGE_SECONDS(
+            Section.CLUSTER,
+            "tidemark_restore_drill_age_seconds",
+            "Time since a restore drill of any topic passed, or since 1970 if none has; absent without a backup"),
+    PRUNE_AGE_SECONDS(
+            Section.CLUSTER,
+            "tidemark_prune_age_seconds",
+            "Time since backup prune --record succeeded, or since 1970 if it never has; absent without a backup and below feature level 11"),
 
     CONTROLLER_ACTIVE(
             Section.QUORUM, "tidemark_controller_active", "1 on the active controller, 0 on the other quorum nodes"),
@@ -104,7 +112,7 @@ public enum Metric {
     SCRAPE_OMITTED(
             Section.NODE,
             "tidemark_scrape_omitted",
-            "Replicas, subscriptions or backups left out by metrics.replica.limit or metrics.detail.limit",
+            "Replicas, subscriptions, share partitions or backups left out by metrics.replica.limit or metrics.detail.limit",
             "kind"),
 
     PARTITIONS(Section.BROKER, "tidemark_partitions", "Replicas on this broker"),
@@ -135,6 +143,10 @@ public enum Metric {
             "replica"),
     ELECTIONS_SEEN(Section.BROKER, "tidemark_elections_seen_total", "Leader changes of partitions with a replica here"),
     ISR_SHRINKS(Section.BROKER, "tidemark_isr_shrinks_total", "ISR shrinks of partitions led here"),
+    ISR_UNPLANNED_SHRINKS(
+            Section.BROKER,
+            "tidemark_isr_unplanned_shrinks_total",
+            "Those shrinks that neither a graceful shutdown nor a reassignment caused"),
     ISR_EXPANDS(Section.BROKER, "tidemark_isr_expands_total", "ISR expansions of partitions led here"),
     PARTITIONS_WENT_OFFLINE(Section.BROKER, "tidemark_partitions_went_offline_total", "Local replicas taken offline"),
     LOG_DAMAGE_FOUND(
@@ -174,6 +186,32 @@ public enum Metric {
             "group",
             "topic"),
     GROUP_MEMBERS(Section.GROUP, "tidemark_group_members", "Members of a group that has a lag series", "group"),
+    SHARE_RECORDS_IN_FLIGHT(
+            Section.GROUP,
+            "tidemark_share_records_in_flight",
+            "Records that the members of a share group hold, in a partition that this broker leads",
+            "group",
+            "partition",
+            "topic"),
+    SHARE_PENDING_DEAD_LETTERS(
+            Section.GROUP,
+            "tidemark_share_pending_dead_letters",
+            "Records of that partition whose dead letter has yet to be written",
+            "group",
+            "partition",
+            "topic"),
+    SHARE_RECORDS(
+            Section.GROUP,
+            "tidemark_share_records_total",
+            "Records of that partition by outcome: accepted, released, rejected, exhausted, lock_expired, lost_to_retention, dead_letter_written or dead_letter_dropped",
+            "group",
+            "outcome",
+            "partition",
+            "topic"),
+    SHARE_SESSIONS(
+            Section.GROUP,
+            "tidemark_share_sessions",
+            "Open share sessions, which group.share.max.share.sessions limits"),
 
     TRANSACTIONS(
             Section.TRANSACTION,
@@ -315,7 +353,24 @@ public enum Metric {
     MIRROR_BUFFERED_BYTES(
             Section.MIRROR,
             "tidemark_mirror_buffered_bytes",
-            "Memory of batches that are requested or fetched and not yet committed");
+            "Memory of batches that are requested or fetched and not yet committed"),
+
+    TIER_STORE_UP(
+            Section.TIER,
+            "tidemark_tier_store_up",
+            "1 if the broker is connected to its cluster's store, and the last request succeeded"),
+    TIER_REMOTE_BYTES(Section.TIER, "tidemark_tier_remote_bytes", "Bytes in the store of the partitions led here"),
+    TIER_BACKLOG_BYTES(
+            Section.TIER,
+            "tidemark_tier_backlog_bytes",
+            "Bytes of the tiered partitions led here that are not uploaded yet"),
+    TIER_UPLOAD_OVERDUE_SECONDS(
+            Section.TIER,
+            "tidemark_tier_upload_overdue_seconds",
+            "The longest time that an upload has been due without success"),
+    TIER_UPLOADED_BYTES(Section.TIER, "tidemark_tier_uploaded_bytes_total", "Bytes written to the store"),
+    TIER_FETCHED_BYTES(Section.TIER, "tidemark_tier_fetched_bytes_total", "Bytes read from the store"),
+    TIER_STORE_ERRORS(Section.TIER, "tidemark_tier_store_errors_total", "Requests that the store did not serve");
 
     /** The sections of the reference page. */
     public enum Section {
@@ -328,7 +383,8 @@ public enum Metric {
         TRANSACTION,
         REQUEST,
         SECURITY,
-        MIRROR
+        MIRROR,
+        TIER
     }
 
     private final Section section;

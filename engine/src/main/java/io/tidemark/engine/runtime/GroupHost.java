@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import io.tidemark.engine.group.Group;
 import io.tidemark.engine.group.GroupBudget;
 import io.tidemark.engine.group.GroupCoordinator;
 import io.tidemark.engine.group.GroupError;
@@ -9,6 +10,7 @@ import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.group.GroupSettings;
 import io.tidemark.engine.group.GroupTopics;
 import io.tidemark.engine.group.Groups;
+import io.tidemark.engine.group.internal.config.ConsumerTimes;
 import io.tidemark.engine.memory.internal.Budget;
 import io.tidemark.engine.memory.internal.Ledger;
 import io.tidemark.engine.runtime.internal.coordinator.CoordinatorThread;
@@ -24,9 +26,11 @@ import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.SecurityTables;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.GroupConfigs;
 import io.tidemark.security.FairShare;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -65,6 +69,8 @@ public final class GroupHost implements ImageListener {
     /** Regex subscriptions match only the topics that their member may describe, so they must be matched again. */
     private boolean hasNewAcls;
 
+    private volatile Map<String, String> groupDefaults = Map.of();
+
     /**
      * Settings.
      *
@@ -97,6 +103,11 @@ public final class GroupHost implements ImageListener {
         this.metadata = metadata;
         this.topic = new CoordinatorTopic(OffsetsTopic.NAME, metadata, brokerId, settings.replicationFactor());
         this.parts = new CoordinatorThread(brokerId, directory, thread, clock, () -> directory.isFullForCoordinators());
+    }
+
+    /** Sets the node's explicit defaults for group configs, by the names of their settings. */
+    public void useGroupDefaults(Map<String, String> nodeSettings) {
+        groupDefaults = nodeSettings;
     }
 
     /** The memory of all coordinators on this broker. */
@@ -136,12 +147,29 @@ public final class GroupHost implements ImageListener {
                 image.topic(OffsetsTopic.NAME),
                 parts.brokerId(),
                 (key, leaderEpoch) -> new HostedGroups(
-                        parts, key, leaderEpoch, new GroupCoordinator(leaderEpoch, settings.groups(), topics, budget)));
+                        parts,
+                        key,
+                        leaderEpoch,
+                        new GroupCoordinator(leaderEpoch, settings.groups(), topics, budget)
+                                .withSessionTimeouts(this::sessionTimeoutMs)));
+    }
+
+    private int sessionTimeoutMs(Group group) {
+        return group.isShare()
+                ? GroupConfigs.inForce(metadata.image(), group.groupId(), groupDefaults)
+                        .number(GroupConfigs.SHARE_SESSION_TIMEOUT_MS)
+                : ConsumerTimes.of(metadata.image(), group.groupId(), settings.groups())
+                        .sessionTimeoutMs();
     }
 
     private void tick() {
         refreshTopics();
         hosted.values().forEach(HostedGroups::tick);
+        hosted.forEach((key, groups) -> {
+            if (hasWithdrawnFrom(key)) {
+                groups.failWaiting();
+            }
+        });
         topic.tick(parts.clock().monotonicMs());
     }
 
@@ -168,10 +196,12 @@ public final class GroupHost implements ImageListener {
         PartitionKey key = partitionOf(request.groupId());
         submit(user, request, reply, counted -> {
             HostedGroups groups = key == null ? null : hosted.get(key);
-            if (groups == null) {
+            if (groups == null || hasWithdrawnFrom(key)) {
                 counted.accept(HostedGroups.notCoordinator());
             } else {
-                if (request instanceof GroupRequest.Describe || request instanceof GroupRequest.DeleteOffsets) {
+                if (request instanceof GroupRequest.Describe
+                        || request instanceof GroupRequest.DeleteOffsets
+                        || request instanceof GroupRequest.ShareStateChange) {
                     // Offsets must reflect a fork, and subscriptions a topic, that was recorded since the last tick.
                     refreshTopics();
                 }
@@ -262,6 +292,11 @@ public final class GroupHost implements ImageListener {
         return new PartitionKey(
                 offsets.topicId(),
                 OffsetsTopic.partitionOf(groupId, offsets.partitions().size()));
+    }
+
+    /** See {@link PartitionDirectory#hasWithdrawnFrom}; false without a partition. */
+    public boolean hasWithdrawnFrom(@Nullable PartitionKey key) {
+        return key != null && parts.directory().hasWithdrawnFrom(key);
     }
 
     /** Asks the controller to create the offsets topic. The client that needs it retries. */

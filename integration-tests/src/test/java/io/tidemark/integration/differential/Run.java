@@ -22,6 +22,8 @@ final class Run implements AutoCloseable {
     final MigrationSteps migration;
     final AclSteps acls;
     final QuotaSteps quotas;
+    final ShareSteps shares;
+    final GroupConfigSteps groupConfigs;
     final UserSteps users;
     final TransactionSteps transactions;
     final IsolationSteps isolation;
@@ -44,6 +46,8 @@ final class Run implements AutoCloseable {
         migration = new MigrationSteps(client);
         acls = new AclSteps(client, topics);
         quotas = new QuotaSteps(client, topics);
+        shares = new ShareSteps(client, topics);
+        groupConfigs = new GroupConfigSteps(client, topics);
         users = new UserSteps(client, topics);
         transactions = new TransactionSteps(client, topics);
         isolation = new IsolationSteps(client, transactions);
@@ -78,6 +82,10 @@ final class Run implements AutoCloseable {
         users.tearDown();
         quotas.tearDown();
         client.close();
+    }
+
+    void subscribe(Dice dice) {
+        new SubscriptionSteps(client, dice).run(dice);
     }
 
     void claimSharedNames() {

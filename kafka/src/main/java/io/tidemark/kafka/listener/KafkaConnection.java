@@ -206,6 +206,10 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         });
     }
 
+    void closeLater() {
+        channel.eventLoop().execute(channel::close);
+    }
+
     void onOverlap() {
         frames.releaseFrame();
         resume();
@@ -395,7 +399,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
                 responses.sentBytes(),
                 memory.fetch().isExhausted() ? CONTENDED_CHECKS : PATIENT_CHECKS)) {
             fail(new BadConnectionException("it has stopped reading its responses"));
-        } else if (idleChecks > IDLE_CHECKS
+        } else if (idleChecks > (states.containsKey(Dismissal.class) ? 0 : IDLE_CHECKS)
                 || (login != null && login.hasEnded() && (responses.isEmpty() || responses.isFetching()))) {
             channel.close();
         }

@@ -4,7 +4,6 @@ package io.tidemark.kafka.source;
 import io.tidemark.mirror.source.SourceException;
 import io.tidemark.mirror.source.internal.Inventory;
 import io.tidemark.mirror.source.internal.Inventory.GroupKind;
-import io.tidemark.security.QuotaEntity;
 import io.tidemark.v1.Acl;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -17,10 +16,8 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.GroupListing;
-import org.apache.kafka.clients.admin.ListConfigResourcesOptions;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -83,12 +80,7 @@ final class KafkaInventory {
     }
 
     private List<String> configuredGroups() {
-        return source
-                .get(admin.listConfigResources(Set.of(ConfigResource.Type.GROUP), new ListConfigResourcesOptions())
-                        .all())
-                .stream()
-                .map(ConfigResource::name)
-                .toList();
+        return source.groupConfigs().getHiddenGroupIdsList();
     }
 
     private List<String> quotas() {
@@ -96,15 +88,8 @@ final class KafkaInventory {
                 .map(ClientQuotaEntity::entries)
                 .map(entity -> entity.containsKey(ClientQuotaEntity.IP)
                         ? "address " + Objects.requireNonNullElse(entity.get(ClientQuotaEntity.IP), "default")
-                        : new QuotaEntity(
-                                        name(entity, ClientQuotaEntity.USER), name(entity, ClientQuotaEntity.CLIENT_ID))
-                                .toString())
+                        : KafkaQuotas.entity(entity).toString())
                 .toList();
-    }
-
-    /** Kafka's default entity has a null name. */
-    private static @Nullable String name(Map<String, String> entity, String type) {
-        return entity.containsKey(type) ? Objects.requireNonNullElse(entity.get(type), "") : null;
     }
 
     private List<Acl> acls() {

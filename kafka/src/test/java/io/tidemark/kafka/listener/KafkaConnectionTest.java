@@ -25,6 +25,7 @@ import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.transport.connection.ReadTurn;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.KafkaCall;
+import io.tidemark.metadata.image.FeatureLevel;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -65,7 +66,7 @@ class KafkaConnectionTest {
                     KafkaApi.of(ApiKeys.PRODUCE, 3, 11, ApiMessage.class, this::start),
                     KafkaApi.of(ApiKeys.METADATA, 0, 12, ApiMessage.class, this::start)),
             new EngineMetrics(new SimpleMeterRegistry()),
-            () -> true);
+            () -> FeatureLevel.TRANSACTIONS);
 
     private int throttleMs;
     private int requestDelayMs;
@@ -115,6 +116,7 @@ class KafkaConnectionTest {
     void closingReturnsAllMemory() {
         channels.forEach(EmbeddedChannel::finishAndReleaseAll);
         channels.clear();
+        started.forEach(Started::respond);
         assertThat(memory.pools().stream()
                         .filter(pool -> pool.usedBytes() != 0 || pool.isExhausted())
                         .map(MemoryPool::name))
@@ -302,6 +304,14 @@ class KafkaConnectionTest {
         stalled.pipeline().fireUserEventTriggered(ReadTurn.SUSPENDED);
         passSeconds(32);
         assertThat(stalled.isOpen()).isFalse();
+    }
+
+    @Test
+    void aRequestKeepsItsBudgetUntilItsHandlerIsDoneEvenIfTheClientLeaves() {
+        send(connect(), frame(1, 9, metadata(100))).finishAndReleaseAll();
+
+        assertThat(started.get(0).call().hasEnded()).isTrue();
+        assertThat(memory.open().usedBytes()).isPositive();
     }
 
     @Test

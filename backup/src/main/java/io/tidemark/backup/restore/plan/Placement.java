@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** Fits topics into the target cluster: their names, earlier attempts, replication factors and configs. */
 final class Placement {
     private static final String MIN_ISR = "min.insync.replicas";
+    private static final String MIN_RACKS = "min.insync.racks";
 
     private final TargetState target;
     private final RestoreOptions options;
@@ -81,9 +82,16 @@ final class Placement {
             findings.problem("The replication factor " + options.replicationFactor()
                     + " exceeds the number of brokers, " + target.brokerCount() + ". Choose a lower one.");
         }
+        if (options.has(RestoreOptions.Flag.FROM_TIER)
+                && !(target.hasTier() && options.scratchPrefix().isEmpty())) {
+            findings.problem(
+                    target.hasTier()
+                            ? "A drill cannot restore from the tier, because it would take the objects of the running cluster."
+                            : "--from-tier needs tiered storage. Give every broker the lost cluster's remote.log.storage.url.");
+        }
         long needed = topics.stream()
                 .filter(topic -> topic.destination().action() == Action.CREATE)
-                .mapToLong(topic -> topic.bytes() * topic.replicationFactor())
+                .mapToLong(topic -> TieredTopics.diskBytes(topic) * topic.replicationFactor())
                 .sum();
         long usable = target.usableBytes().orElse(Long.MAX_VALUE);
         if (needed > usable) {
@@ -180,6 +188,7 @@ final class Placement {
         SortedMap<String, String> configs = new TreeMap<>(source.inheritedConfigs());
         configs.entrySet().removeAll(target.defaults().entrySet());
         configs.putAll(source.configs());
+        TieredTopics.fit(source.name(), configs, target, findings);
         if (!options.scratchPrefix().isEmpty()) {
             configs.put("delete.grace.ms", "0");
         }
@@ -189,6 +198,7 @@ final class Placement {
             findings.warning(
                     "Topic " + source.name() + " gets " + MIN_ISR + "=" + factor + " instead of " + minIsr + ".");
         }
+        capRacks(source, configs, factor);
         SortedMap<String, String> adopted = new TreeMap<>(target.defaults());
         adopted.keySet().removeIf(config -> source.effective(config).isPresent());
         if (!adopted.isEmpty()) {
@@ -196,5 +206,20 @@ final class Placement {
                     "Topic " + source.name() + " had built-in defaults where it now inherits " + adopted + ".");
         }
         return Collections.unmodifiableSortedMap(configs);
+    }
+
+    /** A restore after a disaster must not fail because fewer racks are left. */
+    private void capRacks(TopicSettings source, Map<String, String> configs, int factor) {
+        int wanted = Integer.parseInt(configs.getOrDefault(MIN_RACKS, "1").strip());
+        int possible = Math.min(wanted, Math.min(factor, target.rackCount()));
+        if (possible < wanted) {
+            configs.put(MIN_RACKS, String.valueOf(possible));
+            findings.warning("Topic " + source.name() + " gets " + MIN_RACKS + "=" + possible + " instead of " + wanted
+                    + ", because its replicas cannot be required in more racks here.");
+        }
+        if (target.rackCount() == 1 && !target.defaults().containsKey(MIN_RACKS)) {
+            // The cluster may not know the config, and 1 is its default.
+            configs.remove(MIN_RACKS);
+        }
     }
 }

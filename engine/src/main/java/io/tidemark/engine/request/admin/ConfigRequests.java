@@ -145,7 +145,10 @@ public final class ConfigRequests {
     private record Values(Map<String, String> configs, List<String> problems) {}
 
     private Values nativeValues(AlterConfigsRequest request) {
-        return new Values(TopicConfigs.canonical(request.getSetMap()), TopicConfigs.problems(request.getSetMap()));
+        int featureLevel = backend.metadata().image().featureLevel();
+        return new Values(
+                DeadLetterTopics.forCommand(TopicConfigs.canonical(request.getSetMap()), featureLevel),
+                DeadLetterTopics.problems(request.getSetMap()));
     }
 
     private Values kafkaValues(AlterConfigsRequest request) {

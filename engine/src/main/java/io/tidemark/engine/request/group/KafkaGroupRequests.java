@@ -8,6 +8,7 @@ import io.tidemark.engine.group.GroupReply;
 import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.group.GroupSettings;
 import io.tidemark.engine.group.KafkaGroupRequest;
+import io.tidemark.engine.group.internal.config.ConsumerTimes;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.ControlLimits;
 import io.tidemark.engine.request.Permission;
@@ -52,6 +53,11 @@ public final class KafkaGroupRequests {
         return settings.heartbeatIntervalMs();
     }
 
+    /** The same for one group, whose configs may override it. */
+    public int heartbeatIntervalMs(String groupId) {
+        return ConsumerTimes.of(image.get(), groupId, settings).heartbeatIntervalMs();
+    }
+
     /** When an offset expires that is committed with this retention time, which is -1 for the broker's. */
     public long expireTimestampMs(long wallMs, long retentionMs) {
         return retentionMs == -1 || image.get().featureLevel() < FeatureLevel.KAFKA_GROUP_MIGRATION
@@ -72,7 +78,7 @@ public final class KafkaGroupRequests {
         if (partition == null) {
             host.createTopic();
         }
-        return partition == null ? -1 : partition.leader();
+        return partition == null || host.hasWithdrawnFrom(key) ? -1 : partition.leader();
     }
 
     /** Passes a request to the group's coordinator. The reply arrives on the group thread. */
@@ -84,11 +90,14 @@ public final class KafkaGroupRequests {
             GroupValidation.checkId("group_id", request.groupId());
         }
         // An older broker would skip the members' records, and hand out their partitions again as coordinator.
-        if (image.get().featureLevel() < FeatureLevel.KAFKA_PROTOCOL) {
+        int level = request instanceof KafkaGroupRequest.ShareHeartbeat
+                ? FeatureLevel.SHARE_GROUPS
+                : FeatureLevel.KAFKA_PROTOCOL;
+        if (image.get().featureLevel() < level) {
             return CompletableFuture.completedFuture(new GroupReply.Failed(
                     GroupError.COORDINATOR_NOT_AVAILABLE,
-                    "Kafka groups need feature level " + FeatureLevel.KAFKA_PROTOCOL
-                            + "; finish the cluster's upgrade"));
+                    (request instanceof KafkaGroupRequest.ShareHeartbeat ? "share" : "Kafka")
+                            + " groups need feature level " + level + "; finish the cluster's upgrade"));
         }
         return send(context, request);
     }
@@ -116,7 +125,7 @@ public final class KafkaGroupRequests {
         admit(context, Permission.GROUP_DELETE, groupId);
         GroupValidation.checkId("group_id", groupId);
         ControlLimits.check(keys.size(), ControlLimits.ENTRIES_MAX, "partitions");
-        CompletionStage<GroupReply> deleted = send(context, new GroupRequest.DeleteOffsets(groupId, keys));
+        CompletionStage<GroupReply> deleted = send(context, new GroupRequest.DeleteOffsets(groupId, keys, true));
         DeleteOffsetsRequest request = DeleteOffsetsRequest.newBuilder()
                 .setGroupId(groupId)
                 .addAllTopics(new GroupWire(image, Authorizer.ALLOW_ALL, context).partitions(new TreeSet<>(keys)))

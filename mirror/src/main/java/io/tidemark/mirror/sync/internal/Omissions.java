@@ -7,6 +7,8 @@ import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.ClientQuotaRules;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.SecurityTables;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.mirror.source.internal.Inventory;
 import io.tidemark.mirror.sync.LinkFilter;
@@ -66,16 +68,22 @@ public final class Omissions {
 
     /** The names of a source topic's effective configs that its copy does not get, although they make a difference. */
     public static List<String> configs(Map<String, String> effective, ClusterImage image, UUID copyId) {
-        int minimum = TopicConfigs.of(image, copyId).minInSyncReplicas();
+        TopicConfigs copy = TopicConfigs.of(image, copyId);
+        TopicImage topic = image.topics().get(copyId);
+        boolean isTiered = topic != null && Tiers.isEnabled(topic);
         return effective.entrySet().stream()
                 .filter(config -> switch (config.getKey()) {
-                    case "min.insync.replicas" ->
-                        !config.getValue().matches("\\d{1,10}") || Long.parseLong(config.getValue()) > minimum;
-                    case "remote.storage.enable" -> Boolean.parseBoolean(config.getValue());
+                    case "min.insync.replicas" -> exceeds(config.getValue(), copy.minInSyncReplicas());
+                    case "min.insync.racks" -> exceeds(config.getValue(), copy.get(TopicConfigs.MIN_IN_SYNC_RACKS));
+                    case "remote.storage.enable" -> Boolean.parseBoolean(config.getValue()) && !isTiered;
                     default -> !KafkaTopicConfigs.isKnown(config.getKey());
                 })
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    private static boolean exceeds(String value, int minimum) {
+        return !value.matches("\\d{1,10}") || Long.parseLong(value) > minimum;
     }
 
     /** One omission. */
@@ -138,12 +146,19 @@ public final class Omissions {
         Set<Acl> present = new HashSet<>(image.rows(SecurityTables.ACLS).values());
         add(
                 "ACLs",
-                link.getSpec().getSyncAcls()
-                        ? "copied only as literal ACLs of mirrored topics and their groups, so these are missing here"
-                        : "not copied without --sync-acls, and missing here",
+                aclConsequence(),
                 inventory.acls().stream()
                         .filter(acl -> !present.contains(acl) && !isAccountedFor(acl))
                         .map(Acls::describe));
+    }
+
+    private String aclConsequence() {
+        if (link.getSpec().getAccess().getAcls()) {
+            return "not copied, or only in a narrower or renamed form";
+        }
+        return link.getSpec().getSyncAcls()
+                ? "copied only as literal ACLs of mirrored topics and their groups, so these are missing here"
+                : "not copied without --sync-acls, and missing here";
     }
 
     /** Whether it is a literal ACL of something that the filters leave out, or of a topic whose ACLs the link copies. */

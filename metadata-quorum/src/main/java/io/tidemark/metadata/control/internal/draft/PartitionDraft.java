@@ -4,11 +4,13 @@ package io.tidemark.metadata.control.internal.draft;
 import io.tidemark.metadata.control.internal.election.ElrRules;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.RecoveryState;
+import java.util.Collection;
 import java.util.List;
+import java.util.SortedMap;
 
 /**
  * A partition while one command is decided. However many steps the command takes, the result is one change: the
- * partition epoch grows by one, and the leader epoch by one if leadership moved.
+ * partition epoch grows by one, and the leader epoch by one if leadership moved, unless it is raised further.
  */
 public final class PartitionDraft {
     final PartitionImage before;
@@ -23,6 +25,8 @@ public final class PartitionDraft {
 
     public int leader;
     public int minIsr;
+    public int minRacks;
+    public SortedMap<Integer, String> racks;
     public RecoveryState recovery;
     public long throttleBytesPerS;
     /** A replica that must not be elected by this command; {@link PartitionImage#NO_LEADER} for none. */
@@ -31,7 +35,7 @@ public final class PartitionDraft {
     private boolean uncleanElection;
     private boolean bumpLeaderEpoch;
     private boolean bumpPartitionEpoch;
-    private int leaderEpochFloor;
+    private int lowestLeaderEpoch;
 
     public PartitionDraft(PartitionImage before) {
         this.before = before;
@@ -44,12 +48,19 @@ public final class PartitionDraft {
         this.unverifiedElr = before.unverifiedElr();
         this.leader = before.leader();
         this.minIsr = before.minIsr();
+        this.minRacks = before.minRacks();
+        this.racks = before.racks();
         this.recovery = before.recovery();
         this.throttleBytesPerS = before.throttleBytesPerS();
     }
 
     public boolean hasLeader() {
         return leader != PartitionImage.NO_LEADER;
+    }
+
+    /** See {@link PartitionImage#racksCovered}. */
+    public int racksCovered(Collection<Integer> brokerIds) {
+        return minRacks == 1 ? 1 : image(0, 0).racksCovered(brokerIds);
     }
 
     /** Makes the result differ even if nothing else does. */
@@ -62,10 +73,15 @@ public final class PartitionDraft {
         bumpLeaderEpoch = true;
     }
 
+    /** Skips leader epochs, if that is needed to reach this one. */
+    public void raiseLeaderEpochTo(int leaderEpoch) {
+        lowestLeaderEpoch = Math.max(lowestLeaderEpoch, leaderEpoch);
+    }
+
     /** As {@link #bumpLeaderEpoch}, to an epoch that is also above one of another cluster. */
     public void bumpLeaderEpochAbove(int leaderEpoch) {
         bumpLeaderEpoch = true;
-        leaderEpochFloor = leaderEpoch + 1;
+        raiseLeaderEpochTo(leaderEpoch + 1);
     }
 
     /** Makes an eligible leader replica the leader and the only member of the ISR. */
@@ -89,7 +105,7 @@ public final class PartitionDraft {
 
     public PartitionImage result() {
         boolean newLeadership = leader != before.leader() || bumpLeaderEpoch || uncleanElection;
-        int leaderEpoch = Math.max(leaderEpochFloor, before.leaderEpoch() + (newLeadership ? 1 : 0));
+        int leaderEpoch = Math.max(before.leaderEpoch() + (newLeadership ? 1 : 0), lowestLeaderEpoch);
         PartitionImage unnumbered = image(leaderEpoch, before.partitionEpoch());
         return bumpPartitionEpoch || !unnumbered.equals(before)
                 ? image(leaderEpoch, before.partitionEpoch() + 1)
@@ -111,6 +127,8 @@ public final class PartitionDraft {
                 recovery,
                 uncleanElection ? leaderEpoch : before.lastUncleanLeaderEpoch(),
                 throttleBytesPerS,
-                BrokerIds.within(elr, unverifiedElr));
+                BrokerIds.within(elr, unverifiedElr),
+                minRacks,
+                racks);
     }
 }
