@@ -4,11 +4,18 @@ package io.tidemark.cli.tier;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.backup.repository.Repository;
+import io.tidemark.backup.restore.Restore;
+import io.tidemark.backup.restore.RestoreTarget;
+import io.tidemark.backup.restore.plan.RestoreOptions;
+import io.tidemark.backup.store.DirectoryStore;
+import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.client.producer.TransactionalProducer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -121,6 +128,7 @@ class TierOperationsTest {
 
         assertThat(east.run(0, restore + " --from-tier --skip-groups --rename bank=plain"))
                 .contains("belong to this cluster");
+        interruptRestore(middleMs);
         assertThat(west.run(0, restore + " --from-tier"))
                 .contains("taken over from the tier")
                 .doesNotContain("is copied");
@@ -138,6 +146,23 @@ class TierOperationsTest {
         west.awaitRemote("bank", 0, 100);
         assertThat(west.read("bank")).hasSize(expected.size() + 40).containsAll(expected);
         west.run(0, "tier verify bank");
+    }
+
+    /** Stops after the takeover, at the first records from the backup. */
+    private void interruptRestore(long timeMs) {
+        RestoreOptions options = RestoreOptions.defaults()
+                .withTime(timeMs)
+                .withTopics(Pattern.compile("bank"))
+                .with(RestoreOptions.Flag.FROM_TIER);
+        try (ObjectStore repository = new DirectoryStore(directory);
+                RestoreTarget target = RestoreTarget.connect(west.cluster.clientConfig())) {
+            Restore restore = Restore.prepare(Repository.open(repository, null), target, options);
+            assertThatThrownBy(() -> restore.run((phase, doneBytes, totalBytes) -> {
+                        throw new IllegalStateException("interrupted");
+                    }))
+                    .hasMessage("interrupted");
+            assertThat(restore.adoptedBytes()).isPositive();
+        }
     }
 
     private static TransactionalProducer transactional(String id) {

@@ -147,7 +147,7 @@ final class StoreConnection implements AutoCloseable {
             attach(store);
             LOG.info("Tiered storage uses {}/{}", opened.location(), store.tierId());
             return true;
-        } catch (TierException | IOException | RuntimeException e) {
+        } catch (TierException | RuntimeException e) {
             String reason = String.valueOf(e.getMessage()).replace("tiered storage is unavailable: ", "");
             boolean stopsBroker = !wasAccepted && isRejection(e) && rejection.complete(reason);
             rejection.complete("");
@@ -171,7 +171,7 @@ final class StoreConnection implements AutoCloseable {
     }
 
     /** A new URL is tried with a listing and a write. The written marker is this broker's candidate for the tier id. */
-    private ObjectStore open() throws IOException {
+    private ObjectStore open() {
         ObjectStore opened = objects;
         if (opened == null) {
             opened = StoreLocation.open(url(), System.getenv());
@@ -180,8 +180,13 @@ final class StoreConnection implements AutoCloseable {
         opened.list(MarkedStore.MARKERS, null, 1);
         if (!wasAccepted) {
             writeCandidate(opened);
-            Files.write(settings.dataDirectory().resolve(ACCEPTED_FILE), utf8(url()));
             wasAccepted = true;
+            try {
+                Files.write(settings.dataDirectory().resolve(ACCEPTED_FILE), utf8(url()));
+            } catch (IOException e) {
+                // A full disk needs the store most.
+                LOG.warn("Failed to write {}; the next start treats the store as new: {}", ACCEPTED_FILE, e.toString());
+            }
         }
         return opened;
     }
