@@ -3,6 +3,7 @@ package io.tidemark.backup.restore;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.backup.catalog.TopicSettings;
+import io.tidemark.backup.restore.internal.GroupTarget;
 import io.tidemark.backup.restore.plan.TargetState;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
@@ -49,7 +50,8 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
 /** {@link RestoreTarget} on the client API. */
-final class ClusterTarget implements RestoreTarget {
+final class ClusterTarget implements RestoreTarget, GroupTarget {
+    private static final int MIN_RACKS_FEATURE_LEVEL = 11;
     private static final Duration POLL = Duration.ofSeconds(1);
     /** Bounds the responses in flight, whatever the number of brokers. */
     private static final int PARTITIONS_READ_AT_ONCE = 16;
@@ -82,7 +84,13 @@ final class ClusterTarget implements RestoreTarget {
                     .forEach(group -> active.add(group.getGroupId()));
         }
         return new TargetState(
-                brokers.size(), usableBytes(brokers), defaults, admin.describeTopics(List.of()), active, hasTier());
+                brokers.size(),
+                usableBytes(brokers),
+                defaults,
+                admin.describeTopics(List.of()),
+                active,
+                rackCount(brokers),
+                hasTier());
     }
 
     /** If the caller may not ask, the creation of a tiered topic gives the answer. */
@@ -101,6 +109,21 @@ final class ClusterTarget implements RestoreTarget {
     @Override
     public List<TierOffer> takeOverTier(TakeOverTierRequest request) {
         return tier.takeOver(request);
+    }
+
+    private int rackCount(List<BrokerDescription> brokers) {
+        long racks = brokers.stream()
+                .filter(broker -> !broker.getDecommissioned())
+                .map(BrokerDescription::getRack)
+                .filter(rack -> !rack.isEmpty())
+                .distinct()
+                .count();
+        try {
+            return racks > 1 && admin.describeQuorum().getFeatureLevel() >= MIN_RACKS_FEATURE_LEVEL ? (int) racks : 1;
+        } catch (TidemarkException unknownLevel) {
+            // If the level is too low, the creation of the topic reports it.
+            return (int) racks;
+        }
     }
 
     private OptionalLong usableBytes(List<BrokerDescription> brokers) {
@@ -181,6 +204,11 @@ final class ClusterTarget implements RestoreTarget {
             }
         }
         return found;
+    }
+
+    @Override
+    public GroupAdmin groupAdmin() {
+        return groups;
     }
 
     @Override

@@ -21,6 +21,7 @@ import io.tidemark.v1.ElectionKind;
 import io.tidemark.v1.PartitionOutcome;
 import io.tidemark.v1.QuorumVoter;
 import io.tidemark.v1.Reassignment;
+import io.tidemark.v1.SharePartitionActivity;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicLifetimes;
@@ -126,6 +127,11 @@ public interface Admin extends AutoCloseable {
         return false;
     }
 
+    /** Whether this node responds and knows no active controller. While other nodes know one, it is cut off from them. */
+    default boolean lacksController(NodeAddress node) {
+        return false;
+    }
+
     /** Sets configs of a topic; the empty name is the cluster-wide default. */
     void alterConfigs(String topic, Map<String, String> set, List<String> remove);
 
@@ -200,6 +206,11 @@ public interface Admin extends AutoCloseable {
         return DescribeBackupsResponse.getDefaultInstance();
     }
 
+    /** As {@link GroupAdmin#describeSharePartitions}, for all share groups. */
+    default List<SharePartitionActivity> describeSharePartitions() {
+        return List.of();
+    }
+
     /** Takes one step of a leader-loss drill and returns the name of its canary topic. Requires feature level 6. */
     default String changeDrill(ChangeDrillRequest step) {
         throw new UnsupportedOperationException("this Admin does not support drills");
@@ -215,7 +226,10 @@ public interface Admin extends AutoCloseable {
         throw new UnsupportedOperationException("this Admin implementation does not manage transactions");
     }
 
-    /** The metadata quorum as one of its nodes sees it. */
+    /**
+     * The metadata quorum as one of its nodes sees it. If that node knows no leader, the others are asked, and later calls go
+     * to one that does.
+     */
     DescribeQuorumResponse describeQuorum();
 
     /**

@@ -4,8 +4,13 @@ package io.tidemark.client.admin;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.GroupListing;
+import io.tidemark.v1.ListGroupConfigsResponse;
+import io.tidemark.v1.OffsetToCommit;
+import io.tidemark.v1.SharePartitionActivity;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
@@ -53,11 +58,48 @@ public interface GroupAdmin extends AutoCloseable {
      */
     Map<TopicPartition, GroupLag> lag(DescribeGroupResponse group);
 
+    /**
+     * The records in flight of a share group, in the partitions that its members have recently fetched. Fails if a broker does not
+     * respond.
+     *
+     * @param groupId empty for all share groups
+     */
+    default List<SharePartitionActivity> describeSharePartitions(String groupId) {
+        throw new UnsupportedOperationException("this implementation has no share groups");
+    }
+
     /** Deletes a group without members, and its offsets. */
     void deleteGroup(String groupId);
 
     /** Sets the committed offsets of a group without members, creating the group if necessary. */
     void alterGroupOffsets(String groupId, Map<TopicPartition, OffsetAndMetadata> offsets);
+
+    /**
+     * Sets start offsets of a share group without members, creating the group if necessary. All records from there are delivered
+     * again, except for those that an offset's share state marks as finished. Needs feature level 11.
+     *
+     * @param offsets each names its topic, partition and offset, and may have a state from {@link #describeGroup}
+     */
+    default void alterShareGroupOffsets(String groupId, List<OffsetToCommit> offsets) {
+        throw new UnsupportedOperationException("this implementation has no share groups");
+    }
+
+    /**
+     * Sets configs of a group and returns others to their defaults, atomically. The group need not exist. Needs feature level 11.
+     */
+    default void alterGroupConfigs(String groupId, Map<String, String> set, Collection<String> remove) {
+        throw new UnsupportedOperationException("this implementation has no group configs");
+    }
+
+    /** A group's effective configs, ordered by name. The group need not exist. */
+    default List<ConfigEntry> describeGroupConfigs(String groupId) {
+        throw new UnsupportedOperationException("this implementation has no group configs");
+    }
+
+    /** The configs that are set on groups. Brokers up to release 0.3.0 have none. */
+    default ListGroupConfigsResponse listGroupConfigs() {
+        return ListGroupConfigsResponse.getDefaultInstance();
+    }
 
     @Override
     void close();

@@ -37,7 +37,11 @@ public final class CoordinatorCalls {
     private final boolean isTransaction;
     private final AnyNodeCalls anyNode;
     private final Connections connections;
+    private final ClusterMetadata metadata;
     private volatile @Nullable Coordinator coordinator;
+
+    /** The value of {@link #clusterChanges} before the coordinator was looked up. */
+    private volatile int foundAfterChanges;
 
     /** Calls to the coordinator of this group. */
     public CoordinatorCalls(String groupId, ClusterMetadata metadata, Connections connections) {
@@ -61,6 +65,7 @@ public final class CoordinatorCalls {
         this.search = new AnyNodeCalls.Question<>(
                 "find the coordinator of " + subject, method, request, FindCoordinatorResponse::getError);
         this.isTransaction = isTransaction;
+        this.metadata = metadata;
         this.anyNode = new AnyNodeCalls(metadata, connections);
         this.connections = connections;
     }
@@ -205,8 +210,26 @@ public final class CoordinatorCalls {
         return CallFault.isAccessFailure(error) || (isTransaction && isRefused);
     }
 
-    private Coordinator find(long timeoutMs) {
+    /** How often the client has moved to another cluster. */
+    int clusterChanges() {
+        return metadata.clusterChanges();
+    }
+
+    /** The coordinator's address; null if it is not known. */
+    @Nullable
+    NodeAddress address() {
         Coordinator known = coordinator;
+        return known == null ? null : known.node();
+    }
+
+    /** One attempt at a coordinator in a cluster that the client has left. Its outcome is ignored. */
+    <Q, R> void notifyFormer(NodeAddress node, MethodDescriptor<Q, R> method, Q request) {
+        var unused = UnaryCall.start(connections.channel(node, Lane.CONTROL), method, request, ATTEMPT_TIMEOUT_MS);
+    }
+
+    private Coordinator find(long timeoutMs) {
+        int changes = clusterChanges();
+        Coordinator known = foundAfterChanges == changes ? coordinator : null;
         long deadlineMs = MonotonicClock.nowMs() + timeoutMs;
         while (known == null) {
             FindCoordinatorResponse answer = anyNode.ask(search, timeoutMs).value();
@@ -216,6 +239,7 @@ public final class CoordinatorCalls {
             }
             known = Coordinator.of(answer.getCoordinator());
             coordinator = known;
+            foundAfterChanges = changes;
             long leftMs = deadlineMs - MonotonicClock.nowMs();
             if (known == null && leftMs <= 0) {
                 throw new TidemarkException(

@@ -19,6 +19,7 @@ import io.tidemark.engine.request.admin.AdminBackend;
 import io.tidemark.engine.request.admin.AdminRequests;
 import io.tidemark.engine.request.admin.DrillRequests;
 import io.tidemark.engine.request.admin.TopicStateRequests;
+import io.tidemark.engine.request.admin.internal.VetoedMetadata;
 import io.tidemark.engine.request.group.GroupRequests;
 import io.tidemark.engine.request.transaction.TransactionRequests;
 import io.tidemark.engine.runtime.BrokerIdentity;
@@ -109,6 +110,7 @@ final class BrokerRole {
     private final Map<String, Endpoint> named = new HashMap<>();
     private volatile @Nullable LifecycleThread life;
     private volatile @Nullable BrokerSamples samples;
+    private volatile @Nullable BrokerShares shares;
 
     /** Parts of the node that the broker works with. */
     record Parts(
@@ -190,6 +192,7 @@ final class BrokerRole {
         parts.metrics().watch(parts.loops().memory(), groups.budget());
         BrokerContext context = context(authorizer);
         DataPath shared = context.dataPath();
+        shares = new BrokerShares(context, groups);
         samples = new BrokerSamples(context, groups);
         GrpcServer.Services services = new GrpcServer.Services(
                         List.of(
@@ -197,12 +200,13 @@ final class BrokerRole {
                                 new FetchService(shared),
                                 new TransferService(shared, config.maxMessageBytes()),
                                 samples().service(),
-                                transactions.service(),
+                                transactions.service(shares.requests()),
                                 new GroupService(context.groups()),
+                                new GroupService(context.groups()).shares(shared),
                                 new TransactionService(context.transactions(), context.groups()),
                                 new ReplicaFetchService(shared)),
                         List.of(
-                                new AdminService(new AdminRequests(context.admin())),
+                                new AdminService(context.admin(), engine.directory()),
                                 new SecurityService(new AdminRequests(context.admin()).security()),
                                 new DrillService(new DrillRequests(context.admin())),
                                 new TopicStateService(new TopicStateRequests(context.admin()))))
@@ -225,14 +229,14 @@ final class BrokerRole {
                         parts.metrics()));
         int partitions = (int) config.number(ConfigKey.MAX_BROKER_PARTITIONS);
         AdminBackend admin = new AdminBackend(
-                parts.metadata(),
+                new VetoedMetadata(parts.metadata()),
                 progress,
                 starting,
                 identity,
                 directory.clusterId(),
                 (int) config.number(ConfigKey.NUM_PARTITIONS),
                 (int) config.number(ConfigKey.DEFAULT_REPLICATION_FACTOR),
-                config.explicitTopicDefaults(),
+                ConfigKey.GROUP_CONFIGS.withTopicDefaults(config.values(), config.explicitTopicDefaults()),
                 this::snapshot,
                 shared.authorizer(),
                 directory.path().toFile()::getTotalSpace,
@@ -464,6 +468,7 @@ final class BrokerRole {
         diskReporter.close();
         health.stop();
         samples().close();
+        Objects.requireNonNull(shares).stop();
         transactions.stop();
         groups.stop();
         fetchClient.close();

@@ -26,7 +26,7 @@ public enum Metric {
     CLUSTER_PARTITIONS_AT_MIN_ISR(
             Section.CLUSTER,
             "tidemark_cluster_partitions_at_min_isr",
-            "Partitions with exactly min.insync.replicas in sync: one more failure stops acks=all writes"),
+            "Partitions at min.insync.replicas or min.insync.racks: one more failure can stop acks=all writes"),
     CLUSTER_PARTITIONS_UNDER_MIN_ISR(
             Section.CLUSTER,
             "tidemark_cluster_partitions_under_min_isr",
@@ -65,6 +65,14 @@ public enum Metric {
             "tidemark_topic_restore_drill_passed",
             "1 if the last restore drill passed, 0 if it failed",
             "topic"),
+    RESTORE_DRILL_AGE_SECONDS(
+            Section.CLUSTER,
+            "tidemark_restore_drill_age_seconds",
+            "Time since a restore drill of any topic passed, or since 1970 if none has; absent without a backup"),
+    PRUNE_AGE_SECONDS(
+            Section.CLUSTER,
+            "tidemark_prune_age_seconds",
+            "Time since backup prune --record succeeded, or since 1970 if it never has; absent without a backup and below feature level 11"),
 
     CONTROLLER_ACTIVE(
             Section.QUORUM, "tidemark_controller_active", "1 on the active controller, 0 on the other quorum nodes"),
@@ -104,7 +112,7 @@ public enum Metric {
     SCRAPE_OMITTED(
             Section.NODE,
             "tidemark_scrape_omitted",
-            "Replicas, subscriptions or backups left out by metrics.replica.limit or metrics.detail.limit",
+            "Replicas, subscriptions, share partitions or backups left out by metrics.replica.limit or metrics.detail.limit",
             "kind"),
 
     PARTITIONS(Section.BROKER, "tidemark_partitions", "Replicas on this broker"),
@@ -135,6 +143,10 @@ public enum Metric {
             "replica"),
     ELECTIONS_SEEN(Section.BROKER, "tidemark_elections_seen_total", "Leader changes of partitions with a replica here"),
     ISR_SHRINKS(Section.BROKER, "tidemark_isr_shrinks_total", "ISR shrinks of partitions led here"),
+    ISR_UNPLANNED_SHRINKS(
+            Section.BROKER,
+            "tidemark_isr_unplanned_shrinks_total",
+            "Those shrinks that neither a graceful shutdown nor a reassignment caused"),
     ISR_EXPANDS(Section.BROKER, "tidemark_isr_expands_total", "ISR expansions of partitions led here"),
     PARTITIONS_WENT_OFFLINE(Section.BROKER, "tidemark_partitions_went_offline_total", "Local replicas taken offline"),
     LOG_DAMAGE_FOUND(
@@ -174,6 +186,32 @@ public enum Metric {
             "group",
             "topic"),
     GROUP_MEMBERS(Section.GROUP, "tidemark_group_members", "Members of a group that has a lag series", "group"),
+    SHARE_RECORDS_IN_FLIGHT(
+            Section.GROUP,
+            "tidemark_share_records_in_flight",
+            "Records that the members of a share group hold, in a partition that this broker leads",
+            "group",
+            "partition",
+            "topic"),
+    SHARE_PENDING_DEAD_LETTERS(
+            Section.GROUP,
+            "tidemark_share_pending_dead_letters",
+            "Records of that partition whose dead letter has yet to be written",
+            "group",
+            "partition",
+            "topic"),
+    SHARE_RECORDS(
+            Section.GROUP,
+            "tidemark_share_records_total",
+            "Records of that partition by outcome: accepted, released, rejected, exhausted, lock_expired, lost_to_retention, dead_letter_written or dead_letter_dropped",
+            "group",
+            "outcome",
+            "partition",
+            "topic"),
+    SHARE_SESSIONS(
+            Section.GROUP,
+            "tidemark_share_sessions",
+            "Open share sessions, which group.share.max.share.sessions limits"),
 
     TRANSACTIONS(
             Section.TRANSACTION,

@@ -112,7 +112,7 @@ public final class AssignmentTracker implements ImageListener {
                 if (isNewToAll
                         || !partition.equals(before)
                         || (tier != null && !tier.equals(Tiers.of(previous, key)))) {
-                    count(before, partition);
+                    count(image, before, partition);
                     directory.assign(
                             key,
                             topic,
@@ -139,7 +139,15 @@ public final class AssignmentTracker implements ImageListener {
         }
     }
 
-    private void count(@Nullable PartitionImage before, PartitionImage after) {
+    private static boolean hasDroppedOut(ClusterImage image, PartitionImage partition, int replica) {
+        BrokerImage broker = image.brokers().get(replica);
+        return !partition.isr().contains(replica)
+                && partition.replicas().contains(replica)
+                && broker != null
+                && !broker.inControlledShutdown();
+    }
+
+    private void count(ClusterImage image, @Nullable PartitionImage before, PartitionImage after) {
         if (before == null) {
             return;
         }
@@ -149,6 +157,9 @@ public final class AssignmentTracker implements ImageListener {
         if (after.leader() == brokerId) {
             if (!after.isr().containsAll(before.isr())) {
                 metrics.isrShrunk();
+                if (before.isr().stream().anyMatch(id -> hasDroppedOut(image, after, id))) {
+                    metrics.isrShrunkUnplanned();
+                }
             }
             if (!before.isr().containsAll(after.isr())) {
                 metrics.isrExpanded();

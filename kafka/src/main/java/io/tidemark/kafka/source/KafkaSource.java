@@ -10,6 +10,8 @@ import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.mirror.source.internal.InspectedSource;
 import io.tidemark.mirror.source.internal.Inventory;
 import io.tidemark.v1.Acl;
+import io.tidemark.v1.ListGroupConfigsResponse;
+import io.tidemark.v1.Quota;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,7 +24,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
-import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
@@ -32,11 +33,13 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a Kafka cluster's metadata with its admin client. */
 final class KafkaSource implements MirrorSource, InspectedSource {
     private final Map<String, Object> config;
+    private final KafkaGroups groups = new KafkaGroups(this);
     private @Nullable Admin admin;
     private boolean closed;
 
@@ -106,17 +109,21 @@ final class KafkaSource implements MirrorSource, InspectedSource {
     @Override
     public List<String> groups() {
         // Brokers before 4.0 cannot filter by group type.
-        return get(admin().listGroups().all()).stream()
-                .filter(KafkaInventory::mayHaveOffsets)
-                .map(GroupListing::groupId)
-                .sorted()
-                .toList();
+        return groups.onListed(get(admin().listGroups().all()));
+    }
+
+    @Override
+    public ListGroupConfigsResponse groupConfigs() {
+        return groups.configs();
     }
 
     @Override
     public List<SourceOffset> groupOffsets(String groupId) {
         List<SourceOffset> offsets = new ArrayList<>();
         try {
+            if (groups.isShareGroup(groupId)) {
+                return groups.startOffsets(groupId);
+            }
             get(admin().listConsumerGroupOffsets(groupId).partitionsToOffsetAndMetadata())
                     .forEach((partition, committed) -> {
                         if (committed != null) {
@@ -148,6 +155,12 @@ final class KafkaSource implements MirrorSource, InspectedSource {
                         .setPermissionTypeValue(acl.entry().permissionType().code())
                         .build())
                 .toList();
+    }
+
+    @Override
+    public List<Quota> quotas() {
+        return KafkaQuotas.of(
+                get(admin().describeClientQuotas(ClientQuotaFilter.all()).entities()));
     }
 
     @Override

@@ -5,16 +5,19 @@ import io.tidemark.metadata.command.ClusterCommand.CreateTopic;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.control.internal.draft.ClusterDraft;
+import io.tidemark.metadata.control.internal.mirror.ForkHistory;
 import io.tidemark.metadata.control.internal.mirror.LinkChanges;
 import io.tidemark.metadata.control.internal.mirror.StatusRules;
 import io.tidemark.metadata.control.internal.placement.InSyncMinimum;
 import io.tidemark.metadata.control.internal.placement.NewPartitions;
+import io.tidemark.metadata.control.internal.placement.RackMinimum;
 import io.tidemark.metadata.control.internal.placement.ReplicaPlacement;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.LogFork;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
@@ -33,6 +36,7 @@ final class TopicCreation {
     private final ClusterDraft cluster;
     private final CreateTopic command;
     private final TopicStatus status;
+    private List<LogFork> sourceForks = List.of();
 
     private TopicCreation(ClusterDraft cluster, CreateTopic command, TopicStatus status) {
         this.status = status;
@@ -62,7 +66,9 @@ final class TopicCreation {
                 .addAllOrigins(wanted.getOriginsList())
                 .setCleanupHeld(wanted.getCleanupHeld())
                 .build();
-        return new TopicCreation(cluster, command.topic(), status).decide();
+        TopicCreation creation = new TopicCreation(cluster, command.topic(), status);
+        creation.sourceForks = command.linkVersion() == 0 ? List.of() : wanted.getForksList();
+        return creation.decide();
     }
 
     private Decision decide() {
@@ -83,16 +89,28 @@ final class TopicCreation {
         if (refusal != null) {
             return refusal;
         }
+        return create();
+    }
+
+    private Decision create() {
+        SortedMap<String, String> configs = KafkaTopicConfigs.stored(command.configs());
+        TopicConfigs effective = TopicConfigs.of(configs, cluster.clusterConfigs());
         List<List<Integer>> assignment = command.assignment().isEmpty()
                 ? ReplicaPlacement.place(
-                        cluster.before(), cluster.entropy(), command.partitionCount(), command.replicationFactor())
+                        cluster.before(),
+                        cluster.entropy(),
+                        command.partitionCount(),
+                        command.replicationFactor(),
+                        RackMinimum.of(effective, command.replicationFactor()))
                 : command.assignment();
-        SortedMap<String, String> configs = KafkaTopicConfigs.stored(command.configs());
-        int configuredMinIsr =
-                TopicConfigs.of(configs, cluster.clusterConfigs()).minInSyncReplicas();
         List<PartitionImage> partitions = new ArrayList<>();
         for (List<Integer> replicas : assignment) {
-            PartitionImage partition = NewPartitions.of(cluster, replicas, configuredMinIsr);
+            String tooFewRacks =
+                    RackMinimum.problem(cluster.before(), effective, configs.containsKey(RackMinimum.KEY), replicas);
+            if (tooFewRacks != null) {
+                return refuse(ErrorCode.ERROR_CODE_INVALID_CONFIG, tooFewRacks);
+            }
+            PartitionImage partition = NewPartitions.of(cluster, replicas, effective);
             if (!partition.hasLeader()) {
                 return refuse(
                         ErrorCode.ERROR_CODE_INVALID_REPLICATION_FACTOR,
@@ -100,7 +118,8 @@ final class TopicCreation {
             }
             partitions.add(partition);
         }
-        cluster.add(new TopicImage(command.topicId(), command.name(), partitions, configs).withStatus(status));
+        TopicImage topic = new TopicImage(command.topicId(), command.name(), partitions, configs).withStatus(status);
+        cluster.add(ForkHistory.onCreation(cluster, topic, sourceForks));
         return created();
     }
 

@@ -26,7 +26,9 @@ import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.mirror.sync.internal.Omissions;
 import io.tidemark.mirror.sync.internal.TieredCopies;
+import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.CreateTopicRequest;
+import io.tidemark.v1.LogFork;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorProblemKind;
@@ -115,7 +117,27 @@ final class TopicFollower {
                         .ifPresent(report::addProblems);
             }
         }
-        return sync.isComplete() ? sync : TopicSync.of(target.image(), link, topics);
+        sync = sync.isComplete() ? sync : TopicSync.of(target.image(), link, topics);
+        adoptForks(link, sync);
+        return sync;
+    }
+
+    /** A copy that is promoted in its turn must know the source's promotions, to begin above their leader epochs. */
+    private void adoptForks(MirrorLink link, TopicSync sync) {
+        for (List<TopicAlteration> chunk : ForkSync.changes(sync.followed(), this::forksOf)) {
+            ChangeMirror change = Links.change(link).addAllTopics(chunk).build();
+            // Forks that the controller would refuse must not keep the link from copying.
+            if (target.tryOut(new TopicStateCommands.ChangeLink(change)).isOk()) {
+                target.submit(change.toBuilder());
+            }
+        }
+    }
+
+    private List<LogFork> forksOf(UUID sourceTopicId) {
+        return source instanceof InspectedSource inspected
+                        && target.image().featureLevel() >= FeatureLevel.FOLLOWING_CLIENTS
+                ? ForkSync.newestThatFit(inspected.forks(sourceTopicId))
+                : List.of();
     }
 
     /** Adds the time at which the source first confirmed a deletion. Later cuts need nothing of that topic. */
@@ -168,7 +190,9 @@ final class TopicFollower {
                 .build();
         return new TopicStateCommands.Create(
                 new TopicStateRequests(target.broker().admin()).withDefaults(request, UUID.randomUUID()),
-                TopicSync.statusOf(link, topic),
+                TopicSync.statusOf(link, topic).toBuilder()
+                        .addAllForks(forksOf(topic.topicId()))
+                        .build(),
                 link.getVersion());
     }
 

@@ -14,6 +14,7 @@ import java.util.Set;
  * @param usableBytes disk space for records on all brokers together; empty if one did not report it
  * @param defaults the cluster-wide and broker defaults that replace built-in topic configs
  * @param activeGroups the groups that have members
+ * @param rackCount the highest min.insync.racks that it can meet; 1 if it does not support that config
  * @param hasTier whether it can have tiered topics
  */
 public record TargetState(
@@ -22,14 +23,15 @@ public record TargetState(
         Map<String, String> defaults,
         List<TopicDescription> topics,
         Set<String> activeGroups,
+        int rackCount,
         boolean hasTier) {
-    /** A cluster without tiered storage. */
+    /** A cluster without racks and without tiered storage. */
     public TargetState(
             int brokerCount,
             OptionalLong usableBytes,
             Map<String, String> defaults,
             List<TopicDescription> topics,
             Set<String> activeGroups) {
-        this(brokerCount, usableBytes, defaults, topics, activeGroups, false);
+        this(brokerCount, usableBytes, defaults, topics, activeGroups, 1, false);
     }
 }

@@ -6,11 +6,13 @@ import io.tidemark.engine.group.GroupReply;
 import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.group.GroupSettings;
 import io.tidemark.engine.group.KafkaGroupRequest;
+import io.tidemark.engine.group.internal.config.ConsumerTimes;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.TopicAccess;
+import io.tidemark.engine.request.internal.share.ShareRequests;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.GroupHost;
 import io.tidemark.engine.transaction.Results;
@@ -38,11 +40,16 @@ import io.tidemark.v1.LeaveGroupResponse;
 import io.tidemark.v1.ListGroupsRequest;
 import io.tidemark.v1.ListGroupsResponse;
 import io.tidemark.v1.ProducerEpoch;
+import io.tidemark.v1.ShareHeartbeatRequest;
+import io.tidemark.v1.ShareHeartbeatResponse;
 import io.tidemark.v1.TransactionGrant;
 import io.tidemark.v1.TransactionResult;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -59,6 +66,7 @@ public final class GroupRequests {
     private final Authorizer authorizer;
     private final TopicAccess topics;
     private final TransactionalCommits transactional;
+    private final Map<Class<?>, Object> parts = new ConcurrentHashMap<>();
 
     /** Creates the operations on one broker's coordinators, without transactions. */
     public GroupRequests(
@@ -100,13 +108,28 @@ public final class GroupRequests {
         return transactional;
     }
 
+    /** Adds a part of the broker whose type is not a public API. For the broker's own use. */
+    public <T> void provide(Class<T> type, T part) {
+        parts.put(type, part);
+    }
+
+    /** Returns what {@link #provide} has added. For the broker's own listeners. */
+    public <T> T part(Class<T> type) {
+        return type.cast(Objects.requireNonNull(parts.get(type), () -> "this broker has no " + type.getSimpleName()));
+    }
+
     /** Finds the coordinator of a group. The first call creates the offsets topic. */
     public FindCoordinatorResponse findCoordinator(RequestContext context, FindCoordinatorRequest request) {
         admit(context, Permission.GROUP_DESCRIBE, request.getGroupId(), true);
         LeaderHint coordinator = coordinatorOf(context, request.getGroupId());
         FindCoordinatorResponse.Builder response =
                 FindCoordinatorResponse.newBuilder().setCoordinator(coordinator);
-        if (coordinator.getLeaderId() < 0) {
+        if (host.hasWithdrawnFrom(host.partitionOf(request.getGroupId()))) {
+            // With this error, a client asks another node.
+            response.setError(ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE)
+                    .setErrorMessage(
+                            "this broker is cut off from the cluster and does not know the coordinator; ask another");
+        } else if (coordinator.getLeaderId() < 0) {
             host.createTopic();
             response.setError(ErrorCode.ERROR_CODE_COORDINATOR_NOT_AVAILABLE)
                     .setErrorMessage("the group has no coordinator yet; retry");
@@ -124,10 +147,14 @@ public final class GroupRequests {
         admit(context, Permission.GROUP_READ, request.getGroupId());
         GroupValidation.check(request);
         request.getTopicsList().forEach(topic -> authorizer.require(context, Permission.TOPIC_DESCRIBE, topic));
-        return submit(context, GroupWire.heartbeat(request)).thenApply(reply -> {
+        ConsumerTimes times = ConsumerTimes.of(image.get(), request.getGroupId(), settings);
+        ConsumerHeartbeatRequest timely = request.getMaxWaitMs() <= times.heartbeatIntervalMs()
+                ? request
+                : request.toBuilder().setMaxWaitMs(times.heartbeatIntervalMs()).build();
+        return submit(context, GroupWire.heartbeat(timely)).thenApply(reply -> {
             ConsumerHeartbeatResponse.Builder response = ConsumerHeartbeatResponse.newBuilder()
-                    .setHeartbeatIntervalMs(settings.heartbeatIntervalMs())
-                    .setSessionTimeoutMs(settings.sessionTimeoutMs());
+                    .setHeartbeatIntervalMs(times.heartbeatIntervalMs())
+                    .setSessionTimeoutMs(times.sessionTimeoutMs());
             if (reply instanceof GroupReply.Assigned assigned) {
                 response.setMemberEpoch(assigned.memberEpoch())
                         .setAssignmentVersion(assigned.version())
@@ -140,6 +167,26 @@ public final class GroupRequests {
             }
             return response.build();
         });
+    }
+
+    /** Joins or leaves a share group, or renews a member's session. */
+    public CompletionStage<ShareHeartbeatResponse> shareHeartbeat(
+            RequestContext context, ShareHeartbeatRequest request) {
+        String groupId = request.getGroupId();
+        admit(context, Permission.GROUP_READ, groupId);
+        request.getTopicsList().forEach(topic -> authorizer.require(context, Permission.TOPIC_DESCRIBE, topic));
+        if (image.get().featureLevel() < FeatureLevel.SHARE_GROUPS) {
+            return CompletableFuture.completedFuture(ShareHeartbeatResponse.newBuilder()
+                    .setError(ShareRequests.UNSUPPORTED.error())
+                    .setErrorMessage(ShareRequests.UNSUPPORTED.message())
+                    .build());
+        }
+        ShareRequests shares = part(ShareRequests.class);
+        return kafka().submit(context, ShareHeartbeats.toRequest(context, request, shares.maxMembers()))
+                .thenApply(reply -> ShareHeartbeats.toResponse(reply, wire(context))
+                        .setHeartbeatIntervalMs(shares.settingsOf(groupId).heartbeatIntervalMs())
+                        .setCoordinator(coordinatorOf(context, groupId))
+                        .build());
     }
 
     /** Removes a member from its group. */
@@ -161,8 +208,8 @@ public final class GroupRequests {
     public CompletionStage<CommitOffsetsResponse> commitOffsets(RequestContext context, CommitOffsetsRequest request) {
         admit(context, Permission.GROUP_READ, request.getGroupId(), request.getAllowEmptyGroupId());
         GroupValidation.check(request);
-        OffsetCommitCall call =
-                new OffsetCommitCall(request, ref -> topics.resolve(context, Permission.TOPIC_READ, ref));
+        OffsetCommitCall call = new OffsetCommitCall(
+                request, image.get().featureLevel(), ref -> topics.resolve(context, Permission.TOPIC_READ, ref));
         return submit(context, call.toRequest(clock.wallMs()))
                 .thenApply(reply -> call.answer(reply, coordinatorOf(context, request.getGroupId())));
     }
@@ -181,8 +228,8 @@ public final class GroupRequests {
         transactional.admit(context, transactionalId, groupId);
         GroupValidation.checkId("group_id", groupId);
         GroupValidation.check(request);
-        OffsetCommitCall call =
-                new OffsetCommitCall(request, ref -> topics.resolve(context, Permission.TOPIC_READ, ref));
+        OffsetCommitCall call = new OffsetCommitCall(
+                request, image.get().featureLevel(), ref -> topics.resolve(context, Permission.TOPIC_READ, ref));
         Refusal invalid = call.refusalInTransaction();
         if (invalid != null) {
             return CompletableFuture.completedFuture(OffsetCommitCall.failed(invalid));
@@ -278,7 +325,7 @@ public final class GroupRequests {
 
     private LeaderHint coordinatorOf(RequestContext context, String groupId) {
         PartitionKey key = host.partitionOf(groupId);
-        return key == null
+        return key == null || host.hasWithdrawnFrom(key)
                 ? LeaderHint.newBuilder().setLeaderId(-1).build()
                 : topics.seenBy(context).leaderOf(key);
     }

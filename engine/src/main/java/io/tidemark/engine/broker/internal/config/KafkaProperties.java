@@ -107,7 +107,7 @@ final class KafkaProperties {
                 "transaction.partition.",
                 "transaction.state.log.load.",
                 "transaction.state.log.segment.");
-        settings.hint("share groups are not supported; remove it", "share.");
+        settings.hint("the group coordinator stores the state of share groups; remove it", "share.");
         settings.hint(
                 "set ssl.certificate.location and ssl.ca.location to PEM files or stores, with ssl.key.password.file and"
                         + " ssl.truststore.password.file",
@@ -131,6 +131,7 @@ final class KafkaProperties {
                 "compaction is a topic config: see `tidemark config describe`", "log.cleanup.policy", "log.cleaner.");
         settings.hint(
                 "this is a topic config: set its default with `tidemark config set`",
+                "min.insync.racks",
                 "unclean.",
                 "durability",
                 "cleanup.policy");
