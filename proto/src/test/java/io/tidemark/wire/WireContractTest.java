@@ -56,6 +56,7 @@ class WireContractTest {
             Metadata.getDescriptor(),
             Mirror.getDescriptor(),
             MirrorRecord.getDescriptor(),
+            io.tidemark.v1.Tier.getDescriptor(),
             io.tidemark.v1.TierRecordOuterClass.getDescriptor(),
             TopicAdmin.getDescriptor(),
             TopicStateOuterClass.getDescriptor(),

@@ -49,7 +49,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "verify",
         description =
-                "Read every object that tiered topics need, and check that no offset is missing. Reads the store from this"
+                "Read every object that tiered topics need, and check that they hold every uploaded offset. Reads the store from this"
                         + " machine, with its credentials. Exits with 3 if an object is missing or corrupt.",
         footer = {"", "Example:", "  tidemark tier verify orders --quick"})
 final class TierVerify implements Callable<Integer> {
