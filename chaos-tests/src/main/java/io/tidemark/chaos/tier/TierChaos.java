@@ -41,7 +41,7 @@ import picocli.CommandLine.Option;
 @Command(name = "tier", description = "Check tiered storage under faults of nodes and of the store.")
 public final class TierChaos implements Workload {
     static final String TOPIC = "tiered";
-    static final Duration LIMIT = Duration.ofSeconds(120);
+    static final Duration LIMIT = Duration.ofMinutes(2);
 
     private static final int PARTITIONS = 3;
     private static final int RECORD_BYTES = 1_000;

@@ -85,7 +85,7 @@ class TieredDifferentialTest {
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", address, "default.api.timeout.ms", "120000"))) {
             create(admin, PARTITION.topic(), Map.of()).get();
             write(address);
-            await().atMost(Duration.ofSeconds(120)).until(() -> offset(admin, OffsetSpec.earliestLocal()) > 30);
+            await().atMost(Duration.ofMinutes(2)).until(() -> offset(admin, OffsetSpec.earliestLocal()) > 30);
             // The bounds of uploads differ, so only the order of these offsets is the same.
             long localStart = offset(admin, OffsetSpec.earliestLocal());
             seen.add("local start follows an uploaded offset: "
