@@ -270,6 +270,28 @@ class KafkaShareGroupsTest {
         }
     }
 
+    @Test
+    void aLetterThatTheTopicRefusesDoesNotTakeOthersWithIt() throws Exception {
+        ShareClients.create(
+                admin,
+                new NewTopic("dlq." + topic, 1, (short) 1)
+                        .configs(Map.of("errors.deadletterqueue.group.enable", "true", "cleanup.policy", "compact")));
+        prepare(
+                1,
+                "errors.deadletterqueue.topic.name",
+                "dlq." + topic,
+                "errors.deadletterqueue.copy.record.enable",
+                "true");
+        producer.send(new ProducerRecord<>(topic, "without a key")).get();
+        ShareClients.write(producer, topic, 2, 3);
+        ShareSocket member = join("m");
+        assertThat(member.acquire(3)).isEqualTo("0-2#1");
+        assertThat(member.acknowledge(batch(0, 2, REJECT))).isEqualTo(Errors.NONE);
+        assertThat(ShareClients.deadLetters(cluster.kafkaBootstrap(), "dlq." + topic, 2))
+                .extracting(letter -> letter.substring(0, 2))
+                .containsExactly("v0", "v2");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void markersAreNeverDeliveredAndAbortedRecordsOnlyUncommitted(boolean readsCommitted) throws Exception {

@@ -61,6 +61,9 @@ final class DeadLetters {
     private FetchRequests.Fetch read = () -> {};
     private String problem = "";
 
+    /** Letters below this offset are written one at a time, because the topic has refused one of them. */
+    private long suspectEndOffset;
+
     DeadLetters(ShareParts parts, PeerCalls peers, FetchRequests reads, ShareId id, Runnable onProgress) {
         this.parts = parts;
         this.peers = peers;
@@ -113,7 +116,7 @@ final class DeadLetters {
         }
     }
 
-    private static List<Letter> due(SharePartition partition, List<ShareRange> committed) {
+    private List<Letter> due(SharePartition partition, List<ShareRange> committed) {
         List<Letter> letters = new ArrayList<>();
         for (ShareRange range : committed) {
             boolean isRejected = range.getState() == SHARE_RECORD_STATE_REJECTED;
@@ -124,7 +127,7 @@ final class DeadLetters {
                         .forEach(offset -> letters.add(new Letter(offset, isRejected, range.getDeliveryCount())));
             }
         }
-        return letters;
+        return !letters.isEmpty() && letters.get(0).offset() < suspectEndOffset ? letters.subList(0, 1) : letters;
     }
 
     private @Nullable String misconfiguration(DeadLetterTopic config, TopicImage source, @Nullable TopicImage target) {
@@ -232,8 +235,12 @@ final class DeadLetters {
                 finish(partition, letters, ShareTotals.Kind.DEAD_LETTER_WRITTEN);
             }
             case ERROR_CODE_INVALID_RECORD, ERROR_CODE_BATCH_TOO_LARGE -> {
-                report("dead letters are dropped by " + cause);
-                finish(partition, letters, ShareTotals.Kind.DEAD_LETTER_DROPPED);
+                if (letters.size() > 1) {
+                    suspectEndOffset = letters.get(letters.size() - 1).offset() + 1;
+                } else {
+                    report("dead letters are dropped by " + cause);
+                    finish(partition, letters, ShareTotals.Kind.DEAD_LETTER_DROPPED);
+                }
             }
             default -> {
                 report("dead letters are waiting for " + cause);
