@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class MutantHunt {
     private static final String CHECK = "io.tidemark.chaos.simulation.SeedCheck";
     private static final String TRANSACTION_CHECK = "io.tidemark.chaos.simulation.TransactionSeedCheck";
+    private static final String QUEUE_CHECK = "io.tidemark.chaos.simulation.QueueSeedCheck";
 
     private final Mutant mutant;
     private final LongFunction<@Nullable String> check;
@@ -30,7 +31,11 @@ public final class MutantHunt {
         this.mutant = mutant;
         this.check = load(
                 new MutantClassLoader(mutant),
-                mutant.guard().equals(TransactionMutants.GUARD) ? TRANSACTION_CHECK : CHECK);
+                switch (mutant.guard()) {
+                    case TransactionMutants.GUARD -> TRANSACTION_CHECK;
+                    case ShareMutants.GUARD -> QUEUE_CHECK;
+                    default -> CHECK;
+                });
     }
 
     static LongFunction<@Nullable String> load(ClassLoader loader) {

@@ -28,7 +28,8 @@ public final class MutationMain {
             System.exit(0);
         }
         int survivors = 0;
-        for (Mutant mutant : Stream.concat(Mutants.all().stream(), TransactionMutants.all().stream())
+        for (Mutant mutant : Stream.of(Mutants.all(), TransactionMutants.all(), ShareMutants.all())
+                .flatMap(List::stream)
                 .toList()) {
             if (!left.isEmpty() && left.stream().noneMatch(mutant.name()::startsWith)) {
                 continue;

@@ -20,6 +20,7 @@ final class Campaign {
     private final SortedMap<String, Long> coverage = new TreeMap<>();
     private final SortedMap<Long, Violation> violations = new TreeMap<>();
     private final long startedNanos = System.nanoTime();
+    private boolean queues;
     private long seeds;
     private long steps;
     private long virtualMs;
@@ -32,6 +33,13 @@ final class Campaign {
         this.swarm = swarm;
         this.transactions = transactions;
         this.out = out;
+    }
+
+    /** Of {@link QueueSimulation}. */
+    static Campaign ofQueues(boolean swarm, Consumer<String> out) {
+        Campaign campaign = new Campaign(swarm, out);
+        campaign.queues = true;
+        return campaign;
     }
 
     /** Runs seeds from the first on, until there are enough or, if it is set, the time is over. */
@@ -61,7 +69,9 @@ final class Campaign {
 
     private Simulation.Outcome outcomeOf(long seed) {
         try {
-            return Replay.of(seed, swarm, transactions).run(false);
+            return queues
+                    ? QueueSimulation.run(seed, swarm, false)
+                    : Replay.of(seed, swarm, transactions).run(false);
         } catch (RuntimeException | AssertionError thrown) {
             Violation violation = new Violation("no uncaught exception", thrown.toString(), 0, 0);
             return new Simulation.Outcome(seed, 0, 0, 0, violation, new TreeMap<>(), List.of());
@@ -87,7 +97,7 @@ final class Campaign {
 
     private String replay(long seed) {
         return "chaos-tests/chaos simulate --seed " + seed + (swarm ? " --swarm" : "")
-                + (transactions ? " --transactions" : "");
+                + (transactions ? " --transactions" : "") + (queues ? " --queue" : "");
     }
 
     int failures() {
@@ -112,7 +122,7 @@ final class Campaign {
 
     void summary() {
         coverage.forEach((what, times) -> out.accept(String.format(Locale.ROOT, "%12d  %s", times, what)));
-        (transactions ? Coverage.OF_TRANSACTIONS : Coverage.ofAnyCampaign())
+        (queues ? QueueSimulation.COVERAGE : transactions ? Coverage.OF_TRANSACTIONS : Coverage.ofAnyCampaign())
                 .stream()
                         .filter(what -> !coverage.containsKey(what))
                         .forEach(what -> out.accept("   not reached  " + what));

@@ -12,18 +12,29 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Runs many seeds, {@code [--first N] [--seeds N] [--minutes N] [--threads N] [--swarm]}, or one with a trace, {@code --seed N
  * [--swarm] [--shrink]}, or a kept plan, {@code --replay FILE}. Prints steps per second, what was reached and what was
  * broken; ends with 1 when an invariant was. With {@code --shrink} it prints the smallest plan that still breaks it.
  * Without {@code --first} a campaign starts at a random seed. {@code --mirror} simulates two clusters and a link,
- * and {@code --transactions} coordinators and transactional clients.
+ * {@code --transactions} coordinators and transactional clients, and {@code --queue} share groups beside those.
  */
 public final class SimulationMain {
     private static final int SHRINK_RUNS = 400;
     private static final List<String> NAMES = List.of(
-            "seeds", "minutes", "first", "swarm", "seed", "shrink", "replay", "mirror", "threads", "transactions");
+            "seeds",
+            "minutes",
+            "first",
+            "swarm",
+            "seed",
+            "shrink",
+            "replay",
+            "mirror",
+            "threads",
+            "transactions",
+            "queue");
 
     private SimulationMain() {}
 
@@ -37,9 +48,12 @@ public final class SimulationMain {
             System.exit(one(Replay.parse(Files.readAllLines(Path.of(file))), options.containsKey("shrink")));
         }
         boolean mirror = options.containsKey("mirror");
-        if (mirror && options.containsKey("seed")) {
-            Simulation.Outcome outcome =
-                    MirrorSimulation.run(Long.parseLong(options.get("seed")), swarm, transactions, true);
+        boolean queue = options.containsKey("queue");
+        if ((mirror || queue) && options.containsKey("seed")) {
+            long seed = Long.parseLong(options.get("seed"));
+            Simulation.Outcome outcome = queue
+                    ? QueueSimulation.run(seed, swarm, true)
+                    : MirrorSimulation.run(seed, swarm, transactions, true);
             print(outcome);
             System.exit(outcome.violation() == null ? 0 : 1);
         }
@@ -59,7 +73,9 @@ public final class SimulationMain {
                             ? 0
                             : 1);
         }
-        Campaign campaign = new Campaign(swarm, transactions, System.out::println);
+        Campaign campaign = queue
+                ? Campaign.ofQueues(swarm, System.out::println)
+                : new Campaign(swarm, transactions, System.out::println);
         campaign.run(first, seeds, minutes * 60_000, Integer.parseInt(options.getOrDefault("threads", "1")));
         campaign.summary();
         System.exit(campaign.failures() == 0 ? 0 : 1);
@@ -106,6 +122,11 @@ public final class SimulationMain {
                 System.err.println("unknown option --" + name + "; known are " + NAMES);
                 System.exit(2);
             }
+        }
+        if (options.containsKey("queue")
+                && Stream.of("mirror", "replay", "shrink").anyMatch(options::containsKey)) {
+            System.err.println("--queue cannot be combined with --mirror, --replay or --shrink");
+            System.exit(2);
         }
         String threads = options.get("threads");
         if (threads != null && (!threads.matches("[1-9][0-9]{0,2}") || options.containsKey("mirror"))) {

@@ -28,6 +28,10 @@ class MutantsTest {
         return TransactionMutants.all().stream();
     }
 
+    static Stream<Mutant> ofShareGroups() {
+        return ShareMutants.all().stream();
+    }
+
     /** All that a process can be made, with replicas that check themselves and with such that do not. */
     static Stream<Mutant> builds() {
         return Stream.concat(mutants(), PlainFaults.all().stream())
@@ -37,7 +41,7 @@ class MutantsTest {
     }
 
     @ParameterizedTest
-    @MethodSource({"builds", "ofTransactions"})
+    @MethodSource({"builds", "ofTransactions", "ofShareGroups"})
     void everyMutantFitsTheClassesItChangesAndTheyVerify(Mutant mutant) throws ReflectiveOperationException {
         MutantClassLoader loader = new MutantClassLoader(mutant);
 
@@ -51,7 +55,7 @@ class MutantsTest {
     }
 
     @ParameterizedTest
-    @MethodSource({"builds", "ofTransactions"})
+    @MethodSource({"builds", "ofTransactions", "ofShareGroups"})
     void everySiteOfAMutantChangesItsClass(Mutant mutant) throws IOException {
         for (Site site : mutant.sites()) {
             byte[] original = bytesOf(site.className());

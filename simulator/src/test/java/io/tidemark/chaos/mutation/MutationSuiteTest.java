@@ -72,6 +72,19 @@ class MutationSuiteTest {
                 .isNotNull();
     }
 
+    static Stream<Mutant> ofShareGroups() {
+        return ShareMutants.all().stream();
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @MethodSource("ofShareGroups")
+    void theSimulatorFindsAViolationInShareGroups(Mutant mutant) {
+        assertThat(new MutantHunt(mutant).run(1, SEARCHED_SEEDS).killedBy())
+                .as("violation caused by %s", mutant.name())
+                .isNotNull();
+    }
+
     private static Mutant mutant(String name) {
         return Objects.requireNonNull(Mutants.named(name), name);
     }

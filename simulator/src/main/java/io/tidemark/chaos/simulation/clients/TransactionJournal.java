@@ -5,6 +5,7 @@ import io.tidemark.chaos.history.Outcome;
 import io.tidemark.chaos.isolation.Read;
 import io.tidemark.chaos.isolation.Transaction;
 import io.tidemark.chaos.isolation.TransactionHistory;
+import io.tidemark.chaos.simulation.cluster.SimShares;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
@@ -80,7 +81,8 @@ public final class TransactionJournal {
             for (int number = 0;
                     number < topic.partitions().size()
                             && !topic.isDeleted()
-                            && !ReservedNames.isInternalTopic(topic.name());
+                            && !ReservedNames.isInternalTopic(topic.name())
+                            && !topic.name().equals(SimShares.DEAD_LETTERS);
                     number++) {
                 keys.add(topic.name().equals(LEDGER) ? 0 : keys.size(), new PartitionKey(topic.topicId(), number));
             }

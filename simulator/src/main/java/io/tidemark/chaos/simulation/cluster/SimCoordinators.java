@@ -11,6 +11,7 @@ import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.group.GroupRequests;
 import io.tidemark.engine.request.group.TransactionalCommits;
+import io.tidemark.engine.request.internal.share.ShareRequests;
 import io.tidemark.engine.request.transaction.TransactionRequests;
 import io.tidemark.engine.runtime.GroupHost;
 import io.tidemark.engine.runtime.PartitionDirectory;
@@ -20,11 +21,16 @@ import io.tidemark.engine.transaction.TransactionSettings;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ProducerEpoch;
+import io.tidemark.v1.ShareHeartbeatRequest;
+import io.tidemark.v1.ShareHeartbeatResponse;
+import io.tidemark.v1.TransactionCall;
+import io.tidemark.v1.TransactionResult;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The production group and transaction coordinators of one broker process, with their request layer. */
 public final class SimCoordinators {
@@ -38,10 +44,13 @@ public final class SimCoordinators {
     private final TransactionHost transactionHost;
     private final GroupRequests groups;
     private final TransactionRequests transactions;
+    private final SimNetwork network;
+    private @Nullable ShareRequests shares;
     private int unanswered;
 
     SimCoordinators(SimBroker broker, SimNetwork network, PartitionDirectory directory) {
         this.broker = broker;
+        this.network = network;
         Prng prng = broker.machine().prng();
         SimClock clock = broker.machine().clock();
         GroupSettings settings = new GroupSettings(10_000, 1_000, WEEK_MS, 100, BATCH_MAX_BYTES);
@@ -77,12 +86,35 @@ public final class SimCoordinators {
     }
 
     void stop() throws InterruptedException {
+        if (shares != null) {
+            shares.stop();
+        }
         transactionHost.stop();
         groupHost.stop();
     }
 
-    TransactionHost host() {
-        return transactionHost;
+    /** Serves a call of another broker. */
+    void serve(TransactionCall call, Consumer<TransactionResult> done) {
+        if (ShareRequests.serves(call)) {
+            shares().serve(call, done);
+        } else {
+            transactionHost.serve(call, done);
+        }
+    }
+
+    /** Started on first use, so that the other runs have no events of it. */
+    public ShareRequests shares() {
+        if (shares == null) {
+            shares = SimShares.start(broker, groupHost, new SimTransactionPeers(broker, network));
+            groups.provide(ShareRequests.class, shares);
+        }
+        return shares;
+    }
+
+    public CompletionStage<ShareHeartbeatResponse> shareHeartbeat(
+            RequestContext context, ShareHeartbeatRequest request) {
+        var unused = shares();
+        return groups.shareHeartbeat(context, request);
     }
 
     public GroupRequests groups() {

@@ -26,7 +26,9 @@ public record SimRequests(
         FetchRequests fetch,
         OffsetRequests offsets,
         ReplicaRequests replicas,
-        ImportRequests imports) {
+        ImportRequests imports,
+        DataPath path,
+        TopicSettings topics) {
     /** So little direct memory that a follower's share is one full fetch, and further ones queue. */
     private static final MemoryLimits LIMITS = new MemoryLimits(96L << 20, 32L * SimBroker.FETCH_BYTES);
 
@@ -43,7 +45,9 @@ public record SimRequests(
                 new FetchRequests(path),
                 new OffsetRequests(path),
                 new ReplicaRequests(path),
-                new ImportRequests(path));
+                new ImportRequests(path),
+                path,
+                topics);
     }
 
     public static RequestContext from(int node) {

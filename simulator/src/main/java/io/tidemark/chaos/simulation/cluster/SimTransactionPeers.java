@@ -54,6 +54,6 @@ final class SimTransactionPeers implements TransactionPeers {
     }
 
     private static void serve(SimProcess receiver, TransactionCall call, Consumer<TransactionResult> respond) {
-        ((SimBroker) receiver).coordinators().host().serve(call, respond);
+        ((SimBroker) receiver).coordinators().serve(call, respond);
     }
 }

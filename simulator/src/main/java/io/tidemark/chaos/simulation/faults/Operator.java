@@ -191,7 +191,8 @@ public final class Operator {
         submit(new CreateTopic("topic" + number, id, config.partitions(), 3, configs, List.of()));
     }
 
-    void submit(ClusterCommand command) {
+    /** Sends a command through some broker that runs. */
+    public void submit(ClusterCommand command) {
         for (int tried = 0; tried < 20; tried++) {
             SimBroker broker = prng.pick(stage.machines()).broker();
             if (broker != null) {

@@ -5,6 +5,7 @@ import io.tidemark.chaos.simulation.clients.SimClient;
 import io.tidemark.chaos.simulation.clients.TransactionJournal;
 import io.tidemark.chaos.simulation.cluster.Machine;
 import io.tidemark.chaos.simulation.cluster.Prng;
+import io.tidemark.chaos.simulation.cluster.SimShares;
 import io.tidemark.chaos.simulation.cluster.Stage;
 import io.tidemark.chaos.simulation.cluster.World;
 import io.tidemark.engine.runtime.OffsetsTopic;
@@ -114,7 +115,9 @@ public final class TransactionOperator {
         }
         TopicImage topic = prng.pick(all);
         Fault.Kind kind = prng.chance(0.6) ? Fault.Kind.LEAD : Fault.Kind.MOVE;
-        if (!ReservedNames.isInternalTopic(topic.name()) && prng.chance(0.6)) {
+        if (!ReservedNames.isInternalTopic(topic.name())
+                && !topic.name().equals(SimShares.DEAD_LETTERS)
+                && prng.chance(0.6)) {
             boolean mayUndelete = !topic.name().equals(TransactionJournal.LEDGER) && prng.chance(0.3);
             kind = mayUndelete ? Fault.Kind.MAINTENANCE : Fault.Kind.DELETE;
         }

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.chaos.simulation.cluster;
+
+import io.tidemark.engine.group.internal.share.ShareSettings;
+import io.tidemark.engine.memory.internal.Account;
+import io.tidemark.engine.request.internal.share.ShareNodeSettings;
+import io.tidemark.engine.request.internal.share.ShareParts;
+import io.tidemark.engine.request.internal.share.ShareRequests;
+import io.tidemark.engine.runtime.GroupHost;
+import io.tidemark.engine.runtime.TransactionPeers;
+import io.tidemark.engine.runtime.internal.coordinator.CoordinatorThread;
+
+/** The share groups of a run with a queue, and the production request layer that serves them. */
+public final class SimShares {
+    public static final String DEAD_LETTERS = "dlq.queue";
+
+    /** Reads committed records, and has dead letters. */
+    public static final String CAREFUL = "careful";
+
+    /** Reads uncommitted records. */
+    public static final String EAGER = "eager";
+
+    public static final int LOCK_MS = 1_200;
+    public static final int DELIVERY_LIMIT = 3;
+
+    private SimShares() {}
+
+    static ShareRequests start(SimBroker broker, GroupHost groups, TransactionPeers peers) {
+        Prng prng = broker.machine().prng();
+        SimRequests requests = broker.requests();
+        ShareRequests shares = new ShareRequests(new ShareParts(
+                new ShareNodeSettings(100, 100, "dlq.", (image, groupId) -> settingsOf(groupId)),
+                new CoordinatorThread(
+                        broker.node(),
+                        requests.path().directory(),
+                        new SimThread(broker, () -> prng.between(20, 300)),
+                        broker.machine().clock(),
+                        () -> false),
+                requests.path(),
+                groups,
+                requests.produce(),
+                requests.topics(),
+                peers,
+                new Account(1 << 20)));
+        shares.start();
+        return shares;
+    }
+
+    private static ShareSettings settingsOf(String groupId) {
+        boolean isCareful = groupId.equals(CAREFUL);
+        return new ShareSettings(
+                ShareSettings.Start.EARLIEST,
+                isCareful,
+                LOCK_MS,
+                DELIVERY_LIMIT,
+                isCareful ? 100 : 12,
+                true,
+                500,
+                isCareful ? new ShareSettings.DeadLetterTopic(DEAD_LETTERS, true, "", "") : null);
+    }
+}

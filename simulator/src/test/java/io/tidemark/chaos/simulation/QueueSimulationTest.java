@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.chaos.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class QueueSimulationTest {
+    @Test
+    void aSeedBreaksNoInvariant() {
+        assertThat(run(false, 1).coverage()).containsKeys("queue history judged", "share acknowledgement stored");
+    }
+
+    @Test
+    @Tag("full")
+    void theSameSeedGivesTheSameTrace() {
+        assertThat(QueueSimulation.run(3, false, true).hash())
+                .isEqualTo(QueueSimulation.run(3, false, false).hash());
+    }
+
+    @Test
+    @Tag("full")
+    void manySeedsBreakNoInvariantAndReachWhatIsRare() {
+        assertThat(run(false, 60).coverage().keySet()).containsAll(QueueSimulation.COVERAGE);
+    }
+
+    private static Campaign run(boolean swarm, long seeds) {
+        List<String> output = new ArrayList<>();
+        Campaign campaign = Campaign.ofQueues(swarm, output::add);
+        campaign.run(1, seeds, 0, Runtime.getRuntime().availableProcessors());
+        assertThat(campaign.violations()).as(String.join("\n", output)).isEmpty();
+        return campaign;
+    }
+}
