@@ -103,6 +103,25 @@ groups:
           summary: "Voter {{ $labels.voter }} is not replicating the metadata log"
           runbook_url: docs/operations/alerts.md#tidemarkvoterbehind
 
+      - alert: TidemarkReplicaLag
+        expr: max by (cluster, replica) (tidemark_replica_max_lag_seconds) > 5
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Broker {{ $labels.replica }} is {{ $value | humanizeDuration }} behind its leaders"
+          runbook_url: docs/operations/alerts.md#tidemarkreplicalag
+
+      - alert: TidemarkIsrFlapping
+        expr: >-
+          max by (cluster, instance) (changes(tidemark_isr_unplanned_shrinks_total[30m]) -
+          resets(tidemark_isr_unplanned_shrinks_total[30m])) >= 4
+        labels:
+          severity: warning
+        annotations:
+          summary: "Followers of {{ $labels.instance }} keep dropping out of the ISR"
+          runbook_url: docs/operations/alerts.md#tidemarkisrflapping
+
       - alert: TidemarkLeaderChurn
         expr: >-
           max by (cluster) (changes(tidemark_leader_elections_total{kind="unplanned"}[1h]) -
@@ -244,6 +263,24 @@ groups:
           summary: "The last restore drill of {{ $labels.topic }} failed"
           runbook_url: docs/operations/alerts.md#tidemarkrestoredrillfailed
 
+      - alert: TidemarkRestoreDrillOverdue
+        expr: max by (cluster) (tidemark_restore_drill_age_seconds) > 8 * 86400
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "No restore drill has passed in the last eight days"
+          runbook_url: docs/operations/alerts.md#tidemarkrestoredrilloverdue
+
+      - alert: TidemarkPruneOverdue
+        expr: max by (cluster) (tidemark_prune_age_seconds) > 3 * 86400
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "No prune of the backup has succeeded in the last three days"
+          runbook_url: docs/operations/alerts.md#tidemarkpruneoverdue
+
   - name: tidemark-security
     rules:
       - alert: TidemarkCertificateExpiryImminent
@@ -281,3 +318,23 @@ groups:
         annotations:
           summary: "Logins keep failing on the {{ $labels.listener }} listener"
           runbook_url: docs/operations/alerts.md#tidemarkauthenticationfailures
+
+  - name: tidemark-tier
+    rules:
+      - alert: TidemarkTierStoreDown
+        expr: tidemark_tier_store_up == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot use the store of tiered storage"
+          runbook_url: docs/operations/alerts.md#tidemarktierstoredown
+
+      - alert: TidemarkTierUploadsOverdue
+        expr: tidemark_tier_upload_overdue_seconds > 5 * 60
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "An upload of {{ $labels.instance }} is {{ $value | humanizeDuration }} overdue"
+          runbook_url: docs/operations/alerts.md#tidemarktieruploadsoverdue

@@ -10,6 +10,7 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupAdmin;
+import io.tidemark.client.admin.internal.TierClient;
 import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
@@ -28,7 +29,10 @@ import io.tidemark.v1.ConfigSource;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.DescribeReplicasResponse;
+import io.tidemark.v1.DescribeTierResponse;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.TakeOverTierRequest;
+import io.tidemark.v1.TierOffer;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicStatus;
 import java.nio.ByteBuffer;
@@ -47,6 +51,7 @@ import java.util.stream.Collectors;
 
 /** {@link RestoreTarget} on the client API. */
 final class ClusterTarget implements RestoreTarget, GroupTarget {
+    private static final int MIN_RACKS_FEATURE_LEVEL = 11;
     private static final Duration POLL = Duration.ofSeconds(1);
     /** Bounds the responses in flight, whatever the number of brokers. */
     private static final int PARTITIONS_READ_AT_ONCE = 16;
@@ -54,6 +59,7 @@ final class ClusterTarget implements RestoreTarget, GroupTarget {
     private final Admin admin;
     private final GroupAdmin groups;
     private final TransferClient transfer;
+    private final TierClient tier;
     private final int stallTimeoutMs;
 
     ClusterTarget(ClientConfig config) {
@@ -61,6 +67,7 @@ final class ClusterTarget implements RestoreTarget, GroupTarget {
         this.admin = Admin.create(config);
         this.groups = GroupAdmin.create(config);
         this.transfer = TransferClient.create(config);
+        this.tier = new TierClient(config);
     }
 
     @Override
@@ -76,7 +83,47 @@ final class ClusterTarget implements RestoreTarget, GroupTarget {
                     .filter(group -> group.getMemberCount() > 0)
                     .forEach(group -> active.add(group.getGroupId()));
         }
-        return new TargetState(brokers.size(), usableBytes(brokers), defaults, admin.describeTopics(List.of()), active);
+        return new TargetState(
+                brokers.size(),
+                usableBytes(brokers),
+                defaults,
+                admin.describeTopics(List.of()),
+                active,
+                rackCount(brokers),
+                hasTier());
+    }
+
+    /** If the caller may not ask, the creation of a tiered topic gives the answer. */
+    private boolean hasTier() {
+        try {
+            DescribeTierResponse store = tier.describe();
+            return !store.getUrl().isEmpty() && !store.getTierId().isEmpty();
+        } catch (TidemarkException e) {
+            if (e.code() != ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {
+                throw e;
+            }
+            return true;
+        }
+    }
+
+    @Override
+    public List<TierOffer> takeOverTier(TakeOverTierRequest request) {
+        return tier.takeOver(request);
+    }
+
+    private int rackCount(List<BrokerDescription> brokers) {
+        long racks = brokers.stream()
+                .filter(broker -> !broker.getDecommissioned())
+                .map(BrokerDescription::getRack)
+                .filter(rack -> !rack.isEmpty())
+                .distinct()
+                .count();
+        try {
+            return racks > 1 && admin.describeQuorum().getFeatureLevel() >= MIN_RACKS_FEATURE_LEVEL ? (int) racks : 1;
+        } catch (TidemarkException unknownLevel) {
+            // If the level is too low, the creation of the topic reports it.
+            return (int) racks;
+        }
     }
 
     private OptionalLong usableBytes(List<BrokerDescription> brokers) {
@@ -208,6 +255,7 @@ final class ClusterTarget implements RestoreTarget, GroupTarget {
 
     @Override
     public void close() {
+        tier.close();
         transfer.close();
         groups.close();
         admin.close();

@@ -4,6 +4,8 @@ package io.tidemark.backup.restore;
 import com.google.protobuf.ByteString;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.catalog.Timeline;
+import io.tidemark.backup.catalog.TopicHistory;
+import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.restore.plan.BackupContents;
 import io.tidemark.backup.restore.plan.Destination;
@@ -12,12 +14,14 @@ import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.restore.plan.RestoreOptions.Flag;
 import io.tidemark.backup.restore.plan.RestorePlan;
 import io.tidemark.backup.restore.plan.RestorePlanner;
+import io.tidemark.backup.restore.plan.TargetState;
 import io.tidemark.backup.restore.plan.TopicPlan;
 import io.tidemark.backup.source.TopicIds;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.v1.CreateTopicRequest;
+import io.tidemark.v1.ListGroupConfigsResponse;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicState;
@@ -61,6 +65,7 @@ public final class Restore {
     private final RestorePlan plan;
     private final GroupRestore groups;
     private final List<String> nextSteps;
+    private final TierTakeover tier;
     private final Map<UUID, ByteString> targetIds = new HashMap<>();
     private boolean started;
 
@@ -69,16 +74,22 @@ public final class Restore {
         RepositoryContents contents = new RepositoryContents(repository, options.timeMs());
         this.target = target;
         this.options = options;
+        TargetState state = target.describe(!options.has(Flag.SKIP_GROUPS));
         this.groups = new GroupRestore(target);
-        RestorePlan planned = withGroupConfigs(
-                repository, RestorePlanner.plan(contents, target.describe(!options.has(Flag.SKIP_GROUPS)), options));
+        RestorePlan planned = withGroupConfigs(repository, RestorePlanner.plan(contents, state, options));
+        this.tier = new TierTakeover(target, state, planned);
+        if (options.has(Flag.FROM_TIER) && planned.problems().isEmpty()) {
+            tier.plan(planned, contents.lastSelected());
+        }
         this.nextSteps = planned.problems().isEmpty() ? Standbys.steps(planned.pending(), target) : List.of();
         this.plan = new RestorePlan(
                 planned.timeMs(),
                 planned.topics(),
                 planned.groups(),
                 planned.problems(),
-                Stream.concat(planned.warnings().stream(), nextSteps.stream()).toList(),
+                Stream.of(planned.warnings(), tier.warnings(), nextSteps)
+                        .flatMap(List::stream)
+                        .toList(),
                 planned.omissions(),
                 planned.shareStates(),
                 planned.groupConfigs());
@@ -86,7 +97,18 @@ public final class Restore {
     }
 
     private RestorePlan withGroupConfigs(Repository repository, RestorePlan planned) {
-        return groups.complete(planned, Map.of(), false);
+        // A drill deletes its groups, and their configs would outlive them.
+        boolean skipsConfigs =
+                options.has(Flag.SKIP_GROUPS) || !options.scratchPrefix().isEmpty();
+        boolean takesAllTopics = repository.catalog().topics().stream()
+                .map(TopicHistory::name)
+                .allMatch(name -> name.equals(TopicSettings.GROUP_OFFSETS) || options.selects(name));
+        return groups.complete(
+                planned,
+                skipsConfigs || planned.pending().isEmpty()
+                        ? ListGroupConfigsResponse.getDefaultInstance()
+                        : repository.groupConfigsAt(options.timeMs().orElse(Long.MAX_VALUE)),
+                takesAllTopics);
     }
 
     /** Plans a restore without changing anything. */
@@ -102,6 +124,11 @@ public final class Restore {
     /** The plan's warnings about what has to be done on other clusters after the restore. */
     public List<String> nextSteps() {
         return nextSteps;
+    }
+
+    /** The approximate size of the records that {@link #run()} took over from tiered storage. Its result does not count them. */
+    public long adoptedBytes() {
+        return tier.bytes();
     }
 
     /** Carries out the plan. It can be called once. */
@@ -171,6 +198,7 @@ public final class Restore {
                     new TransferPartition(destination.workingName(), id, timeline.partition(), destination.owner());
             copies.add(new PartitionCopy(partition, range, timeline.approximateEndOffset()));
         }
+        tier.adopt(topic, id, copies);
         return copies;
     }
 
@@ -229,7 +257,7 @@ public final class Restore {
         return Stream.of(aside, opened);
     }
 
-    private static <T> List<List<T>> slices(List<T> all, int size) {
+    static <T> List<List<T>> slices(List<T> all, int size) {
         return IntStream.iterate(0, from -> from < all.size(), from -> from + size)
                 .mapToObj(from -> all.subList(from, Math.min(all.size(), from + size)))
                 .toList();

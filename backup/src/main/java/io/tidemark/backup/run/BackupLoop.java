@@ -49,8 +49,10 @@ final class BackupLoop implements AutoCloseable {
     private final Capture capture;
     private final ReadQueue queue;
     private final AclHistory acls;
+    private final UserCapture users;
     private final HiddenTopics hidden;
     private final ClusterReport report;
+    private final GroupConfigCapture groupConfigs;
     private long progressedMs = MonotonicClock.nowMs();
     private @Nullable String listingProblem;
     private boolean isListingDenied;
@@ -70,7 +72,9 @@ final class BackupLoop implements AutoCloseable {
         this.recorder = recorder;
         this.capture = new Capture(recorder.writer().state(), options::selects, recorder);
         this.acls = recorder.writer().acls();
+        this.users = new UserCapture(source, options, acls);
         this.hidden = new HiddenTopics(source, options);
+        this.groupConfigs = new GroupConfigCapture(source, options, recorder.writer());
         this.queue = new ReadQueue(source, new ReadThrottle(options.bytesPerSecond, progressedMs));
     }
 
@@ -216,8 +220,10 @@ final class BackupLoop implements AutoCloseable {
             requireVisible(topics.keySet());
             requireSameHistory(topics.keySet());
             List<MissedTopic> found = findMissed(topics, afterMs);
+            groupConfigs.save(beforeMs);
             topics = hidden.onListing(capture.catalog(), topics);
             source.acls().ifPresent(current -> acls.save(beforeMs, current));
+            users.save(beforeMs);
             capture.setMergesGaps(source.allowsMergedGaps());
             capture.onListing(topics, new Window(Math.min(beforeMs, afterMs), afterMs));
             missed = found;

@@ -9,6 +9,7 @@ import io.tidemark.backup.source.BackupSource.Read;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.client.transfer.TransferClient;
@@ -19,12 +20,16 @@ import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.ConfigSource;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.ExportUsersResponse;
+import io.tidemark.v1.ListGroupConfigsResponse;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.PartitionTruncation;
+import io.tidemark.v1.Quota;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicLifetimes;
 import io.tidemark.v1.TopicListing;
 import io.tidemark.v1.TopicState;
+import io.tidemark.v1.UserRecord;
 import io.tidemark.wire.ReservedNames;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -36,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +53,7 @@ public final class ClusterSource implements BackupSource {
     private static final long CLOCK_CHECK_MS = 60_000;
 
     private final Admin admin;
+    private final GroupAdmin groups;
     private final LeaderReads reads;
     private @Nullable String clusterId;
     private int brokerCount = 1;
@@ -55,6 +62,7 @@ public final class ClusterSource implements BackupSource {
     private long nextClockCheckMs = Long.MIN_VALUE;
     private Map<UUID, TopicSettings> listed = Map.of();
     private long listedMs;
+    private ExportUsersResponse export = ExportUsersResponse.getDefaultInstance();
 
     /** Partitions that the cluster lost by starting from older data. They read as empty until they are added again. */
     private final Set<Missing> lost = new HashSet<>();
@@ -66,6 +74,7 @@ public final class ClusterSource implements BackupSource {
     /** Connects on first use. */
     public ClusterSource(ClientConfig config) {
         this.admin = Admin.create(config);
+        this.groups = GroupAdmin.create(config);
         this.reads = new LeaderReads(TransferClient.create(config));
     }
 
@@ -87,6 +96,11 @@ public final class ClusterSource implements BackupSource {
             featureLevel = level;
         }
         return clusterId;
+    }
+
+    @Override
+    public ListGroupConfigsResponse groupConfigs() {
+        return groups.listGroupConfigs();
     }
 
     @Override
@@ -227,10 +241,27 @@ public final class ClusterSource implements BackupSource {
 
     @Override
     public Optional<List<Acl>> acls() {
+        return ifSupported(admin.security()::describeAcls);
+    }
+
+    @Override
+    public Optional<List<UserRecord>> users() {
+        return ifSupported(() -> {
+            export = admin.security().exportUsers(export);
+            return export.getUsersList();
+        });
+    }
+
+    @Override
+    public Optional<List<Quota>> quotas() {
+        return ifSupported(admin.security()::describeAllQuotas);
+    }
+
+    private static <T> Optional<T> ifSupported(Supplier<T> request) {
         try {
-            return Optional.of(admin.security().describeAcls());
+            return Optional.of(request.get());
         } catch (TidemarkException e) {
-            // Only a node that predates ACLs finds the request invalid.
+            // Only a node that predates the request finds it invalid.
             if (e.code() == ErrorCode.ERROR_CODE_INVALID_REQUEST) {
                 return Optional.empty();
             }
@@ -281,6 +312,7 @@ public final class ClusterSource implements BackupSource {
     @Override
     public void close() {
         reads.close();
+        groups.close();
         admin.close();
     }
 

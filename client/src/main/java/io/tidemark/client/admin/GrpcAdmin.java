@@ -44,6 +44,7 @@ import io.tidemark.v1.PartitionOutcome;
 import io.tidemark.v1.PlanReassignmentsRequest;
 import io.tidemark.v1.QuorumVoter;
 import io.tidemark.v1.Reassignment;
+import io.tidemark.v1.SharePartitionActivity;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicLifetimes;
@@ -148,6 +149,11 @@ final class GrpcAdmin implements Admin {
     @Override
     public Optional<DescribeNodeSecurityResponse> describeNodeSecurity(NodeAddress node) {
         return nodes.describeNodeSecurity(node);
+    }
+
+    @Override
+    public boolean lacksController(NodeAddress node) {
+        return nodes.lacksController(node);
     }
 
     @Override
@@ -308,6 +314,11 @@ final class GrpcAdmin implements Admin {
     }
 
     @Override
+    public List<SharePartitionActivity> describeSharePartitions() {
+        return new EveryBroker(calls, connections, timeoutMs).sharePartitions("");
+    }
+
+    @Override
     public DescribeBackupsResponse describeBackups() {
         return new BackupStatusCalls(calls, timeoutMs).describe();
     }
@@ -324,12 +335,7 @@ final class GrpcAdmin implements Admin {
     }
 
     private DescribeQuorumResponse describeQuorum(DescribeQuorumRequest request) {
-        return ask(
-                        "describe the quorum",
-                        ControllerServiceGrpc.getDescribeQuorumMethod(),
-                        request,
-                        answer -> ErrorCode.ERROR_CODE_UNSPECIFIED)
-                .value();
+        return new QuorumSurvey(calls, metadata, connections, timeoutMs).describe(request);
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.client.metadata.ClusterMetadata;
 import io.tidemark.client.metadata.Connections;
 import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.CommittedOffset;
 import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.DeleteGroupRequest;
@@ -31,6 +32,8 @@ import io.tidemark.v1.ListGroupConfigsResponse;
 import io.tidemark.v1.ListGroupsRequest;
 import io.tidemark.v1.ListGroupsResponse;
 import io.tidemark.v1.OffsetToCommit;
+import io.tidemark.v1.SharePartitionActivity;
+import io.tidemark.v1.ShareState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -122,6 +125,11 @@ final class GrpcGroupAdmin implements GroupAdmin {
     }
 
     @Override
+    public List<SharePartitionActivity> describeSharePartitions(String groupId) {
+        return new EveryBroker(anyNode, connections, timeoutMs).sharePartitions(groupId);
+    }
+
+    @Override
     public void deleteGroup(String groupId) {
         String what = "delete group " + groupId;
         Answer<DeleteGroupResponse> reply = ask(
@@ -170,13 +178,16 @@ final class GrpcGroupAdmin implements GroupAdmin {
     @Override
     public Map<TopicPartition, GroupLag> lag(DescribeGroupResponse group) {
         Map<TopicPartition, Long> committed = new LinkedHashMap<>();
+        Map<TopicPartition, ShareState> states = new LinkedHashMap<>();
         for (CommittedOffset offset : group.getOffsetsList()) {
             if (!offset.getTopic().isEmpty()) {
                 committed.put(new TopicPartition(offset.getTopic(), offset.getPartition()), offset.getOffset());
+                states.put(new TopicPartition(offset.getTopic(), offset.getPartition()), offset.getShare());
             }
         }
         Map<TopicPartition, GroupLag> lags = new LinkedHashMap<>();
-        try (Consumer consumer = Consumer.create(config.with("max.partition.fetch.bytes", "1"))) {
+        try (Consumer consumer =
+                Consumer.create(config.with("max.partition.fetch.bytes", "1").with("follow.redirects", "false"))) {
             Map<TopicPartition, Long> starts = consumer.beginningOffsets(committed.keySet());
             Map<TopicPartition, Long> ends = new LinkedHashMap<>(consumer.endOffsets(committed.keySet()));
             Map<TopicPartition, Long> unread = new LinkedHashMap<>();
@@ -203,10 +214,11 @@ final class GrpcGroupAdmin implements GroupAdmin {
                         : timestampMs == null || timestampMs < 0
                                 ? OptionalLong.empty()
                                 : OptionalLong.of(Math.max(0, nowMs - timestampMs));
-                lags.put(
-                        partition,
-                        new GroupLag(
-                                offset, starts.getOrDefault(partition, 0L), ends.getOrDefault(partition, 0L), lagMs));
+                long start = starts.getOrDefault(partition, 0L);
+                long end = ends.getOrDefault(partition, 0L);
+                long first = Math.max(offset, start);
+                long unfinished = ShareStates.lag(first, states.getOrDefault(partition, ShareStates.EMPTY), end);
+                lags.put(partition, new GroupLag(offset, start, end, lagMs, Math.max(0, end - first) - unfinished));
             });
         }
         return lags;

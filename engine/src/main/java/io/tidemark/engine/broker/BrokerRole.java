@@ -19,6 +19,7 @@ import io.tidemark.engine.request.admin.AdminBackend;
 import io.tidemark.engine.request.admin.AdminRequests;
 import io.tidemark.engine.request.admin.DrillRequests;
 import io.tidemark.engine.request.admin.TopicStateRequests;
+import io.tidemark.engine.request.admin.internal.VetoedMetadata;
 import io.tidemark.engine.request.group.GroupRequests;
 import io.tidemark.engine.request.transaction.TransactionRequests;
 import io.tidemark.engine.runtime.BrokerIdentity;
@@ -201,10 +202,11 @@ final class BrokerRole {
                                 samples().service(),
                                 transactions.service(shares.requests()),
                                 new GroupService(context.groups()),
+                                new GroupService(context.groups()).shares(shared),
                                 new TransactionService(context.transactions(), context.groups()),
                                 new ReplicaFetchService(shared)),
                         List.of(
-                                new AdminService(context.admin()),
+                                new AdminService(context.admin(), engine.directory()),
                                 new SecurityService(new AdminRequests(context.admin()).security()),
                                 new DrillService(new DrillRequests(context.admin())),
                                 new TopicStateService(new TopicStateRequests(context.admin()))))
@@ -227,7 +229,7 @@ final class BrokerRole {
                         parts.metrics()));
         int partitions = (int) config.number(ConfigKey.MAX_BROKER_PARTITIONS);
         AdminBackend admin = new AdminBackend(
-                parts.metadata(),
+                new VetoedMetadata(parts.metadata()),
                 progress,
                 starting,
                 identity,

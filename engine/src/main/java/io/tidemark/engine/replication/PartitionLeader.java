@@ -137,13 +137,21 @@ final class PartitionLeader {
     }
 
     void onTrimRequested(long logStartOffset, Effects out) {
-        if (log.trim(stablePartOf(logStartOffset), out)) {
+        if (log.tier().raiseStart(stablePartOf(logStartOffset), out)) {
             reads.onTrimmed(out);
         }
     }
 
+    void onTierChanged(boolean hasNewStart, Effects out) {
+        if (hasNewStart) {
+            reads.onTrimmed(out);
+        }
+        trims.complete(out);
+        confirm(out);
+    }
+
     private long stablePartOf(long logStartOffset) {
-        long stable = trims.deletableEndOffset();
+        long stable = trims.expirableEndOffset();
         // The log itself stops at the high watermark.
         return stable < log.highWatermark() ? Math.min(logStartOffset, stable) : logStartOffset;
     }
@@ -186,6 +194,7 @@ final class PartitionLeader {
         refusals.resign(error, out);
         trims.resign(error, out);
         imports.resign(error, out);
+        log.tier().onResigned();
         reads.resign(error, out);
     }
 
@@ -195,7 +204,7 @@ final class PartitionLeader {
             return;
         }
         reads.replaceParked(progress.replica, out);
-        progress.onFetch(fetch, log, nowMs);
+        progress.onFetch(fetch, log, leadership.config.lagMaxMs(), nowMs);
         progress.onFetchInRound(refusals.round());
         trims.complete(out);
         isrChanges.onFollowerFetch(progress, nowMs, out);

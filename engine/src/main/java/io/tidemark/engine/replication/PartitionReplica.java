@@ -47,9 +47,14 @@ public final class PartitionReplica {
         return assignment == null ? -1 : assignment.leaderEpoch();
     }
 
+    /** The leader in the last assignment applied; -1 if there is none. */
+    public int leaderId() {
+        return assignment == null ? -1 : assignment.leader();
+    }
+
     /** A copy of the log's leader epochs. */
     public EpochHistory epochs() {
-        return log.epochs().copy();
+        return log.tier().epochs();
     }
 
     /** A client asks to write. */
@@ -90,6 +95,11 @@ public final class PartitionReplica {
     /** The transactions in the log. */
     public ReplicaTransactions transactions() {
         return log.transactions();
+    }
+
+    /** A part of the replica whose type is not public API. For Tidemark's own modules. */
+    public <T> T part(Class<T> type) {
+        return type.cast(log.tier().inputs(() -> leader));
     }
 
     /** A restore or a mirror asks to import. */
@@ -284,6 +294,11 @@ public final class PartitionReplica {
         });
     }
 
+    /** Fails every waiting request as a change of leader would. The replica keeps its role (R62). */
+    public void onWithdrawn(Effects out) {
+        guarded(out, () -> Roles.failWaiting(leader, follower, out));
+    }
+
     /** Time passed: deadlines, lag, retries. */
     public void onTick(long nowMs, Effects out) {
         guarded(out, () -> {
@@ -308,7 +323,7 @@ public final class PartitionReplica {
 
     /** The replica as it stands. */
     public ReplicaState state() {
-        return ReplicaState.of(role(), assignment, log, leader, pendingFetches());
+        return ReplicaState.of(Roles.of(offline, leader, follower), assignment, log, leader, pendingFetches());
     }
 
     /** The producer state, ordered by last write. Apart from expiry it is a function of the log (guard G41). */
@@ -361,7 +376,7 @@ public final class PartitionReplica {
 
     private void assign(PartitionAssignment next, long nowMs, Effects out) {
         PartitionAssignment before = assignment;
-        if (before != null && isOlder(next, before)) {
+        if (before != null && next.isOlderThan(before)) {
             return;
         }
         assignment = next;
@@ -397,16 +412,6 @@ public final class PartitionReplica {
         return next.leaderEpoch() > before.leaderEpoch();
     }
 
-    private static boolean isOlder(PartitionAssignment next, PartitionAssignment known) {
-        if (next.leaderEpoch() != known.leaderEpoch()) {
-            return next.leaderEpoch() < known.leaderEpoch();
-        }
-        if (next.partitionEpoch() != known.partitionEpoch()) {
-            return next.partitionEpoch() < known.partitionEpoch();
-        }
-        return next.metadataIndex() < known.metadataIndex();
-    }
-
     private void endRole(@Nullable PartitionAssignment next, ReplicaError error, Effects out) {
         PartitionLeader resigning = leader;
         PartitionFollower leaving = follower;
@@ -430,6 +435,9 @@ public final class PartitionReplica {
     private void takeRoleWhenSettled(long nowMs, Effects out) {
         PartitionAssignment next = assignment;
         if (hasRole || offline || next == null || !mayTakeRole() || log.dropsVoided(next, out)) {
+            return;
+        }
+        if (log.tier().resetsLog(next, config.brokerId(), out)) {
             return;
         }
         hasRole = true;
@@ -471,29 +479,11 @@ public final class PartitionReplica {
         PartitionAssignment known = assignment;
         out.emit(new Effect.RejectRequest(
                 replyToken,
-                rejection(),
+                Roles.rejection(offline, known),
                 false,
                 known == null ? -1 : known.leader(),
                 known == null ? -1 : known.leaderEpoch(),
-                log.logStartOffset(),
+                log.firstOffset(),
                 log.logEndOffset()));
-    }
-
-    private ReplicaError rejection() {
-        if (offline) {
-            return ReplicaError.LOG_OFFLINE;
-        }
-        boolean isLeaderless = assignment != null && assignment.leader() < 0;
-        return isLeaderless ? ReplicaError.LEADER_NOT_AVAILABLE : ReplicaError.NOT_LEADER_OR_FOLLOWER;
-    }
-
-    private ReplicaState.Role role() {
-        if (offline) {
-            return ReplicaState.Role.OFFLINE;
-        }
-        if (leader != null) {
-            return ReplicaState.Role.LEADER;
-        }
-        return follower != null ? ReplicaState.Role.FOLLOWER : ReplicaState.Role.LEADERLESS;
     }
 }

@@ -26,6 +26,7 @@ final class ReplicaLog {
     private final RecordSizes recordSizes = new RecordSizes();
     private final ArrivalClock arrivals = new ArrivalClock();
     private final ReplicaTransactions transactions = new ReplicaTransactions(this);
+    private final ReplicaTier tier = new ReplicaTier(this);
     private ProducerStates producers;
     private long logStartOffset;
     private long logEndOffset;
@@ -70,8 +71,22 @@ final class ReplicaLog {
             long lastArrivalBeforeMs,
             MarkerIndex markersBefore) {}
 
+    /** The first offset on the disk. */
     long logStartOffset() {
         return logStartOffset;
+    }
+
+    /** The log start that clients see, which may lie in the tier. */
+    long firstOffset() {
+        return tier.firstOffset();
+    }
+
+    ReplicaTier tier() {
+        return tier;
+    }
+
+    boolean isTruncating() {
+        return truncating;
     }
 
     long logEndOffset() {
@@ -159,7 +174,7 @@ final class ReplicaLog {
         if (beginsEpoch) {
             epochs.assign(leaderEpoch, baseOffset);
         }
-        // Another cluster's producer id could equal a local one, whose writes would then pass for duplicates.
+        // The leader leaves this flag off the copied batches whose producers may continue here.
         boolean isTracked = !ArrivalStamp.isImported(stamp);
         boolean isMarker = isTracked && RecordBatch.isControl(batch);
         boolean hasProducer = isMarker || (isTracked && ProducerStates.isSequenced(batch));

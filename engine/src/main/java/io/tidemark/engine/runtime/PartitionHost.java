@@ -54,6 +54,10 @@ public final class PartitionHost extends HostEffects {
 
     private @Nullable String offlineReason;
 
+    /** Null unless the topic is tiered. */
+    @Nullable
+    HostTier tier;
+
     PartitionHost(
             PartitionKey key,
             String topic,
@@ -122,8 +126,14 @@ public final class PartitionHost extends HostEffects {
 
     /** A consumer or follower asks to read. */
     public void fetch(ReadReply reply, LongFunction<FetchInput> input, long nowMs) {
-        if (isTaken(reply)) {
+        if (isOnline(reply)) {
             FetchInput fetch = input.apply(replies.open(reply));
+            if (fetch instanceof FetchInput.Follower follower) {
+                ports.isolation().onFetchFrom(follower.replica().brokerId(), nowMs);
+            } else if (!isTaken(reply)) {
+                replies.forget(reply);
+                return;
+            }
             if (fetch.deadlineMs() > nowMs) {
                 shard.tickAtEndOfWait(this, fetch.deadlineMs(), nowMs);
             }
@@ -174,6 +184,13 @@ public final class PartitionHost extends HostEffects {
         }
     }
 
+    /** Ends the requests that wait here, if the broker has withdrawn from the partition. */
+    void onWithdrawal(long nowMs) {
+        if (ports.isolation().withdrawal().covers(key)) {
+            accept((r, now, out) -> r.onWithdrawn(out), nowMs);
+        }
+    }
+
     /** Queues a lease change ahead of any input that arrived after it. */
     private void queueLeaseChange(long nowMs) {
         boolean valid = ports.isLeased(key, replica.leaderEpoch(), nowMs);
@@ -190,6 +207,7 @@ public final class PartitionHost extends HostEffects {
         draining = true;
         try {
             drain(nowMs);
+            afterInputs(nowMs);
             long retryAtMs = replica.retryAtMs();
             if (retryAtMs != Long.MAX_VALUE) {
                 shard.tickAt(this, Math.max(retryAtMs, nowMs + 1));
@@ -203,6 +221,12 @@ public final class PartitionHost extends HostEffects {
             goOffline("its log cannot be read: " + unreadable.getMessage());
         } finally {
             draining = false;
+        }
+    }
+
+    void afterInputs(long nowMs) {
+        if (tier != null) {
+            tier.afterInputs(nowMs);
         }
     }
 
@@ -235,11 +259,14 @@ public final class PartitionHost extends HostEffects {
         dropRecentBatches();
         acceptIfAny(offlineReason == null ? log.retryRefused() : null, nowMs);
         accept(PartitionReplica::onTick, nowMs);
+        if (tier != null) {
+            tier.tick(nowMs);
+        }
     }
 
-    /** Applies retention: a leader raises the log start, followers adopt it. */
+    /** Applies retention: a leader raises the log start, followers adopt it. A {@link HostTier} does so by itself. */
     void retain(RetentionPolicy policy, long wallMs, long nowMs) {
-        acceptIfAny(log.retain(policy, wallMs, state()), nowMs);
+        acceptIfAny(tier == null ? log.retain(policy, wallMs, state()) : null, nowMs);
     }
 
     /** Compacts the log on another thread; each replica does so for itself, and only where every transaction is decided. */
@@ -282,6 +309,9 @@ public final class PartitionHost extends HostEffects {
 
     /** Passes a leader's response to the replica, once its digests are stored. */
     void onFetchReply(FetchReply reply, long nowMs) {
+        if (reply.error() == null) {
+            ports.isolation().onServedBy(replica.leaderId(), nowMs);
+        }
         if (reply.digests().hasRemaining()) {
             log.addDigests(reply);
         } else {
@@ -333,7 +363,8 @@ public final class PartitionHost extends HostEffects {
                 log.sizeBytes(),
                 sinceWeakWriteMs,
                 offlineReason,
-                reachableEnd(replica.transactions().lastStableOffset()));
+                reachableEnd(replica.transactions().lastStableOffset()),
+                tier == null ? null : tier.status(nowMs));
     }
 
     /** Lowers an end to the first batch that a mirror's cut withholds. */
@@ -361,7 +392,16 @@ public final class PartitionHost extends HostEffects {
         offlineReason = "closed";
     }
 
+    /** Rejects a client's request unless the replica serves clients. */
     private boolean isTaken(Reply reply) {
+        if (ports.isolation().withdrawal().covers(key)) {
+            reply.rejected(Rejection.withoutReplica(ReplicaError.NOT_LEADER_OR_FOLLOWER));
+            return false;
+        }
+        return isOnline(reply);
+    }
+
+    private boolean isOnline(Reply reply) {
         if (offlineReason != null) {
             reply.rejected(Rejection.withoutReplica(ReplicaError.LOG_OFFLINE));
             return false;
@@ -370,6 +410,9 @@ public final class PartitionHost extends HostEffects {
     }
 
     private void rejectAll(ReplicaError error) {
+        if (tier != null) {
+            tier.close();
+        }
         // Pending writes may have been appended, so their outcome is unknown.
         replies.takeAll().forEach(reply -> reply.rejected(new Rejection(error, true, -1, -1, -1, -1)));
     }

@@ -5,6 +5,7 @@ import io.grpc.stub.StreamObserver;
 import io.tidemark.engine.request.admin.AdminBackend;
 import io.tidemark.engine.request.admin.AdminRequests;
 import io.tidemark.engine.request.admin.internal.GroupConfigRequests;
+import io.tidemark.engine.runtime.PartitionDirectory;
 import io.tidemark.v1.AdminServiceGrpc;
 import io.tidemark.v1.AlterBalancerRequest;
 import io.tidemark.v1.AlterBalancerResponse;
@@ -50,22 +51,26 @@ import io.tidemark.v1.UndeleteTopicRequest;
 import io.tidemark.v1.UndeleteTopicResponse;
 import io.tidemark.v1.UnregisterBrokerRequest;
 import io.tidemark.v1.UnregisterBrokerResponse;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The gRPC adapter of {@link AdminRequests}. */
 public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     private final AdminRequests requests;
+    private final UnaryOperator<DescribeTopicsResponse> described;
     private final @Nullable GroupConfigRequests groupConfigs;
 
     /** Serves the given operations, which do not include the configs of groups. */
     public AdminService(AdminRequests requests) {
         this.requests = requests;
+        this.described = UnaryOperator.identity();
         this.groupConfigs = null;
     }
 
-    /** Serves all operations of a broker. */
-    public AdminService(AdminBackend backend) {
+    /** Serves all operations of a broker, and names no leader for the partitions that it has withdrawn from. */
+    public AdminService(AdminBackend backend, PartitionDirectory directory) {
         this.requests = new AdminRequests(backend);
+        this.described = topics -> WithdrawnLeaders.hide(topics, directory);
         this.groupConfigs = new GroupConfigRequests(backend);
     }
 
@@ -96,7 +101,10 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
 
     @Override
     public void describeTopics(DescribeTopicsRequest request, StreamObserver<DescribeTopicsResponse> observer) {
-        UnaryCalls.now(request, observer, requests.topics()::describeTopics);
+        UnaryCalls.now(
+                request,
+                observer,
+                (context, asked) -> described.apply(requests.topics().describeTopics(context, asked)));
     }
 
     @Override

@@ -14,6 +14,8 @@ import io.tidemark.v1.NodeServiceGrpc;
 import io.tidemark.v1.ProduceServiceGrpc;
 import io.tidemark.v1.ReplicaServiceGrpc;
 import io.tidemark.v1.SecurityServiceGrpc;
+import io.tidemark.v1.ShareServiceGrpc;
+import io.tidemark.v1.TierServiceGrpc;
 import io.tidemark.v1.TopicStateServiceGrpc;
 import io.tidemark.v1.TransactionPeerServiceGrpc;
 import io.tidemark.v1.TransactionServiceGrpc;
@@ -96,11 +98,13 @@ final class RpcPermissions {
 
     static {
         String security = SecurityServiceGrpc.SERVICE_NAME;
-        declare(security, Permission.CLUSTER_ALTER_SECURITY, "AlterUsers", "CreateAcls", "DeleteAcls");
+        declare(security, Permission.CLUSTER_ALTER_SECURITY, "AlterUsers", "ExportUsers", "CreateAcls", "DeleteAcls");
         declare(security, Permission.CLUSTER_DESCRIBE, "DescribeUsers", "DescribeAcls");
         declare(security, Permission.CLUSTER_ALTER_CONFIGS, "AlterQuotas");
         declare(security, Permission.CLUSTER_DESCRIBE_CONFIGS, "DescribeQuotas");
 
+        declare(ShareServiceGrpc.SERVICE_NAME, Permission.GROUP_READ, "ShareHeartbeat", "ShareFetch");
+        declare(ShareServiceGrpc.SERVICE_NAME, Permission.GROUP_DESCRIBE, "DescribeSharePartitions");
         String transaction = TransactionServiceGrpc.SERVICE_NAME;
         declare(
                 transaction,
@@ -115,6 +119,10 @@ final class RpcPermissions {
                 "ListTransactions",
                 "DescribeTransaction");
         declare(transaction, Permission.CLUSTER_ALTER, "AbortTransaction");
+
+        String tier = TierServiceGrpc.SERVICE_NAME;
+        declare(tier, Permission.CLUSTER_DESCRIBE, "DescribeTier");
+        declare(tier, Permission.CLUSTER_ALTER, "ListTierTopics", "MountTier", "TakeOverTier");
     }
 
     private RpcPermissions() {}

@@ -69,6 +69,7 @@ public final class KafkaListener implements KafkaProtocol {
         if (broker.loops().logins() != null) {
             apis.addAll(KafkaLogin.apis());
         }
-        return apis;
+        apis.replaceAll(api -> Dismissal.around(api, broker.dataPath().directory()));
+        return new Redirection(broker).wrap(apis);
     }
 }

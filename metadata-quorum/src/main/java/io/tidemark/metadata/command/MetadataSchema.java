@@ -18,6 +18,7 @@ final class MetadataSchema {
             BalancerCommands.FAMILY,
             ListenerCommands.FAMILY,
             SecurityCommands.FAMILY,
+            TierFamily.FAMILY,
             TopicCommands.FAMILY,
             TopicStateCommands.FAMILY,
             AddWithinShare.FAMILY,

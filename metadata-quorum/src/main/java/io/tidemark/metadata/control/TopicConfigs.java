@@ -10,9 +10,12 @@ import static io.tidemark.config.ValueType.unlimitedOr;
 import io.tidemark.config.Setting;
 import io.tidemark.config.Settings;
 import io.tidemark.config.ValueType;
+import io.tidemark.metadata.control.internal.tier.TierConfigs;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.TopicImage;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -44,6 +47,15 @@ public final class TopicConfigs {
             number(1, 32_767).map(Long::intValue),
             "Minimum number of in-sync replicas for a write with acks=all. A cluster default is capped at"
                     + " each topic's replication factor; a higher value on a topic is rejected.");
+
+    /** The number of racks that an acknowledged record is in. The value that counts stands in each partition's record. */
+    public static final TopicConfigKey<Integer> MIN_IN_SYNC_RACKS = define(
+            "min.insync.racks",
+            "1",
+            number(1, 32_767).map(Long::intValue),
+            "Minimum number of racks (broker.rack) that the in-sync replicas must span for a write with acks=all. A"
+                    + " cluster default is capped at each topic's replication factor. A value that a partition's"
+                    + " replicas cannot meet is rejected.");
 
     /** See {@link #retentionMs}. */
     public static final TopicConfigKey<Long> RETENTION_MS = define(
@@ -211,17 +223,32 @@ public final class TopicConfigs {
             return name + " needs feature level " + FeatureLevel.KAFKA_PROTOCOL
                     + "; upgrade all nodes and run `tidemark features upgrade`";
         }
+        if (name.equals(MIN_IN_SYNC_RACKS.name()) && featureLevel < FeatureLevel.MIN_INSYNC_RACKS) {
+            return name + " needs feature level " + FeatureLevel.MIN_INSYNC_RACKS
+                    + "; upgrade all nodes and run `tidemark features upgrade`";
+        }
         return value == null ? problem(name) : problem(name, value);
     }
 
     /** Returns one line for each unknown name and each invalid value of user input. */
     public static List<String> problems(Map<String, String> input) {
-        return SETTINGS.problems(input);
+        List<String> problems = new ArrayList<>(SETTINGS.problems(part(input, false)));
+        problems.addAll(KafkaConfigKeys.ALL.problems(part(input, true)));
+        return problems;
     }
 
     /** Returns user input in the form that is stored: {@code retention.ms=7d} becomes {@code 604800000}. */
     public static SortedMap<String, String> canonical(Map<String, String> input) {
-        return SETTINGS.canonical(input);
+        SortedMap<String, String> canonical = new TreeMap<>(SETTINGS.canonical(input));
+        canonical.putAll(KafkaConfigKeys.ALL.canonical(part(input, true)));
+        return canonical;
+    }
+
+    /** The configs of tiered storage, which are among Kafka's, or all others. */
+    private static Map<String, String> part(Map<String, String> input, boolean ofTiers) {
+        Map<String, String> part = new LinkedHashMap<>(input);
+        part.keySet().removeIf(name -> TierConfigs.NAMES.contains(name) != ofTiers);
+        return part;
     }
 
     /** Of a topic with these configs in a cluster with these defaults; both must be legal. */

@@ -95,11 +95,23 @@ public final class FeatureLevel {
     /** Logs store digests of the idempotent batches that are deleted or compacted. */
     public static final int BATCH_DIGESTS = 11;
 
+    /** Topics can keep their records in an object store. */
+    public static final int TIERED_STORAGE = 11;
+
     /** The quorum records when topics and links are created, and when topics are deleted. */
     public static final int TOPIC_LIFETIMES = 11;
 
     /** A link's cut has the log ends that it needs. */
     public static final int CUT_ENDS = 11;
+
+    /** Links copy passwords, quotas and ACLs of every type, and the quorum records prunes. */
+    public static final int STANDBY_ACCESS = 11;
+
+    /** Topics can require that their in-sync replicas span several racks. */
+    public static final int MIN_INSYNC_RACKS = 11;
+
+    /** Clients follow a switch: promotions are recorded and raise the leader epochs, and an old source stores a redirect. */
+    public static final int FOLLOWING_CLIENTS = 11;
 
     /** Groups have configs. */
     public static final int GROUP_CONFIGS = 11;

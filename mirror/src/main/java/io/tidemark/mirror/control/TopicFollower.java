@@ -25,7 +25,10 @@ import io.tidemark.mirror.sync.LinkFilter;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.mirror.sync.internal.Omissions;
+import io.tidemark.mirror.sync.internal.TieredCopies;
+import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.CreateTopicRequest;
+import io.tidemark.v1.LogFork;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorProblemKind;
@@ -114,7 +117,27 @@ final class TopicFollower {
                         .ifPresent(report::addProblems);
             }
         }
-        return sync.isComplete() ? sync : TopicSync.of(target.image(), link, topics);
+        sync = sync.isComplete() ? sync : TopicSync.of(target.image(), link, topics);
+        adoptForks(link, sync);
+        return sync;
+    }
+
+    /** A copy that is promoted in its turn must know the source's promotions, to begin above their leader epochs. */
+    private void adoptForks(MirrorLink link, TopicSync sync) {
+        for (List<TopicAlteration> chunk : ForkSync.changes(sync.followed(), this::forksOf)) {
+            ChangeMirror change = Links.change(link).addAllTopics(chunk).build();
+            // Forks that the controller would refuse must not keep the link from copying.
+            if (target.tryOut(new TopicStateCommands.ChangeLink(change)).isOk()) {
+                target.submit(change.toBuilder());
+            }
+        }
+    }
+
+    private List<LogFork> forksOf(UUID sourceTopicId) {
+        return source instanceof InspectedSource inspected
+                        && target.image().featureLevel() >= FeatureLevel.FOLLOWING_CLIENTS
+                ? ForkSync.newestThatFit(inspected.forks(sourceTopicId))
+                : List.of();
     }
 
     /** Adds the time at which the source first confirmed a deletion. Later cuts need nothing of that topic. */
@@ -157,15 +180,19 @@ final class TopicFollower {
     }
 
     private ClusterCommand creation(MirrorLink link, String name, SourceTopic topic) {
+        Map<String, String> effective = source.configs(topic.name());
         CreateTopicRequest request = CreateTopicRequest.newBuilder()
                 .setName(name)
                 .setPartitionCount(topic.partitions())
                 .setReplicationFactor(link.getSpec().getReplicationFactor())
-                .putAllConfigs(configsOf(source.configs(topic.name())).accepted())
+                .putAllConfigs(
+                        TieredCopies.configs(effective, configsOf(effective).accepted(), target.image()))
                 .build();
         return new TopicStateCommands.Create(
                 new TopicStateRequests(target.broker().admin()).withDefaults(request, UUID.randomUUID()),
-                TopicSync.statusOf(link, topic),
+                TopicSync.statusOf(link, topic).toBuilder()
+                        .addAllForks(forksOf(topic.topicId()))
+                        .build(),
                 link.getVersion());
     }
 

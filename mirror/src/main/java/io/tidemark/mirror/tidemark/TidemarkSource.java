@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.tidemark;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.client.metadata.ClientSecurity;
 import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.engine.request.WireIds;
 import io.tidemark.metadata.image.FeatureLevel;
@@ -23,24 +25,32 @@ import io.tidemark.v1.Acl;
 import io.tidemark.v1.AuthorizationMode;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.ExportUsersResponse;
 import io.tidemark.v1.GroupListing;
 import io.tidemark.v1.ListGroupConfigsResponse;
+import io.tidemark.v1.LogFork;
+import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.Quota;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicLifetimes;
 import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
 import io.tidemark.v1.UserDescription;
+import io.tidemark.v1.UserRecord;
 import io.tidemark.v1.WhoAmIResponse;
 import io.tidemark.wire.ReservedNames;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Reads a Tidemark cluster's metadata with the admin clients. */
@@ -50,12 +60,14 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
     private final GroupAdmin groups;
     private final KnownOffsets known = new KnownOffsets();
     private volatile boolean hasTransactions;
+    private volatile ExportUsersResponse export = ExportUsersResponse.getDefaultInstance();
+    private volatile Map<ByteString, List<LogFork>> forks = Map.of();
 
     /** What the source has refused to list. It is not asked again, because it would audit each denial. */
     private final Set<String> denied = ConcurrentHashMap.newKeySet();
 
     TidemarkSource(ClientConfig config) {
-        this.config = config;
+        this.config = config.with("follow.redirects", "false");
         this.admin = Admin.create(config);
         this.groups = GroupAdmin.create(config);
     }
@@ -76,6 +88,10 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
     @Override
     public List<SourceTopic> topics() {
         List<TopicDescription> topics = call(() -> admin.describeTopics(List.of()));
+        forks = topics.stream()
+                .filter(topic -> topic.getStatus().getForksCount() > 0)
+                .collect(Collectors.toMap(
+                        TopicDescription::getTopicId, topic -> topic.getStatus().getForksList(), (same, last) -> last));
         List<String> switched = topics.stream().anyMatch(topic -> isReadOnlyOfLink(topic.getStatus()))
                 ? switchedLinkOwners()
                 : List.of();
@@ -84,6 +100,11 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
                 .map(topic -> topic(topic, switched))
                 .sorted(Comparator.comparing(SourceTopic::name))
                 .toList();
+    }
+
+    @Override
+    public List<LogFork> forks(UUID topicId) {
+        return forks.getOrDefault(WireIds.toWire(topicId), List.of());
     }
 
     /** Before transactions existed, the name of their topic was a user's. */
@@ -203,6 +224,45 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
     @Override
     public List<Acl> acls() {
         return call(admin.security()::describeAcls);
+    }
+
+    @Override
+    public Optional<List<UserRecord>> users() {
+        if (!new ClientSecurity(config).usesTls()) {
+            throw new SourceException(
+                    "passwords are copied only over TLS; add the source's CA to its file in mirror.credentials.dir",
+                    null);
+        }
+        try {
+            export = admin.security().exportUsers(export);
+            return Optional.of(export.getUsersList());
+        } catch (TidemarkException failure) {
+            // Only a node that predates the export finds the request invalid.
+            if (failure.code() == ErrorCode.ERROR_CODE_INVALID_REQUEST
+                    && export.getDigest().isEmpty()) {
+                return Optional.empty();
+            } else if (failure.code() == ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {
+                throw new SourceException(
+                        failure.getMessage() + "; list the mirror's user in the source's credential.export.users",
+                        failure);
+            }
+            throw unavailable(failure);
+        }
+    }
+
+    @Override
+    public List<Quota> quotas() {
+        return call(admin.security()::describeAllQuotas);
+    }
+
+    @Override
+    public Set<ByteString> carriedFrom(String clusterId) {
+        return call(admin.mirrors()::list).stream()
+                .map(MirrorDescription::getLink)
+                .filter(link -> MirrorLinks.isFollowing(link)
+                        && link.getSourceClusterId().equals(clusterId))
+                .flatMap(link -> link.getCarriedList().stream())
+                .collect(Collectors.toSet());
     }
 
     @Override

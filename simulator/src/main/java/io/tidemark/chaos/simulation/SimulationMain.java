@@ -19,7 +19,8 @@ import java.util.stream.Stream;
  * [--swarm] [--shrink]}, or a kept plan, {@code --replay FILE}. Prints steps per second, what was reached and what was
  * broken; ends with 1 when an invariant was. With {@code --shrink} it prints the smallest plan that still breaks it.
  * Without {@code --first} a campaign starts at a random seed. {@code --mirror} simulates two clusters and a link,
- * {@code --transactions} coordinators and transactional clients, and {@code --queue} share groups beside those.
+ * {@code --transactions} coordinators and transactional clients, and {@code --queue} share groups beside those. With
+ * {@code --tier} the topics are tiered.
  */
 public final class SimulationMain {
     private static final int SHRINK_RUNS = 400;
@@ -34,6 +35,7 @@ public final class SimulationMain {
             "mirror",
             "threads",
             "transactions",
+            "tier",
             "queue");
 
     private SimulationMain() {}
@@ -48,11 +50,13 @@ public final class SimulationMain {
             System.exit(one(Replay.parse(Files.readAllLines(Path.of(file))), options.containsKey("shrink")));
         }
         boolean mirror = options.containsKey("mirror");
+        boolean tier = options.containsKey("tier");
         boolean queue = options.containsKey("queue");
-        if ((mirror || queue) && options.containsKey("seed")) {
+        if ((mirror || tier || queue) && options.containsKey("seed")) {
             long seed = Long.parseLong(options.get("seed"));
             Simulation.Outcome outcome = queue
                     ? QueueSimulation.run(seed, swarm, true)
+                    : tier ? TierSimulation.run(seed, swarm, transactions, true)
                     : MirrorSimulation.run(seed, swarm, transactions, true);
             print(outcome);
             System.exit(outcome.violation() == null ? 0 : 1);
@@ -67,6 +71,12 @@ public final class SimulationMain {
         System.out.println("first seed " + first + "; repeat with --first " + first);
         long minutes = Long.parseLong(options.getOrDefault("minutes", "0"));
         long seeds = Long.parseLong(options.getOrDefault("seeds", minutes > 0 ? "1000000000" : "100"));
+        if (tier) {
+            System.exit(
+                    TierSimulation.campaign(first, seeds, minutes * 60_000, swarm, transactions, System.out::println)
+                            ? 0
+                            : 1);
+        }
         if (mirror) {
             System.exit(
                     MirrorSimulation.campaign(first, seeds, minutes * 60_000, swarm, transactions, System.out::println)
@@ -123,14 +133,18 @@ public final class SimulationMain {
                 System.exit(2);
             }
         }
-        if (options.containsKey("queue")
-                && Stream.of("mirror", "replay", "shrink").anyMatch(options::containsKey)) {
-            System.err.println("--queue cannot be combined with --mirror, --replay or --shrink");
+        if (Stream.of("tier", "queue").anyMatch(options::containsKey)
+                && Stream.of("mirror", "replay", "shrink", "tier", "queue").filter(options::containsKey).count() > 1) {
+            System.err.println("--tier and --queue cannot be combined with each other, --mirror, --replay or --shrink");
             System.exit(2);
         }
         String threads = options.get("threads");
-        if (threads != null && (!threads.matches("[1-9][0-9]{0,2}") || options.containsKey("mirror"))) {
-            System.err.println("--threads takes a number from 1 to 999, and cannot be combined with --mirror");
+        if (threads != null
+                && (!threads.matches("[1-9][0-9]{0,2}")
+                        || options.containsKey("mirror")
+                        || options.containsKey("tier"))) {
+            System.err.println(
+                    "--threads takes a number from 1 to 999, and cannot be combined with --mirror or --tier");
             System.exit(2);
         }
         return options;

@@ -14,7 +14,6 @@ import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.control.ConfigNotes;
 import io.tidemark.metadata.control.RackSpread;
-import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
@@ -67,7 +66,7 @@ public final class TopicRequests {
                 context,
                 request,
                 request,
-                TopicConfigs::problems,
+                DeadLetterTopics::problems,
                 () -> creation.toCommand(request),
                 CompletableFuture::completedFuture);
     }
@@ -270,12 +269,14 @@ public final class TopicRequests {
                 response.addTopics(
                         TopicDescription.newBuilder().setName(name).setError(ErrorCode.ERROR_CODE_NOT_AUTHORIZED));
             } else if (topic == null) {
-                response.addTopics(absent(name, image));
+                response.addTopics(Descriptions.withMove(absent(name, image), image, context.network()));
             } else {
                 repeated += seen.add(name) ? 0 : topic.partitions().size();
                 ControlLimits.check(repeated, ControlLimits.ENTRIES_MAX, "partitions in repeated topics");
-                response.addTopics(
-                        Descriptions.of(topic, rackBroken, ConfigNotes.of(topic, image.clusterConfigs(), limits)));
+                var described =
+                        Descriptions.of(topic, rackBroken, ConfigNotes.of(topic, image.clusterConfigs(), limits));
+                response.addTopics(Descriptions.withMove(
+                        Descriptions.withTiers(described, topic, image), image, context.network()));
             }
         }
         return response.build();

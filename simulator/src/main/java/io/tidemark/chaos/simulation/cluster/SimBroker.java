@@ -24,6 +24,8 @@ import io.tidemark.engine.runtime.StopReport;
 import io.tidemark.engine.runtime.TopicDefaults;
 import io.tidemark.engine.runtime.TopicSettings;
 import io.tidemark.engine.runtime.VolumeStamp;
+import io.tidemark.engine.runtime.internal.tier.TierService;
+import io.tidemark.engine.runtime.internal.tier.TierSetup;
 import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.command.ClusterCommand.RegisterBroker;
 import io.tidemark.metadata.command.RequestStop;
@@ -47,6 +49,11 @@ import org.jspecify.annotations.Nullable;
 
 /** One incarnation of a broker process: the production engine and lifecycle over simulated ports. */
 public final class SimBroker extends SimProcess {
+    /** Counts the ticks at which a leader has withdrawn from a partition, and no write waits there. */
+    public static final String WITHDRAWN = "a leader has sent its clients away";
+
+    private static final String WITHDRAWING = "a leader has withdrawn, and writes still wait";
+
     static final int FETCH_BYTES = 4_096;
     private static final long ROUND_MICROS = 1_500;
     private static final long TICK_MICROS = 50_000;
@@ -113,6 +120,23 @@ public final class SimBroker extends SimProcess {
         coordinators = config.transactions() ? new SimCoordinators(this, stage.network(), engine.directory()) : null;
     }
 
+    /** Connects the broker to an object store, as its extension would. */
+    public void attachTier(SimStore store, TierSetup.Sizes sizes, long deleteDelayMs) {
+        Prng keys = new Prng(identity.incarnationId().getLeastSignificantBits());
+        TierSetup setup = new TierSetup(
+                new SimPool(this, store::latencyMicros),
+                new SimPool(this, store::latencyMicros),
+                new SimThread(this, store::latencyMicros),
+                keys::nextLong,
+                sizes,
+                deleteDelayMs);
+        tier().attach(store.reachedBy(this), setup);
+    }
+
+    public TierService tier() {
+        return engine.directory().part(TierService.class);
+    }
+
     /** Recovers the logs once the image is known, then begins the broker's incarnation. */
     void begin() {
         metadata.addListener(progress);
@@ -166,8 +190,17 @@ public final class SimBroker extends SimProcess {
         world().after(TICK_MICROS, this, World.TICK, () -> {
             planRound(0);
             reportDisk();
+            noteWithdrawal();
             tick();
         });
+    }
+
+    private void noteWithdrawal() {
+        for (PartitionHost host : engine.directory().isCutOff() ? hosts() : List.<PartitionHost>of()) {
+            if (engine.directory().hasWithdrawnFrom(host.key())) {
+                world().reached(host.state().pendingProduces() == 0 ? WITHDRAWN : WITHDRAWING);
+            }
+        }
     }
 
     /** The simulated disk has no size, so it always has room. */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Admin operations that the protocol adapters share. Not a public API. */
+/** Parts of the admin operations that the protocol adapters and a broker's extensions share. Not a public API. */
 @NullMarked
 package io.tidemark.engine.request.admin.internal;
 
