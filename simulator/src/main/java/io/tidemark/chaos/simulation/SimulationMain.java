@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -19,7 +18,8 @@ import java.util.TreeMap;
  * [--swarm] [--shrink]}, or a kept plan, {@code --replay FILE}. Prints steps per second, what was reached and what was
  * broken; ends with 1 when an invariant was. With {@code --shrink} it prints the smallest plan that still breaks it.
  * Without {@code --first} a campaign starts at a random seed. {@code --mirror} simulates two clusters and a link,
- * and {@code --transactions} coordinators and transactional clients. With {@code --tier} the topics are tiered.
+ * {@code --transactions} coordinators and transactional clients, and {@code --queue} share groups beside those. With
+ * {@code --tier} the topics are tiered.
  */
 public final class SimulationMain {
     private static final int SHRINK_RUNS = 400;
@@ -34,7 +34,8 @@ public final class SimulationMain {
             "mirror",
             "threads",
             "transactions",
-            "tier");
+            "tier",
+            "queue");
 
     private SimulationMain() {}
 
@@ -49,10 +50,12 @@ public final class SimulationMain {
         }
         boolean mirror = options.containsKey("mirror");
         boolean tier = options.containsKey("tier");
-        if ((mirror || tier) && options.containsKey("seed")) {
+        boolean queue = options.containsKey("queue");
+        if ((mirror || tier || queue) && options.containsKey("seed")) {
             long seed = Long.parseLong(options.get("seed"));
-            Simulation.Outcome outcome = tier
-                    ? TierSimulation.run(seed, swarm, transactions, true)
+            Simulation.Outcome outcome = queue
+                    ? QueueSimulation.run(seed, swarm, true)
+                    : tier ? TierSimulation.run(seed, swarm, transactions, true)
                     : MirrorSimulation.run(seed, swarm, transactions, true);
             print(outcome);
             System.exit(outcome.violation() == null ? 0 : 1);
@@ -79,7 +82,9 @@ public final class SimulationMain {
                             ? 0
                             : 1);
         }
-        Campaign campaign = new Campaign(swarm, transactions, System.out::println);
+        Campaign campaign = queue
+                ? Campaign.ofQueues(swarm, System.out::println)
+                : new Campaign(swarm, transactions, System.out::println);
         campaign.run(first, seeds, minutes * 60_000, Integer.parseInt(options.getOrDefault("threads", "1")));
         campaign.summary();
         System.exit(campaign.failures() == 0 ? 0 : 1);
@@ -127,9 +132,9 @@ public final class SimulationMain {
                 System.exit(2);
             }
         }
-        if (options.containsKey("tier")
-                && !Collections.disjoint(options.keySet(), List.of("mirror", "replay", "shrink"))) {
-            System.err.println("--tier cannot be combined with --mirror, --replay or --shrink");
+        if (Stream.of("tier", "queue").anyMatch(options::containsKey)
+                && Stream.of("mirror", "replay", "shrink", "tier", "queue").filter(options::containsKey).count() > 1) {
+            System.err.println("--tier and --queue cannot be combined with each other, --mirror, --replay or --shrink");
             System.exit(2);
         }
         String threads = options.get("threads");
