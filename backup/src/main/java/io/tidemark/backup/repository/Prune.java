@@ -99,7 +99,6 @@ public final class Prune {
         writer.finish();
         long refusedSnapshots = writer.acls().prune(retention.cutoffMs())
                 + new GroupSnapshots(snapshot.storage()).prune(retention.cutoffMs());
-        refusedSnapshots += new GroupConfigHistory(snapshot.storage()).prune(retention.cutoffMs());
         Result swept = new Sweep(writer.snapshot())
                 .run(new Plan(retention.cutoffMs(), retention.removedTopics(), rewritten.freedBytes()));
         snapshot.storage().requireInPlace();

@@ -48,7 +48,6 @@ final class Repairer {
         RepositoryState state = readJournal();
         dropCorrupt(Layout.CHECKPOINTS, RepositoryState.class);
         dropCorrupt(Layout.COMMITS, Commit.class);
-        dropCorrupt(GroupConfigHistory.PREFIX, GroupConfigHistory.Snapshot.class);
         dropCorrupt(Layout.GROUPS, GroupSnapshot.class);
         dropCorrupt(Layout.SUMMARIES, IndexSummary.Batch.class);
         List<String> lostSnapshots = Snapshots.all(storage).stream()
@@ -157,7 +156,7 @@ final class Repairer {
         try (Prefetch reads = new Prefetch()) {
             store.forEach(prefix, entry -> {
                 String key = entry.key();
-                boolean isDerived = !prefix.equals(Layout.COMMITS) && !prefix.equals(Layout.CHECKPOINTS);
+                boolean isDerived = prefix.equals(Layout.SUMMARIES) || prefix.equals(Layout.GROUPS);
                 if (Summaries.Span.parse(key).isPresent() || Layout.number(key).isPresent()) {
                     reads.add(
                             Verifier.DECODED_FACTOR * entry.sizeBytes(),

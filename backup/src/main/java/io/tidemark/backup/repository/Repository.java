@@ -163,7 +163,7 @@ public final class Repository {
 
     /** The configs of groups at a time. {@code may_hide_groups} is set if ACLs or corruption have left some out. */
     public ListGroupConfigsResponse groupConfigsAt(long timeMs) {
-        return new GroupConfigHistory(storage).at(timeMs).toListing();
+        return GroupConfigSnapshot.at(storage, timeMs).toListing();
     }
 
     /** The ACL snapshots that the store holds now. */

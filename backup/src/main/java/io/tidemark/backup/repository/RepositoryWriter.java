@@ -289,6 +289,8 @@ public final class RepositoryWriter {
 
     /** Records the configs of groups if they have changed. Returns false if another writer came first. */
     public boolean saveGroupConfigs(long nowMs, ListGroupConfigsResponse listing) {
-        return new GroupConfigHistory(storage).save(nowMs, GroupConfigHistory.Snapshot.of(listing));
+        GroupConfigSnapshot snapshot = GroupConfigSnapshot.of(listing);
+        return Snapshots.ofGroupConfigs(storage)
+                .save(nowMs, snapshot.equals(GroupConfigSnapshot.EMPTY), seenMs -> snapshot);
     }
 }

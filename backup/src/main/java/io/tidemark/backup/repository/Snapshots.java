@@ -26,8 +26,12 @@ record Snapshots<T>(Storage storage, String prefix, String copyPrefix, Class<T> 
         return new Snapshots<>(storage, UserSnapshot.PREFIX, UserSnapshot.COPY_PREFIX, UserSnapshot.class);
     }
 
+    static Snapshots<GroupConfigSnapshot> ofGroupConfigs(Storage storage) {
+        return new Snapshots<>(storage, "group_configs/", "group_config_copies/", GroupConfigSnapshot.class);
+    }
+
     static List<Snapshots<?>> all(Storage storage) {
-        return List.of(ofAcls(storage), ofUsers(storage));
+        return List.of(ofAcls(storage), ofUsers(storage), ofGroupConfigs(storage));
     }
 
     /** The snapshot in effect at a time. Fails if it is corrupt, since an older one may grant access that was revoked. */

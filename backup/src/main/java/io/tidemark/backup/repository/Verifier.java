@@ -81,7 +81,6 @@ final class Verifier {
             }
             checkDocuments(Layout.GROUPS, GroupSnapshot.class, documents);
             checkDocuments(Layout.SUMMARIES, IndexSummary.Batch.class, documents);
-            checkDocuments(GroupConfigHistory.PREFIX, GroupConfigHistory.Snapshot.class, documents);
             Summaries summaries = new Summaries(storage);
             summaries.forEach(
                     replay.state().indexes(),

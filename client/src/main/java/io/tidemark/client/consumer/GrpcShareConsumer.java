@@ -66,7 +66,7 @@ final class GrpcShareConsumer implements ShareConsumer {
         this.apiTimeoutMs = config.get(ClientKeys.DEFAULT_API_TIMEOUT_MS);
         this.failures = new ShareFailures(groupId);
         this.connections = Connections.of(config);
-        this.metadata = new ClusterMetadata(config, connections);
+        this.metadata = ClusterMetadata.following(config, connections);
         this.member = new ShareMember(config, metadata, connections, inbox::wake);
         ShareFetchRequest template = ShareFetchRequest.newBuilder()
                 .setGroupId(groupId)

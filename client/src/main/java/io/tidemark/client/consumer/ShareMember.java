@@ -8,6 +8,7 @@ import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.client.metadata.ClusterMetadata;
 import io.tidemark.client.metadata.Connections;
 import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.client.metadata.ThreadInbox;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ShareHeartbeatRequest;
@@ -34,7 +35,7 @@ final class ShareMember {
 
     private final ShareHeartbeatRequest identity;
     private final ClusterMetadata metadata;
-    private final Connections connections;
+    private final CoordinatorCalls coordinator;
     private final int pollIntervalMs;
     private final Runnable onChange;
     private final ThreadInbox inbox = new ThreadInbox();
@@ -45,10 +46,12 @@ final class ShareMember {
     private volatile long polledMs = MonotonicClock.nowMs();
     private volatile boolean isClosed;
 
-    /** These belong to the thread while it runs. */
-    private CoordinatorCalls coordinator;
+    /** The client's changes of cluster before the last heartbeat. */
+    private volatile int clusterChanges;
 
-    private String clusterId = "";
+    /** These belong to the thread while it runs. */
+    private @Nullable NodeAddress joinedAt;
+
     private int epoch = JOINING;
     private boolean mayBeMember;
 
@@ -61,10 +64,14 @@ final class ShareMember {
                 .setClientId(config.get(ClientKeys.CLIENT_ID))
                 .build();
         this.metadata = metadata;
-        this.connections = connections;
         this.pollIntervalMs = config.get(ClientKeys.MAX_POLL_INTERVAL_MS);
         this.onChange = onChange;
         this.coordinator = new CoordinatorCalls(identity.getGroupId(), metadata, connections);
+        metadata.onChange(() -> {
+            if (clusterChanges != metadata.clusterChanges()) {
+                inbox.wake();
+            }
+        });
         thread.setDaemon(true);
         thread.start();
     }
@@ -114,17 +121,16 @@ final class ShareMember {
 
     /** Returns the time until the next one. */
     private int heartbeat(List<String> subscribed) {
-        if (!clusterId.equals(metadata.clusterId())) {
-            // The old coordinator may still respond after a site switch.
-            clusterId = metadata.clusterId();
-            coordinator = new CoordinatorCalls(identity.getGroupId(), metadata, connections);
-        }
+        leaveIfMoved();
+        // A topic that has moved to another cluster fails no fetch.
+        subscribed.forEach(metadata::requestUpdate);
         try {
             mayBeMember = true;
             ShareHeartbeatResponse response =
                     ask(identity.toBuilder().setMemberEpoch(epoch).addAllTopics(subscribed), CALL_TIMEOUT_MS);
             if (response.getError() == ErrorCode.ERROR_CODE_UNSPECIFIED) {
                 epoch = response.getMemberEpoch();
+                joinedAt = coordinator.address();
                 failure.set(null);
                 assign(response.getAssignmentList());
                 return assignment.isEmpty()
@@ -148,6 +154,20 @@ final class ShareMember {
             }
         }
         return SHORT_INTERVAL_MS;
+    }
+
+    /** A member that stayed in the old cluster's group would keep a reversed mirror from copying the group's state. */
+    private void leaveIfMoved() {
+        int changes = metadata.clusterChanges();
+        if (changes != clusterChanges && joinedAt != null) {
+            ShareHeartbeatRequest leave =
+                    identity.toBuilder().setMemberEpoch(LEAVING).build();
+            coordinator.notifyFormer(joinedAt, ShareServiceGrpc.getShareHeartbeatMethod(), leave);
+            joinedAt = null;
+            epoch = JOINING;
+            assign(List.of());
+        }
+        clusterChanges = changes;
     }
 
     private void assign(List<TopicPartitions> partitions) {

@@ -25,6 +25,7 @@ import io.tidemark.v1.FetchServiceGrpc;
 import io.tidemark.v1.GroupServiceGrpc;
 import io.tidemark.v1.ProduceServiceGrpc;
 import io.tidemark.v1.ReplicaServiceGrpc;
+import io.tidemark.v1.ShareServiceGrpc;
 import io.tidemark.v1.TransferServiceGrpc;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -57,6 +58,7 @@ class HostileRequestsTest {
             FetchServiceGrpc.getServiceDescriptor(),
             GroupServiceGrpc.getServiceDescriptor(),
             ProduceServiceGrpc.getServiceDescriptor(),
+            ShareServiceGrpc.getServiceDescriptor(),
             TransferServiceGrpc.getServiceDescriptor(),
             ReplicaServiceGrpc.getServiceDescriptor());
 

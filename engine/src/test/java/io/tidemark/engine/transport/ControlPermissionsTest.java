@@ -68,7 +68,8 @@ class ControlPermissionsTest {
     private static final UUID ID = new UUID(1, 1);
 
     /** These omit what the caller may not see instead of failing; GroupWireTest covers ListGroups. */
-    private static final List<String> FILTERING = List.of("ListTopics", "DescribeTopics", "ListGroups");
+    private static final List<String> FILTERING =
+            List.of("ListTopics", "DescribeTopics", "ListGroups", "ListGroupConfigs");
 
     private Authorizer authorizer = Authorizer.ALLOW_ALL;
 
@@ -87,7 +88,7 @@ class ControlPermissionsTest {
                 Objects.requireNonNull(RpcPermissions.of(rpc.getFullMethodName()), "declare it in RpcPermissions");
         deny(declared, declared.resource() == Permission.Resource.CLUSTER ? Authorizer.CLUSTER : NAME);
         Object service = AdminServiceGrpc.SERVICE_NAME.equals(rpc.getServiceName())
-                ? new AdminService(admin())
+                ? new AdminService(backend())
                 : new GroupService(groups());
         Method method = Stream.of(service.getClass().getMethods())
                 .filter(each -> each.getName().equalsIgnoreCase(rpc.getBareMethodName()))

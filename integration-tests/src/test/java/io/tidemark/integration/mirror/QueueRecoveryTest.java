@@ -166,6 +166,25 @@ class QueueRecoveryTest {
 
     @Test
     @Tag("full")
+    void aRunningWorkerFollowsASwitchoverAndLeavesTheOldGroup() {
+        workOn("roam");
+        WEST.mirrors.create(EAST.spec("roam").build());
+        awaitCopied(EAST, WEST, "roam");
+        try (QueueWorker worker = new QueueWorker(EAST, "roam")) {
+            worker.receiveUntil("d");
+            worker.finish(ACCEPT, "b", "d");
+
+            WEST.mirrors.switchover("roam");
+            WEST.write("roam", "f");
+
+            assertThat(worker.receiveUntil("f")).containsExactly("f");
+            worker.finish(ACCEPT, "f");
+            EAST.awaitCommitted("roam", "roam", 6);
+        }
+    }
+
+    @Test
+    @Tag("full")
     void aFailbackForgetsWhatWasFinishedInTheLostTail() {
         workOn("bill");
         WEST.mirrors.create(EAST.spec("bill").build());
