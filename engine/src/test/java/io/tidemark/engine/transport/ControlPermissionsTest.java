@@ -88,7 +88,7 @@ class ControlPermissionsTest {
                 Objects.requireNonNull(RpcPermissions.of(rpc.getFullMethodName()), "declare it in RpcPermissions");
         deny(declared, declared.resource() == Permission.Resource.CLUSTER ? Authorizer.CLUSTER : NAME);
         Object service = AdminServiceGrpc.SERVICE_NAME.equals(rpc.getServiceName())
-                ? new AdminService(backend())
+                ? adminService()
                 : new GroupService(groups());
         Method method = Stream.of(service.getClass().getMethods())
                 .filter(each -> each.getName().equalsIgnoreCase(rpc.getBareMethodName()))
@@ -216,6 +216,11 @@ class ControlPermissionsTest {
 
     private void deny(Permission denied, String name) {
         authorizer = (context, permission, resource) -> permission != denied || !resource.equals(name);
+    }
+
+    @SuppressWarnings("NullAway") // No request here may reach a partition.
+    private AdminService adminService() {
+        return new AdminService(backend(), null);
     }
 
     private AdminRequests admin() {
