@@ -141,7 +141,7 @@ public record PartitionImage(
             return 1;
         }
         long count = brokerIds.stream()
-                .map(racks::get)
+                .map(id -> racks.get(id))
                 .filter(Objects::nonNull)
                 .distinct()
                 .count();
