@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * Times at which the cluster had, or may have had, a topic that no listing of the backup shows for them.
  *
  * @param id null if the topic is unknown; the times can then stand for any number of topics
- * @param names the topic's first name, and its last if that differs; empty if the topic is unknown
+ * @param names the topic's first name, and its last if that differs; empty if the topic is unknown, or if the entry only
+ *     marks a deletion that the controller dated ahead
  */
 public record MissedTopic(Cause cause, @Nullable UUID id, List<String> names, Window times) {
     /** Why the listings lack it. */

@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restore holds or names every topic that existed at its time, whatever the backup's listings saw. */
 class MissedTopicsTest extends TransactionalSource {
@@ -87,6 +89,32 @@ class MissedTopicsTest extends TransactionalSource {
                     .asString()
                     .contains("Topic credits existed");
         }
+        assertThat(omissions(LATEST)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDeletedTopicThatARollbackBroughtBackIsNamed(boolean isDeletedAgain) {
+        SourceModel.Topic jobs = source.create("jobs", 1);
+        source.shiftClock(60_000);
+        source.backUp();
+        TopicLifetimes saved = lifetimes.build();
+        jobs.delete();
+        source.backUp();
+        source.shiftClock(60_000);
+        jobs.add();
+        lifetimes.clear().mergeFrom(saved);
+        long timeMs = jobs.write(0, 1);
+        if (isDeletedAgain) {
+            jobs.delete();
+        }
+        source.backUp();
+        source.backUp();
+
+        assertThat(omissions(LATEST.withTime(timeMs)))
+                .singleElement()
+                .asString()
+                .contains("Topic jobs existed");
         assertThat(omissions(LATEST)).isEmpty();
     }
 

@@ -54,13 +54,27 @@ public final class MissedTopics {
             if (isKnown(catalog, id, topic)) {
                 continue;
             }
-            if (listed.contains(id)) {
+            if (catalog.topic(id).filter(held -> !held.latest().deleted()).isPresent()) {
+                if (deletedMs > seenMs + OVERLAP_MS) {
+                    // The controller's clock is ahead. An entry without names keeps this from looking like a second
+                    // deletion.
+                    found.add(new MissedTopic(Cause.NEW, id, List.of(), new Window(deletedMs, deletedMs)));
+                }
+            } else if (listed.contains(id)) {
                 Window times = new Window(Math.max(firstMs, topic.getCreatedMs()), deletedMs == 0 ? seenMs : deletedMs);
                 found.add(new MissedTopic(Cause.NEW, id, topic.getNamesList(), times));
             } else if (deletedMs > prunedMs) {
                 Cause cause = topic.getNamesList().stream().anyMatch(filter) ? Cause.DELETED : Cause.UNSELECTED;
                 Window times = new Window(Math.max(sinceMs(catalog), topic.getCreatedMs()), deletedMs);
                 found.add(new MissedTopic(cause, id, topic.getNamesList(), times));
+            }
+        }
+        // A rollback of the cluster brings a deleted topic back without a new lifetime.
+        for (TopicHistory topic : catalog.topics()) {
+            if (topic.latest().deleted()
+                    && listed.contains(topic.id())
+                    && found.stream().noneMatch(missed -> topic.id().equals(missed.id()))) {
+                found.add(new MissedTopic(Cause.NEW, topic.id(), List.of(topic.name()), new Window(firstMs, seenMs)));
             }
         }
         found.removeIf(
@@ -91,15 +105,17 @@ public final class MissedTopics {
     }
 
     /**
-     * Whether the catalog already accounts for a lifetime. The controller's clock may date a deletion after the listing that showed
-     * it, so it is enough that the lifetime began well before that listing.
+     * Whether the catalog already accounts for a lifetime. It must have begun well before the listing that showed the deletion, and
+     * ended by then: after a rollback of the cluster, the same lifetime can end a second time.
      */
     private static boolean isKnown(Catalog catalog, UUID id, TopicLifetime lifetime) {
         long lastMs = lifetime.getDeletedMs() == 0 ? lifetime.getCreatedMs() : lifetime.getDeletedMs();
         long coveredFromMs = Math.min(lastMs, lifetime.getCreatedMs() + OVERLAP_MS);
         return catalog.topic(id)
-                        .filter(topic -> !topic.latest().deleted()
-                                || coveredFromMs <= topic.latest().seenMs())
+                        .map(TopicHistory::latest)
+                        .filter(last -> last.deleted()
+                                && coveredFromMs <= last.seenMs()
+                                && lastMs <= last.seenMs() + OVERLAP_MS)
                         .isPresent()
                 || catalog.missed().stream()
                         .anyMatch(missed ->
