@@ -113,9 +113,44 @@ class ShareFailoverTest {
         assertThat(accepted).isNotEmpty();
     }
 
-    /** KAFKA-20736 and KAFKA-20672. */
     @Test
-    void aNewLeaderResumesDeadLettersAndTheOldSessionLearnsWhereItIs() throws Exception {
+    void recordsThatReplaceThoseLostInAnUncleanElectionAreDelivered() throws Exception {
+        int coordinator = coordinator();
+        List<Integer> replicas =
+                cluster.nodeIds().stream().filter(node -> node != coordinator).toList();
+        Uuid topicId = ShareClients.create(
+                admin,
+                new NewTopic(topic, Map.of(0, replicas))
+                        .configs(Map.of("min.insync.replicas", "1", "unclean.leader.election.enable", "true")));
+        ShareClients.configure(admin, topic);
+        write(0, 2);
+        cluster.stop(replicas.get(1));
+        write(2, 5);
+        try (ShareSocket member = new ShareSocket(cluster.kafkaAddress(coordinator), topic, "m", topicId);
+                ShareSocket old = new ShareSocket(cluster.kafkaAddress(replicas.get(0)), topic, "m", topicId)) {
+            member.heartbeat(topic);
+            assertThat(old.acquire(5)).isEqualTo("0-4#1");
+            assertThat(old.acknowledge(batch(0, 4, ACCEPT))).isEqualTo(Errors.NONE);
+            member.heartbeat();
+        }
+        cluster.kill(replicas.get(0));
+        cluster.start(replicas.get(1));
+        write(5, 11);
+        restart(replicas.get(0), OffsetsTopic.NAME);
+        try (var consumer = ShareClients.consumer(connection(), topic, topic, Map.of())) {
+            assertThat(ShareClients.poll(consumer).get(0))
+                    .extracting(ConsumerRecord::offset, ConsumerRecord::value)
+                    .containsExactly(2L, "v5");
+        }
+    }
+
+    private void write(int from, int to) throws Exception {
+        try (var producer = DataClients.producer(cluster.kafkaBootstrap(), Map.of())) {
+            ShareClients.write(producer, topic, from, to);
+        }
+    }
+
+    private int coordinator() throws Exception {
         try (KafkaSocket any =
                 new KafkaSocket(cluster.kafkaAddress(cluster.nodeIds().first()))) {
             Polling.await()
@@ -126,7 +161,13 @@ class ShareFailoverTest {
                                     .errorCode()
                             == 0);
         }
-        int first = partitionOf(OffsetsTopic.NAME).leader().id();
+        return partitionOf(OffsetsTopic.NAME).leader().id();
+    }
+
+    /** KAFKA-20736 and KAFKA-20672. */
+    @Test
+    void aNewLeaderResumesDeadLettersAndTheOldSessionLearnsWhereItIs() throws Exception {
+        int first = coordinator();
         List<Integer> others =
                 cluster.nodeIds().stream().filter(node -> node != first).toList();
         int second = others.get(0);
@@ -135,9 +176,7 @@ class ShareFailoverTest {
         ShareClients.create(
                 admin, ShareClients.forDeadLetters(new NewTopic("dlq." + topic, Map.of(0, List.of(withLetters)))));
         ShareClients.configure(admin, topic, "errors.deadletterqueue.topic.name", "dlq." + topic);
-        try (var producer = DataClients.producer(cluster.kafkaBootstrap(), Map.of())) {
-            ShareClients.write(producer, topic, 0, 3);
-        }
+        write(0, 3);
         cluster.stop(withLetters);
         try (ShareSocket old = new ShareSocket(cluster.kafkaAddress(first), topic, "m", topicId);
                 ShareSocket next = new ShareSocket(cluster.kafkaAddress(second), topic, "m", topicId)) {

@@ -56,8 +56,9 @@ public final class SimulationMain {
             long seed = Long.parseLong(options.get("seed"));
             Simulation.Outcome outcome = queue
                     ? QueueSimulation.run(seed, swarm, true)
-                    : tier ? TierSimulation.run(seed, swarm, transactions, true)
-                    : MirrorSimulation.run(seed, swarm, transactions, true);
+                    : tier
+                            ? TierSimulation.run(seed, swarm, transactions, true)
+                            : MirrorSimulation.run(seed, swarm, transactions, true);
             print(outcome);
             System.exit(outcome.violation() == null ? 0 : 1);
         }
@@ -133,8 +134,11 @@ public final class SimulationMain {
                 System.exit(2);
             }
         }
-        if (Stream.of("tier", "queue").anyMatch(options::containsKey)
-                && Stream.of("mirror", "replay", "shrink", "tier", "queue").filter(options::containsKey).count() > 1) {
+        if (Stream.of("tier", "queue").anyMatch(name -> options.containsKey(name))
+                && Stream.of("mirror", "replay", "shrink", "tier", "queue")
+                                .filter(name -> options.containsKey(name))
+                                .count()
+                        > 1) {
             System.err.println("--tier and --queue cannot be combined with each other, --mirror, --replay or --shrink");
             System.exit(2);
         }
