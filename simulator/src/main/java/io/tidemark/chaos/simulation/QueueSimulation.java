@@ -225,13 +225,13 @@ final class QueueSimulation {
     /** Reads the leader's log as an ordinary consumer does. */
     private void read(PartitionKey key, boolean readsCommitted, BiConsumer<ByteBuffer, RecordView> visitor) {
         long deadlineMs = world.nowMs() + SETTLE_LIMIT_MS;
-        for (long offset = 0, end = 1; offset < end && world.violation() == null; ) {
+        for (long offset = 0, end = 1; offset < end && exists(key) && world.violation() == null; ) {
             FetchedPartition result = fetch(key, offset, readsCommitted);
             end = result.getError() == ERROR_CODE_UNSPECIFIED ? result.getHighWatermark() : Long.MAX_VALUE;
             offset = Math.max(offset, result.getLogStartOffset());
             for (ByteBuffer batch : Batches.split(result.getBatches().asReadOnlyByteBuffer())) {
                 for (RecordView record : BatchRecords.of(batch.duplicate())) {
-                    if (record.offset() >= offset && !RecordBatch.isControl(batch)) {
+                    if (record.offset() >= offset && !RecordBatch.isControl(batch) && exists(key)) {
                         visitor.accept(batch, record);
                     }
                 }
@@ -244,6 +244,12 @@ final class QueueSimulation {
                                 + result.toBuilder().clearBatches());
             }
         }
+    }
+
+    /** An operator's deletion can arrive after the cluster has come to rest. */
+    private boolean exists(PartitionKey key) {
+        TopicImage topic = stage.quorum().image().topics().get(key.topicId());
+        return topic != null && !topic.isDeleted();
     }
 
     private FetchedPartition fetch(PartitionKey key, long offset, boolean readsCommitted) {
