@@ -225,11 +225,8 @@ final class GroupMembership implements AutoCloseable {
         }
         SortedSet<String> names = topics.get();
         int waitMs = isApplied() ? intervalMs : 0;
-        int changes = calls.clusterChanges();
         ConsumerHeartbeatResponse answer = heartbeat(names, waitMs);
         if (answer != null) {
-            clusterChanges = changes;
-            joinedAt = calls.address();
             onAnswer(answer);
         }
         if (!isApplied()) {
@@ -304,9 +301,18 @@ final class GroupMembership implements AutoCloseable {
                     .setMaxWaitMs(waitMs)
                     .build();
         }
+        int changes = calls.clusterChanges();
         long timeoutMs = waitMs + Math.min(settings.requestTimeoutMs(), 2L * intervalMs + PAUSE_MS);
         CompletableFuture<ConsumerHeartbeatResponse> call =
                 calls.start(GroupServiceGrpc.getConsumerHeartbeatMethod(), request, timeoutMs);
+        // Not after the response: by then a commit may have looked up the coordinator of another cluster.
+        NodeAddress asked = calls.address();
+        if (joinedAt == null) {
+            clusterChanges = changes;
+        }
+        if (asked != null && (joinedAt == null || clusterChanges == calls.clusterChanges())) {
+            joinedAt = asked;
+        }
         synchronized (this) {
             underWay = call;
             boolean isOutdated = isClosed || appliedVersion != request.getAppliedAssignmentVersion();
