@@ -64,9 +64,6 @@ func consume(topic, reader string) {
 	if reader != "assigned" {
 		options = append(options, kgo.ConsumerGroup(topic+"-"+reader))
 	}
-	if reader == "consumer" {
-		options = append(options, kgo.WithContext(context.WithValue(context.Background(), "opt_in_kafka_next_gen_balancer_beta", true)))
-	}
 	client := connect(options...)
 	for {
 		fetches := client.PollFetches(context.Background())

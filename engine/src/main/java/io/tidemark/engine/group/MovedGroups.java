@@ -90,7 +90,7 @@ final class MovedGroups {
                         group.members().values().stream().map(Member::topics),
                         classic.members().values().stream().map(member -> ConsumerProtocol.topics(member, any -> true)))
                 .flatMap(Set::stream)
-                .filter(topics.byName()::containsKey)
+                .filter(name -> topics.byName().containsKey(name))
                 .toList();
         return !read.isEmpty() && topics.moved().containsAll(read);
     }

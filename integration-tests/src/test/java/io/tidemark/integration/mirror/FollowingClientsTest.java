@@ -159,7 +159,7 @@ class FollowingClientsTest {
         add("librdkafka", "classic", "consumer", "assigned");
         add("librdkafka-older", "classic", "assigned");
         if (!FRANZ_GO.isEmpty()) {
-            add("franz-go", "classic", "consumer", "assigned");
+            add("franz-go", "classic", "assigned");
         }
         west.mirrors.create(MirrorSpec.newBuilder()
                 .setName(LINK)

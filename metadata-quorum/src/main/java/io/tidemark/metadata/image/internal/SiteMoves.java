@@ -150,7 +150,7 @@ public final class SiteMoves {
         if (hasAny(image)) {
             image.topicIds().keySet().stream()
                     .filter(name -> destination(image, name) != null)
-                    .forEach(moved::add);
+                    .forEach(name -> moved.add(name));
         }
         return moved;
     }
