@@ -196,6 +196,30 @@ class RackMinimumTest {
     }
 
     @Test
+    void theOtherRackStaysEligibleIfAChangedMinimumIsStillNotMet() {
+        cluster.ok(topic(2, 0, 1, 2));
+        cluster.alterIsr(0, 1);
+        cluster.ok(new AlterConfigs(List.of(new ConfigChange(TOPIC, "min.insync.replicas", "1"))));
+        assertThat(cluster.p0().minIsr()).isEqualTo(1);
+
+        cluster.fence(0, 1);
+        cluster.ok(cluster.lossyRegistration(0));
+
+        assertThat(cluster.p0().leader()).isEqualTo(2);
+        assertThat(cluster.p0().lastUncleanLeaderEpoch()).isEqualTo(-1);
+    }
+
+    @Test
+    void enablingTheRuleKeepsTheEligibleReplicas() {
+        cluster.ok(topic(0, 0, 1, 2));
+        cluster.alterIsr(0);
+
+        assertThat(set(TOPIC, "2").isOk()).isTrue();
+
+        assertThat(cluster.p0().elr()).containsExactly(1, 2);
+    }
+
+    @Test
     void theRuleSurvivesEncodingAndAQuorumRecovery() {
         cluster.ok(topic(2, 4, 0, 2));
 

@@ -45,7 +45,8 @@ public final class InSyncMinimum {
 
     /**
      * Writes the configured minimums into a partition's record. If they change, the candidates for leadership that were chosen by
-     * the old ones are forgotten.
+     * the old ones are forgotten. Under a minimum of racks they stay until the new minimums are met: nothing is committed before
+     * that, and they may be the only copies in another rack (R63).
      *
      * @return false, without a change, if those candidates are all that the partition has (guard G33)
      */
@@ -59,11 +60,14 @@ public final class InSyncMinimum {
         if (partition.isr.isEmpty()) {
             return false;
         }
+        boolean countsRacks = Math.max(minRacks, partition.minRacks) > 1;
         partition.minIsr = minIsr;
         partition.minRacks = minRacks;
         RackMinimum.locate(cluster, partition);
-        partition.elr = List.of();
-        partition.lastKnownElr = List.of();
+        if (!countsRacks || partition.result().meetsMinimum(partition.isr)) {
+            partition.elr = List.of();
+            partition.lastKnownElr = List.of();
+        }
         return true;
     }
 
