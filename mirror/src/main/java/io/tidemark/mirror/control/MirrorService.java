@@ -133,7 +133,7 @@ public final class MirrorService extends MirrorServiceGrpc.MirrorServiceImplBase
             Supplier<CompletableFuture<R>> operation) {
         UnaryCalls.later(request, observer, (context, same) -> {
             authorizer.require(context, permission, Authorizer.CLUSTER);
-            if (mayCopyAcls(request)) {
+            if (mayCopyAcls(request) || storesRedirect(request)) {
                 authorizer.require(context, Permission.CLUSTER_ALTER_SECURITY, Authorizer.CLUSTER);
             }
             ControlLimits.check(
@@ -173,6 +173,11 @@ public final class MirrorService extends MirrorServiceGrpc.MirrorServiceImplBase
                         && (alter.hasSource() || alter.hasAccess() || LinkEdit.changesFilters(alter)))
                 || (request instanceof ReverseMirrorRequest reverse
                         && copiesAccess(reverse.getLink().getSpec()));
+    }
+
+    /** Clients log in at the addresses of a redirect, which would also outlast audit mode. */
+    private static boolean storesRedirect(Message request) {
+        return request instanceof AlterMirrorRequest alter && alter.hasRedirect();
     }
 
     private static boolean copiesAccess(MirrorSpec spec) {

@@ -7,6 +7,7 @@ import io.grpc.MethodDescriptor;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.v1.AlterMirrorRequest;
 import io.tidemark.v1.CreateMirrorRequest;
+import io.tidemark.v1.MirrorRedirect;
 import io.tidemark.v1.MirrorServiceGrpc;
 import io.tidemark.v1.MirrorSpec;
 import java.lang.reflect.Method;
@@ -51,6 +52,20 @@ class MirrorPermissionsTest {
                 .build();
 
         assertThatThrownBy(() -> service.createMirror(request, null)).hasMessageStartingWith("PERMISSION_DENIED");
+    }
+
+    @Test
+    @SuppressWarnings("NullAway") // A denied call does not use its observer.
+    void redirectingClientsIsRefusedInAuditModeToo() {
+        MirrorService service = new MirrorService(
+                (context, permission, resource) -> permission != Permission.CLUSTER_ALTER_SECURITY, () -> {
+                    throw new AssertionError("reached the control plane");
+                });
+        AlterMirrorRequest request = AlterMirrorRequest.newBuilder()
+                .setRedirect(MirrorRedirect.newBuilder().setEnabled(true))
+                .build();
+
+        assertThatThrownBy(() -> service.alterMirror(request, null)).hasMessageContaining("CLUSTER_ALTER_SECURITY");
     }
 
     @Test
