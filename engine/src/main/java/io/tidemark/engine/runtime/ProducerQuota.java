@@ -80,14 +80,19 @@ public final class ProducerQuota {
         return true;
     }
 
-    /** Returns false if there is no room for the producers of copied batches. Like markers, they get only the first half of the quota. */
+    /**
+     * Returns false if there is no room for the producers of copied batches. Like markers, they get only the first half of the quota.
+     * One partition gets a quarter, because with half it would admit no new producer after its promotion.
+     */
     public boolean admitsCopies(PartitionHost host, Stream<ByteBuffer> batches, MemoryLimits limits, long nowMs) {
         long added = batches.filter(host.replica()::startsProducer)
                 .mapToLong(RecordBatch::producerId)
                 .distinct()
                 .count();
         recountIfDue(nowMs);
-        if (added > 0 && producers.used() + added > ceiling(limits) / 2) {
+        boolean fits = producers.used() + added <= ceiling(limits) / 2
+                && host.replica().producerCount() + added <= ceiling(limits) / 4;
+        if (added > 0 && !fits) {
             return false;
         }
         producers.add(FairShare.EXEMPT, added);

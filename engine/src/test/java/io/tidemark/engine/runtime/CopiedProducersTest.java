@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.tidemark.engine.memory.MemoryLimits;
+import io.tidemark.engine.request.ImportRequests;
+import io.tidemark.engine.request.RequestContext;
+import io.tidemark.metadata.image.MirrorLinks;
+import io.tidemark.metadata.image.Uuids;
+import io.tidemark.record.BatchBuilder;
+import io.tidemark.record.Compression;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.ImportRequest;
+import io.tidemark.v1.ImportResponse;
+import io.tidemark.v1.LogFork;
+import io.tidemark.v1.ProduceRequest;
+import io.tidemark.v1.ProduceResponse;
+import io.tidemark.v1.TopicState;
+import io.tidemark.v1.TopicStatus;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The producer state that a mirror's batches leave in a promoted partition. */
+class CopiedProducersTest {
+    private static final String OWNER = MirrorLinks.owner("dr");
+
+    /** More than half of the 20,971 producers that fit into a quarter of the heap. */
+    private static final int TOO_MANY = 11_000;
+
+    private final SteppedBroker broker;
+    private int endOffset;
+
+    CopiedProducersTest(@TempDir Path directory) throws IOException {
+        broker =
+                new SteppedBroker(directory, new MemoryLimits(16 << 20, 16 << 20), (context, permission, name) -> true);
+        enter(
+                1,
+                TopicStatus.newBuilder().setState(TopicState.TOPIC_STATE_MIRROR).setOwner(OWNER));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        broker.close();
+    }
+
+    @Test
+    void onlyTheSameRecordsCountAsARetry() {
+        copyNewProducers(1);
+        promote();
+
+        assertThat(write(0, 0, "other").getError()).isEqualTo(ErrorCode.ERROR_CODE_OUT_OF_ORDER_SEQUENCE);
+        ProduceResponse retry = write(0, 0, "copied");
+        assertThat(retry.getError()).isEqualTo(ErrorCode.ERROR_CODE_UNSPECIFIED);
+        assertThat(retry.getBaseOffset()).isZero();
+    }
+
+    @Test
+    void theSourcesProducersLeaveRoomForThoseThatStartAfterAFailover() {
+        while (endOffset < TOO_MANY) {
+            // Single batches fill the last of the room.
+            copyNewProducers(endOffset < 10_400 ? 200 : 1);
+        }
+        promote();
+
+        for (int started = 0; started < 1_000; started++) {
+            assertThat(write(TOO_MANY + started, 0, "new").getError()).isEqualTo(ErrorCode.ERROR_CODE_UNSPECIFIED);
+        }
+    }
+
+    private void enter(int leaderEpoch, TopicStatus.Builder status) {
+        broker.apply(TestCluster.image(
+                20 + leaderEpoch,
+                TestCluster.topic(TestCluster.partition(1, leaderEpoch, leaderEpoch, List.of(1)))
+                        .withStatus(status.build())));
+    }
+
+    private void promote() {
+        enter(
+                2,
+                TopicStatus.newBuilder()
+                        .addForkOffsets(endOffset)
+                        .addForks(LogFork.newBuilder().setLeaderEpoch(2).addOffsets(endOffset)));
+    }
+
+    /** Each batch has one record, and its offset as the producer id. */
+    private void copyNewProducers(int count) {
+        List<ByteString> batches = new ArrayList<>();
+        for (long offset = endOffset; offset < endOffset + count; offset++) {
+            batches.add(batch(offset, offset, 0, "copied"));
+        }
+        ImportRequest request = ImportRequest.newBuilder()
+                .setTopicId(Uuids.toBytes(SteppedBroker.TOPIC_ID))
+                .setOwner(OWNER)
+                .setExpectedEndOffset(endOffset)
+                .setBatches(ByteString.copyFrom(ByteString.copyFrom(batches).toByteArray()))
+                .build();
+        List<ImportResponse> responses = new ArrayList<>();
+        new ImportRequests(broker.path()).importBatches(RequestContext.LOCAL, request, responses::add);
+        broker.run();
+        assertThat(responses.get(0).getError()).isEqualTo(ErrorCode.ERROR_CODE_UNSPECIFIED);
+        endOffset += count;
+    }
+
+    private ProduceResponse write(long producerId, int sequence, String value) {
+        ProduceRequest request = SteppedBroker.write(0, Compression.NONE, 1, 1).toBuilder()
+                .setBatch(batch(0, producerId, sequence, value))
+                .build();
+        List<ProduceResponse> responses = new ArrayList<>();
+        broker.writes().produce(RequestContext.LOCAL, request, responses::add);
+        while (responses.isEmpty() && !Thread.currentThread().isInterrupted()) {
+            broker.run();
+        }
+        return responses.get(0);
+    }
+
+    private static ByteString batch(long offset, long producerId, int sequence, String value) {
+        BatchBuilder batch = new BatchBuilder(Compression.NONE);
+        batch.producer(producerId, (short) 0, sequence);
+        batch.append(1, null, ByteString.copyFromUtf8(value).toByteArray(), List.of());
+        return ByteString.copyFrom(batch.build(offset, -1));
+    }
+}
