@@ -122,7 +122,11 @@ final class FetchDecisions {
                 ? promotedEpoch - 1
                 : Math.min(state.lastFetchedEpoch(), promotedEpoch - 1);
         long sharedEnd = LogForks.sharedEnd(forks, partition.partition(), readEpoch);
-        if (promotedEpoch < 0 || sharedEnd == LogForks.NONE) {
+        // A standby lists its source's promotions. One that was followed by a failback is older than the reader's
+        // position.
+        boolean isOutdated = forks.stream()
+                .anyMatch(fork -> fork.getLeaderEpoch() > promotedEpoch && fork.getLeaderEpoch() <= state.fetchEpoch());
+        if (promotedEpoch < 0 || isOutdated || sharedEnd == LogForks.NONE) {
             state.fail(otherTopic(partition));
         } else if (sharedEnd == LogForks.PENDING) {
             leaders.requestUpdate(partition.topic());

@@ -251,6 +251,11 @@ final class FetchState {
         pausedUntilMs = Long.MIN_VALUE;
     }
 
+    /** The epoch of the last leader that was chosen to fetch from; -1 before the first. */
+    int fetchEpoch() {
+        return fetchEpoch;
+    }
+
     /** Failures under one leader must not delay the first fetch from the next. */
     void onLeaderEpoch(int epoch) {
         if (epoch != fetchEpoch) {
