@@ -22,10 +22,10 @@ import java.util.function.LongSupplier;
  *
  * @param cluster the cluster
  * @param topic topic under load
- * @param topicConfig its configs beyond the usual
+ * @param topicConfig the topic's config overrides
  * @param watch the states that the nodes report
  * @param clockNanos the history's clock
- * @param random the run's choices
+ * @param random the source of the run's random choices
  */
 public record Battlefield(
         ProcessCluster cluster,
@@ -40,7 +40,7 @@ public record Battlefield(
     private static final Duration WHOLE = Duration.ofSeconds(45);
     private static final long FRESH_NANOS = 2_000_000_000L;
 
-    /** Whether the topic acknowledges only what was forced to disks. */
+    /** Whether the topic acknowledges writes only after an fsync. */
     boolean isFlushed() {
         return "flushed".equals(topicConfig.get("durability"));
     }
@@ -49,7 +49,7 @@ public record Battlefield(
         return watch.latestSince(clockNanos.getAsLong() - FRESH_NANOS);
     }
 
-    /** What the leader of the newest leader epoch last reported for a partition; empty if none did recently. */
+    /** Returns the latest sample from the partition's leader with the highest epoch; empty if no leader reported recently. */
     Optional<PartitionSample> leaderOf(int partition) {
         return fresh().stream()
                 .flatMap(sample -> sample.partitions().stream())
@@ -57,7 +57,7 @@ public record Battlefield(
                 .max(java.util.Comparator.comparingInt(PartitionSample::leaderEpoch));
     }
 
-    /** The leader of the hottest partition, else any node that runs. */
+    /** The leader of the hottest partition, or else any running node. */
     int hotLeader() {
         return leaderOf(0).map(PartitionSample::leader).orElseGet(this::anyNode);
     }
@@ -71,13 +71,13 @@ public record Battlefield(
                 .orElseGet(this::anyNode);
     }
 
-    /** The node that coordinates all groups, else any node that runs. */
+    /** The coordinator of all groups, or else any running node. */
     int coordinator() {
         int coordinator = cluster.coordinator();
         return coordinator > 0 ? coordinator : anyNode();
     }
 
-    /** A node that does not lead the hottest partition, and controls nothing if there is such a one. */
+    /** A node that does not lead the hottest partition, preferably a running one that is not the controller. */
     int plainFollower() {
         List<Integer> followers = new ArrayList<>(others(hotLeader()));
         Collections.shuffle(followers, random);
@@ -93,11 +93,11 @@ public record Battlefield(
         try {
             return Optional.of(cluster.describe(topic).getPartitions(partition));
         } catch (TidemarkException e) {
-            return Optional.empty(); // Asked again: nodes may be away, and some of them for the harm that is done.
+            return Optional.empty(); // The caller retries: nodes may be down, some because of the fault.
         }
     }
 
-    /** Any node that runs. */
+    /** A random running node. */
     int anyNode() {
         List<Integer> alive =
                 cluster.nodeIds().stream().filter(cluster::isAlive).toList();
@@ -111,7 +111,7 @@ public record Battlefield(
         return others;
     }
 
-    /** Any half of the nodes that is no majority. */
+    /** A random minority of the nodes, as large as possible. */
     List<Integer> minority() {
         List<Integer> nodes = new ArrayList<>(cluster.nodeIds());
         Collections.shuffle(nodes, random);
@@ -119,7 +119,7 @@ public record Battlefield(
     }
 
     /**
-     * Waits until every replica is in sync, before a fault that takes it for granted.
+     * Waits until every replica is in sync, for faults that require it.
      *
      * @throws IllegalStateException when that takes too long
      */
@@ -127,7 +127,7 @@ public record Battlefield(
         cluster.awaitWhole(topic, WHOLE);
     }
 
-    /** Waits for something that the nodes are expected to do; whether they did. */
+    /** Waits until the condition holds or the limit expires. Returns whether it held. */
     boolean waitFor(Duration limit, java.util.function.BooleanSupplier condition) {
         long deadlineNanos = System.nanoTime() + limit.toNanos();
         while (!condition.getAsBoolean()) {

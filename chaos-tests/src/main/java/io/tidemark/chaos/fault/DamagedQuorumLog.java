@@ -11,8 +11,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Flips a bit in the metadata log of one voter, which then must refuse to run: it says which directory and ends. It is
- * replaced as a node whose disk was lost: formatted, started, and given its vote back.
+ * Flips a bit in one voter's metadata log. The voter must refuse to start, name the directory in its output and exit. It is
+ * then replaced like a node that lost its disk: formatted, restarted and made a voter again.
  */
 final class DamagedQuorumLog implements Nemesis {
     private static final Duration END_LIMIT = Duration.ofMinutes(2);

@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.util.Random;
 import java.util.zip.CRC32C;
 
-/** What is done to a file that nobody has open. Each says what it did. */
+/** Ways to corrupt a file that no process has open. Each returns a description of the change. */
 enum FileDamage {
-    /** One bit of what was written is another. */
+    /** Flips one bit of the written data. */
     BIT_FLIP {
         @Override
         void change(RandomAccessFile file, Random random) throws IOException {
@@ -22,7 +22,7 @@ enum FileDamage {
             file.write(before ^ (1 << random.nextInt(8)));
         }
     },
-    /** The last quarter of what was written is gone. */
+    /** Truncates the last quarter of the written data. */
     TRUNCATION {
         @Override
         void change(RandomAccessFile file, Random random) throws IOException {
@@ -34,7 +34,7 @@ enum FileDamage {
 
     abstract void change(RandomAccessFile file, Random random) throws IOException;
 
-    /** Does it; what shows that the file's bytes are others, empty when they are not. */
+    /** Corrupts the file. Returns its size and checksum before and after as evidence; empty if they did not change. */
     String done(Path path, Random random) throws IOException {
         String before = sum(path);
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
@@ -53,7 +53,7 @@ enum FileDamage {
         return Files.size(path) + " bytes with checksum " + Long.toHexString(crc.getValue());
     }
 
-    /** Somewhere in the middle half: zeros may be padding, and the first bytes are the file format's own. */
+    /** Picks a non-zero byte in the middle half of the data. Zeros may be padding, and the first bytes are the file header. */
     private static long notZero(RandomAccessFile file, long writtenBytes, Random random) throws IOException {
         for (int i = 0; i < TRIES; i++) {
             long position = writtenBytes / 4 + (long) (random.nextDouble() * writtenBytes / 2);
@@ -62,7 +62,7 @@ enum FileDamage {
                 return position;
             }
         }
-        // Its middle is empty: what was written last is not.
+        // The middle appears to be all zeros, but the last written byte is non-zero.
         return writtenBytes - 1;
     }
 

@@ -9,13 +9,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node knows of a partition at this moment: the samples of the watch are too old where milliseconds count.
+ * A node's current view of a partition. It is queried directly, because the state watch's samples are too stale for faults
+ * that depend on millisecond timing.
  *
- * @param isr committed in-sync replicas as it knows them
- * @param logEnd offset after its last record
+ * @param isr the committed ISR in the node's view
+ * @param logEnd the replica's log end offset
  */
 record FollowerState(List<Integer> isr, long logEnd) {
-    /** Asks a node; empty while it does not answer or has no such replica. */
+    /** Queries a node. Returns empty if it does not respond or does not host the replica. */
     static Optional<FollowerState> of(Battlefield field, int nodeId, int partition) {
         JsonObject state = ProcessCluster.state(field.cluster().plan(nodeId));
         if (state == null) {

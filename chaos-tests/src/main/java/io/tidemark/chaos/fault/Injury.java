@@ -3,18 +3,18 @@ package io.tidemark.chaos.fault;
 
 import java.io.IOException;
 
-/** Harm that was done and can be undone. */
+/** An injected fault that can be healed. */
 public interface Injury {
-    /** What it was done to. */
+    /** Describes the targets of the fault. */
     String targets();
 
-    /** What shows that it took effect; empty while nothing does. */
+    /** Returns evidence that the fault took effect; empty if there is none yet. */
     String evidence() throws IOException;
 
-    /** Undoes it. */
+    /** Heals the fault. */
     void heal() throws IOException;
 
-    /** Number of disks that may have lost what was not forced to them. */
+    /** The number of disks that may have lost unflushed data. */
     default int lostDisks() {
         return 0;
     }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Kills a follower, starts it once it has left the in-sync replicas, and strikes the leader that it copies from while it
- * still lacks records: kills it, or cuts it off. Where links can be slowed they are, so that the copying takes its time.
+ * Kills or isolates a leader while a follower is catching up from it. The follower is killed first and restarted once it
+ * has left the ISR. If the network supports it, their link is slowed to prolong the catch-up.
  */
 final class KillInCatchUp implements Nemesis {
     private static final Duration LEFT_LIMIT = Duration.ofSeconds(8);
@@ -47,7 +47,7 @@ final class KillInCatchUp implements Nemesis {
             network.slow(new Link(leader, follower, Lane.BROKER), SLOW_MS);
         }
         field.cluster().start(follower);
-        // Before it has heard of the partition's state it names nobody in sync.
+        // The follower reports an empty ISR until it has received the partition's state.
         field.waitFor(BACK_LIMIT, () -> FollowerState.of(field, follower, 0)
                 .filter(state -> !state.isr().isEmpty())
                 .isPresent());

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Freezes the hot leader, waits for its successor, kills that, and lets the first run on with what it believes. */
+/** Freezes the hot leader, kills its successor once one is elected, and resumes the old leader with its stale state. */
 final class KillSuccessor implements Nemesis {
     private static final Duration ELECTION_LIMIT = Duration.ofSeconds(8);
 

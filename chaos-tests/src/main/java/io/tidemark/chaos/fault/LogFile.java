@@ -11,13 +11,13 @@ import java.util.stream.Stream;
 
 /** Kinds of files of a topic's logs on one node. */
 enum LogFile {
-    /** The segment of the hottest partition that was written last. */
+    /** The newest segment of the hottest partition. */
     NEWEST_SEGMENT,
-    /** A segment of any partition that is not written any more. */
+    /** A sealed segment of any partition. */
     OLDER_SEGMENT,
     /** The last segment of any partition but the hottest. */
     OTHER_PARTITION,
-    /** What was saved of a sealed segment, so that it need not be read again: its checkpoint with the index, or a fold. */
+    /** A file that saves rescanning a sealed segment: its checkpoint with the index, or a producer state snapshot. */
     CHECKPOINT,
     /** The list of segments. */
     MANIFEST,
@@ -41,7 +41,7 @@ enum LogFile {
         }
     }
 
-    /** Other topics' names may begin as this one's does. */
+    /** Matches the full topic name, which may be a prefix of other topics' names. */
     private static boolean isOf(String topic, Path file) {
         return file.getName(0).toString().matches(Pattern.quote(topic) + "-\\d+\\..*");
     }

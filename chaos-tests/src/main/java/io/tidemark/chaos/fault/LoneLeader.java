@@ -14,15 +14,16 @@ import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 
 /**
- * The hottest partition with its leader alone in sync, so that who left last, below the minimum, is an eligible leader
- * replica (KIP-966). With three voters the quorum must live to write that down: the leader is made controller too, one
- * follower is taken away as a whole, and the other only loses its connections to the leader's broker.
+ * Shrinks the hottest partition's ISR to its leader. The follower that leaves last takes the ISR below the minimum and so
+ * becomes an eligible leader replica (KIP-966). The three-voter quorum must stay available to commit that change. The
+ * leader is therefore also made the controller, one follower is taken down entirely, and the other loses only its
+ * connections to the leader's broker.
  *
- * @param field where
- * @param leader the leader, alone in sync
- * @param away the follower that was taken away first
- * @param eligible the follower that left last; its vote still counts
- * @param seen how the cluster described it; empty when it did not come to that
+ * @param field the cluster and topic
+ * @param leader the leader, which is the only ISR member
+ * @param away the follower that was taken down first
+ * @param eligible the follower that left the ISR last; it still votes in the quorum
+ * @param seen evidence that the cluster reported this state; empty if the state was not reached
  */
 record LoneLeader(Battlefield field, int leader, int away, int eligible, String seen) {
     private static final Duration LIMIT = Duration.ofSeconds(12);
@@ -32,9 +33,9 @@ record LoneLeader(Battlefield field, int leader, int away, int eligible, String 
     }
 
     /**
-     * Brings the partition there.
+     * Brings the partition into this state.
      *
-     * @param takeAway what is done to the first follower
+     * @param takeAway takes the first follower down
      */
     static LoneLeader bring(Battlefield field, IntConsumer takeAway) throws IOException {
         field.awaitWhole();
@@ -62,7 +63,7 @@ record LoneLeader(Battlefield field, int leader, int away, int eligible, String 
         return field.waitFor(LIMIT, () -> field.described(0).filter(condition).isPresent());
     }
 
-    /** Kills one of its nodes and lets the follower that was taken away first, and all connections, return. */
+    /** Kills a node, then heals the network and resumes the follower that was taken down first. */
     Injury kill(int nodeId) throws IOException {
         field.cluster().kill(List.of(nodeId));
         field.cluster().network().heal();
@@ -70,7 +71,7 @@ record LoneLeader(Battlefield field, int leader, int away, int eligible, String 
         return killed(List.of(nodeId));
     }
 
-    /** Some of its nodes as those that were killed; proven only if it was seen before. */
+    /** Returns the injury for the given killed nodes. It has evidence only if the lone-leader state was observed first. */
     Injury killed(List<Integer> nodeIds) {
         Kill.Dead dead = new Kill.Dead(field, nodeIds);
         return new Injury() {

@@ -2,12 +2,12 @@
 package io.tidemark.chaos.fault;
 
 /**
- * Nodes that are dead until healed, some of whose disks lost what had not been forced to them.
+ * Nodes that stay down until healed, some of whose disks lost unflushed data.
  *
- * @param dead the nodes that are to be started again
- * @param targets what was struck, in words
- * @param changed what the disks lost, as evidence
- * @param lostDisks how many disks those are
+ * @param dead the nodes to restart
+ * @param targets a description of the fault's targets
+ * @param changed evidence of the data loss
+ * @param lostDisks the number of disks that lost data
  */
 record LostDisks(Kill.Dead dead, String targets, String changed, int lostDisks) implements Injury {
     @Override

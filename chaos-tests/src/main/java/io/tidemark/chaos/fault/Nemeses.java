@@ -8,24 +8,24 @@ import java.util.List;
 
 /** Every nemesis, by name. */
 public final class Nemeses {
-    /** Half of a broker's lease: nobody should notice. */
+    /** Half of a broker's lease, which should have no visible effect. */
     private static final Duration HALF_LEASE = Duration.ofMillis(750);
 
-    /** One and a half leases: fenced, while the frozen node believes it leads. */
+    /** One and a half leases: the frozen node is fenced but still considers itself the leader. */
     private static final Duration OVER_LEASE = Duration.ofMillis(2_300);
 
     /** Twice the time that a follower may lag. */
     private static final Duration TWICE_LAG = Duration.ofMillis(6_500);
 
-    /** Ten times as long as any voter waits before it stands for election. */
+    /** Ten times the longest election timeout of a voter. */
     private static final Duration MANY_ELECTIONS = Duration.ofSeconds(10);
 
-    /** A disk that is busy with something else. */
+    /** The added fsync latency, which simulates a disk that is busy with other work. */
     private static final long SLOW_FORCE_MS = 250;
 
     private Nemeses() {}
 
-    /** All of them; not every cluster and machine suits each. */
+    /** Returns every nemesis. Some are not supported on every cluster or machine. */
     public static List<Nemesis> all() {
         List<Nemesis> all = new ArrayList<>();
         for (Role role : Role.values()) {
@@ -99,7 +99,7 @@ public final class Nemeses {
         return damages;
     }
 
-    /** Any two that leave a majority, which both can be asked of three nodes. */
+    /** Pairs of faults that together leave a majority, so that three nodes must tolerate both at once. */
     private static List<TwoAtOnce.Pair> pairs() {
         SeamSettings slow = new SeamSettings(0, SLOW_FORCE_MS, false);
         Nemesis slowLeader = new SeamFault("slow-disk-leader", Role.HOT_LEADER, slow);
@@ -121,7 +121,7 @@ public final class Nemeses {
         return new SeamSettings(shift.toMillis(), 0, false);
     }
 
-    /** Those whose name begins with one of the words. */
+    /** Returns the nemeses whose names start with one of the given prefixes. */
     public static List<Nemesis> named(List<String> words) {
         List<Nemesis> named = all().stream()
                 .filter(nemesis -> words.stream().anyMatch(nemesis.name()::startsWith))

@@ -4,12 +4,12 @@ package io.tidemark.chaos.fault;
 import java.io.IOException;
 import java.time.Duration;
 
-/** One kind of harm. Stateless; called by one thread. */
+/** One kind of fault. Stateless; called by one thread. */
 public interface Nemesis {
-    /** Its name, as asked for on the command line. */
+    /** The name that selects this fault on the command line. */
     String name();
 
-    /** Whether this cluster and this machine allow it. */
+    /** Whether this cluster and machine support the fault. */
     boolean suits(Battlefield field);
 
     /** Whether it cuts or slows links. Other faults run without proxies, so a dead node's port refuses connections. */
@@ -22,9 +22,9 @@ public interface Nemesis {
         return false;
     }
 
-    /** Does it and returns at once. */
+    /** Injects the fault and returns without waiting for {@link #hold} to elapse. */
     Injury strike(Battlefield field) throws IOException;
 
-    /** How long it lasts. */
+    /** How long the fault stays in effect before it is healed. */
     Duration hold();
 }

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** Kills one node, loses what its disk had not written, and lets the node believe in another boot of its machine. */
+/** Simulates a power cut: kills one node, discards its unflushed data and gives it a new boot id. */
 final class PowerCut implements Nemesis {
 
     @Override
@@ -21,7 +21,7 @@ final class PowerCut implements Nemesis {
 
     @Override
     public Injury strike(Battlefield field) throws IOException {
-        // Replicated topics promise to outlive one loss at a time.
+        // Replicated topics guarantee to survive only one disk loss at a time.
         field.awaitWhole();
         int nodeId = field.hotLeader();
         field.cluster().kill(List.of(nodeId));

@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Kills the followers of the hottest partition one after the other, cuts the power of its leader, and starts all but the
- * follower that was in sync to the last. That one alone holds everything: nobody else may lead before it is back.
+ * Cuts the hot leader's power while the last in-sync follower is down. The followers are killed one after the other, the
+ * leader loses power, and all nodes except that last follower are restarted. Only that follower has every record, so no
+ * other replica may lead before it returns.
  */
 final class PowerCutLastInSync implements Nemesis {
     private static final Duration LEFT_LIMIT = Duration.ofSeconds(8);

@@ -7,25 +7,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Which links a partition of the network cuts, around a node of some role. */
+/** The links that a network partition cuts, relative to a node with a given role. */
 enum Shape {
-    /** The hot leader and all others, clients too. */
+    /** Isolates the hot leader from all other nodes and from clients. */
     ISOLATED_LEADER(Role.HOT_LEADER),
-    /** The controller and all other nodes; clients reach everybody. */
+    /** Isolates the controller from all other nodes; clients reach every node. */
     ISOLATED_CONTROLLER(Role.CONTROLLER),
-    /** The coordinator of groups and all other nodes; clients reach everybody. */
+    /** Isolates the group coordinator from all other nodes; clients reach every node. */
     ISOLATED_COORDINATOR(Role.COORDINATOR),
-    /** A node that only follows and all other nodes; clients reach everybody. */
+    /** Isolates a plain follower from all other nodes; clients reach every node. */
     ISOLATED_FOLLOWER(Role.FOLLOWER),
-    /** Any node and the rest; clients reach both sides. */
+    /** Separates a random node from the rest; clients reach both sides. */
     HALVES(Role.ANY),
-    /** Nobody hears the hot leader, which hears everybody. */
+    /** Drops the hot leader's traffic to the other nodes, but not their traffic to it. */
     LEADER_UNHEARD(Role.HOT_LEADER),
-    /** The hot leader hears nobody, who all hear it. */
+    /** Drops the other nodes' traffic to the hot leader, but not its traffic to them. */
     LEADER_DEAF(Role.HOT_LEADER),
-    /** Nobody hears the next node: each hears a majority, itself included, and no two the same. */
+    /** Drops each node's traffic from the next node in a ring, so each sees a different majority that includes itself. */
     RING(Role.ANY),
-    /** Clients and the hot leader. */
+    /** Separates the clients from the hot leader. */
     CLIENTS(Role.HOT_LEADER),
     /** All links of the metadata quorum to and from the controller. */
     QUORUM(Role.CONTROLLER);
@@ -44,7 +44,7 @@ enum Shape {
         return links(center.pick(field).get(0), field.cluster().nodeIds());
     }
 
-    /** The links to cut when the shape lies around a node. */
+    /** Returns the links to cut when the shape is centered on the given node. */
     List<Link> links(int node, List<Integer> nodeIds) {
         List<Integer> others = nodeIds.stream().filter(other -> other != node).toList();
         return switch (this) {

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Two faults at once, of which three nodes survive both: any pair of a list that suits. The second strikes once the first is
- * seen to take effect, and both are healed together.
+ * Injects two overlapping faults that three nodes tolerate together, picked at random from the supported pairs. The second
+ * is injected once the first has visibly taken effect, and both are healed together.
  */
 final class TwoAtOnce implements Nemesis {
     private static final Duration PROOF_LIMIT = Duration.ofSeconds(5);
@@ -19,8 +19,8 @@ final class TwoAtOnce implements Nemesis {
     /**
      * Faults that may overlap.
      *
-     * @param first one that lasts until it is healed
-     * @param second one that leaves a majority beside the first
+     * @param first a fault that lasts until it is healed
+     * @param second a fault that leaves a majority even in combination with the first
      */
     record Pair(Nemesis first, Nemesis second) {
         boolean suits(Battlefield field) {
@@ -95,7 +95,7 @@ final class TwoAtOnce implements Nemesis {
     /**
      * Both injuries.
      *
-     * @param firstEvidence what showed the first before the second was done
+     * @param firstEvidence evidence of the first fault, collected before the second was injected
      */
     record Both(String firstName, Injury first, String firstEvidence, String secondName, Injury second)
             implements Injury {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What goes wrong: each nemesis does one kind of harm, shows that it took effect, and undoes it. */
+/** Fault injection. Each nemesis injects one kind of fault, collects evidence that it took effect, and heals it. */
 @NullMarked
 package io.tidemark.chaos.fault;
 
