@@ -47,12 +47,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run: starts a cluster, lets clients work, does faults one after the other and heals each, stops all, reads every
- * replica's files, and judges.
+ * One chaos run. It starts a cluster and a workload, injects and heals faults one at a time, stops everything, reads every
+ * replica's files and checks the invariants.
  */
 final class ChaosRun {
     private static final String TOPIC = "chaos";
-    /** Whose batches are compared; not the compacted one's, of which each replica keeps others. */
+    /** The topics whose batches are compared. Not the compacted one, since its replicas retain different batches. */
     private static final List<String> TOPICS = List.of(TOPIC, WorkloadPlan.registerTopic(TOPIC));
 
     private static final String INJECTED = "confirmed injections of ";
@@ -60,7 +60,7 @@ final class ChaosRun {
     private static final int READERS = 2;
     private static final long FLOWING = 100;
     private static final Duration CALM = Duration.ofSeconds(3);
-    /** Longer than what a whole cluster may take for an answer. */
+    /** The fault-free period at the end of the load. It exceeds the response time allowed for a healthy cluster. */
     private static final Duration REST = Duration.ofSeconds(10);
 
     private static final Duration WHOLE = Duration.ofSeconds(90);
@@ -77,7 +77,7 @@ final class ChaosRun {
     private final MachineStalls stalls = new MachineStalls();
     private @Nullable TransactionWorkload transactions;
 
-    /** What has been recorded, for the report of a run that breaks off. */
+    /** Supplies the data recorded so far, for the report of an aborted run. */
     private Supplier<RunRecord> soFar = () -> RunRecord.of(new History(List.of(), new TreeMap<>()));
 
     /** Carries out a plan. The tests of the workloads that make plans replace it. */
@@ -280,7 +280,7 @@ final class ChaosRun {
         return new WorkloadPlan(TOPIC, Battlefield.PARTITIONS, cluster.config(), addresses, plan.seed(), kafka);
     }
 
-    /** Before the first writes are through there is nothing to harm. */
+    /** Waits for the first acknowledged writes, since a fault injected earlier would have nothing to disrupt. */
     private void awaitFlow(LogWorkload workload) {
         try {
             ProcessCluster.await("the first writes", WHOLE, () -> workload.acknowledged() >= FLOWING);
@@ -306,7 +306,7 @@ final class ChaosRun {
         }
     }
 
-    /** The planned faults one after the other, and further ones as long as clients work. */
+    /** Injects the planned faults one at a time, then further faults until the load time is over. */
     private void harm(PlannedFaults planned, CleanupWorkload cleanup, Battlefield field, HistoryRecorder recorder)
             throws IOException {
         pause(CALM);
@@ -321,7 +321,7 @@ final class ChaosRun {
         }
     }
 
-    /** Does a fault and heals it; whether the cluster became whole again. */
+    /** Injects a fault and heals it. Returns whether all replicas got back in sync. */
     private boolean strike(Nemesis nemesis, CleanupWorkload cleanup, Battlefield field, HistoryRecorder recorder)
             throws IOException {
         long startNanos = recorder.nowNanos();
@@ -373,7 +373,7 @@ final class ChaosRun {
                 .anyMatch(fault -> !KEEPS_LEADERS.matcher(fault.fault()).matches());
     }
 
-    /** Lateness is the cluster's fault only on a machine that lets the harness itself run on time. */
+    /** Reports a missed deadline. It is a violation only if the machine did not stall the harness itself. */
     private void late(String property, String what) {
         if (stalls.isHeavy()) {
             run.unproven(property + ": " + what + ", but " + stalls.describe());

@@ -11,12 +11,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What of a run shows from outside that a build is bad. Properties of {@link RunInvariant} do, whatever else happened: they are
- * judged by what clients, state pages and files reported. That the cluster did not get on in time does too, but only while every
- * node went on: where one ended itself that is what kept it from getting on, and it did so because it had checked itself.
+ * Selects the violations that are black-box evidence of a bad build. Violations of a {@link RunInvariant} always count,
+ * because they are based on the reports of clients, state pages and files. Liveness violations count only if no node exited
+ * by itself. Otherwise that exit caused the stall, and the exit came from the node's internal checks.
  */
 final class ExternalEvidence {
-    /** What {@link ChaosRun} itself sees while it waits, and properties of the run that say how long it may take. */
+    /** The liveness properties: the timeouts that {@link ChaosRun} detects while it waits, and the time-bound invariants. */
     static final Set<String> LIVENESS = Set.of(
             "ClientsGoOn",
             "ClusterHealsInTime",
@@ -50,7 +50,7 @@ final class ExternalEvidence {
         return Set.copyOf(names);
     }
 
-    /** Names of the properties that show it, in the order of the result; empty when none does. */
+    /** Returns the violated properties that count as evidence, in the order of the result; empty if there are none. */
     static List<String> of(RunResult result) {
         if (!result.word().equals(RunResult.ANOMALIES)) {
             return List.of();

@@ -14,7 +14,7 @@ import java.util.Set;
  * The known-bad builds and the fault schedule they all share, as far as the machine supports it. A schedule tailored to a
  * known bug would prove nothing.
  *
- * @param hasPowerCuts whether disks can lose what was not written; without it some builds cannot be distinguished from correct ones
+ * @param hasPowerCuts whether disks can lose unflushed data; without that, some builds cannot be distinguished from correct ones
  */
 record KnownBadSchedule(boolean hasPowerCuts) {
     private static final List<String> FAULTS = List.of(
@@ -32,7 +32,7 @@ record KnownBadSchedule(boolean hasPowerCuts) {
 
     private static final String POWER_CUT = "power-cut-last-in-sync";
 
-    /** Beginnings of names of mutants: guards whose lack a cluster can show to its clients. */
+    /** Name prefixes of the mutants whose missing guard can be visible to clients. */
     private static final List<String> BUILDS = List.of(
             "acknowledges-before-replication",
             "g13-",
@@ -54,7 +54,7 @@ record KnownBadSchedule(boolean hasPowerCuts) {
     private static final Set<String> SHOWN_BY_POWER_CUTS =
             Set.of("broker-epoch-checks-off", "g35-restart-keeps-its-place", "clean-shutdown-always-believed");
 
-    /** What this machine allows. */
+    /** Returns the schedule that this machine supports. */
     static KnownBadSchedule ofThisMachine() {
         return new KnownBadSchedule(Storage.IMAGE.isPossible());
     }
@@ -72,7 +72,7 @@ record KnownBadSchedule(boolean hasPowerCuts) {
         return hasPowerCuts || !SHOWN_BY_POWER_CUTS.contains(build.name());
     }
 
-    /** What is left out here and why; empty when nothing is. */
+    /** Describes the faults and builds that this machine must skip, and why; empty if there are none. */
     String limits(List<Mutant> builds) {
         if (hasPowerCuts) {
             return "";
@@ -86,9 +86,9 @@ record KnownBadSchedule(boolean hasPowerCuts) {
     }
 
     /**
-     * Builds in the order asked for, each once.
+     * Returns the matching builds in the requested order, without duplicates.
      *
-     * @param beginnings beginnings of their names; none for all that are hunted
+     * @param beginnings name prefixes; empty for the default list of known-bad builds
      */
     static List<Mutant> builds(List<String> beginnings) {
         List<Mutant> known = new ArrayList<>(PlainFaults.all());

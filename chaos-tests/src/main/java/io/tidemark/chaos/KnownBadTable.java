@@ -7,13 +7,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Which bad build was found, in which run, by what, and after how long, as Markdown. Only what is seen from outside counts. */
+/**
+ * A Markdown table of the known-bad builds: the run that detected each, the violated properties and the time it took. Only
+ * black-box evidence counts.
+ */
 final class KnownBadTable {
     private static final int SHOWN = 4;
 
     private KnownBadTable() {}
 
-    /** @param done results of each build that was hunted, in the order of its runs; of others none */
+    /** @param done the results of each tested build, in run order; skipped builds have no entry */
     static String of(List<Mutant> builds, Map<String, List<RunResult>> done) {
         StringBuilder text =
                 new StringBuilder("| build | guard | found in run | seconds | seen by |\n|---|---|---|---|---|\n");
@@ -30,7 +33,7 @@ final class KnownBadTable {
         return results.stream().anyMatch(KnownBadTable::shows);
     }
 
-    /** Whether the run shows from outside that its build is bad. */
+    /** Whether the run has black-box evidence that its build is bad. */
     static boolean shows(RunResult result) {
         return !ExternalEvidence.of(result).isEmpty();
     }

@@ -3,7 +3,7 @@ package io.tidemark.chaos;
 
 import java.util.concurrent.locks.LockSupport;
 
-/** How late the machine lets a thread run that asks for little: on a busy machine a slow cluster proves nothing. */
+/** Measures the scheduling delay of a mostly idle thread. On an overloaded machine a slow cluster proves nothing. */
 final class MachineStalls {
     private static final long STEP_NANOS = 20_000_000L;
     private static final long STALL_NANOS = 150_000_000L;
@@ -40,7 +40,7 @@ final class MachineStalls {
         lastNanos = nowNanos;
     }
 
-    /** Notes that the thread, which asks to run again after 20 ms, did run. */
+    /** Records a wake-up of the thread, which sleeps for 20 ms at a time. */
     void awoke(long nowNanos) {
         long lateNanos = nowNanos - lastNanos - STEP_NANOS;
         if (lateNanos > STALL_NANOS) {

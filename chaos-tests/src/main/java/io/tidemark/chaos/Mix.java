@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Faults that go together, on the cluster that they need: a row of the matrix.
+ * A row of the fault matrix: a group of faults and the cluster setup that they need.
  *
  * @param name name in summaries
- * @param nemeses beginnings of names of faults
+ * @param nemeses name prefixes of the faults
  * @param isNamespaced whether nodes live in network namespaces
- * @param storage what data directories lie on
- * @param extraBrokers nodes beside the three voters
- * @param topicConfig configs of the topic beyond the usual
+ * @param storage the storage that backs the data directories
+ * @param extraBrokers number of nodes in addition to the three voters
+ * @param topicConfig config overrides of the topic
  */
 record Mix(
         String name,

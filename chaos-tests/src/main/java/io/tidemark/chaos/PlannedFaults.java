@@ -21,10 +21,10 @@ import java.util.stream.Collectors;
  * @param unsuited the run's faults that the cluster does not support
  */
 record PlannedFaults(List<Nemesis> planned, List<Nemesis> suiting, List<Nemesis> unsuited) {
-    /** Before anything was chosen. */
+    /** The empty plan, used until the faults are chosen. */
     static final PlannedFaults NONE = new PlannedFaults(List.of(), List.of(), List.of());
 
-    /** What a fault takes beside its own time: the calm after it, and replicas that come back in sync. */
+    /** The time budgeted per fault on top of its duration, for the pause after it and for replicas to catch up. */
     private static final Duration ALLOWANCE = Duration.ofSeconds(5);
 
     /**
@@ -45,7 +45,7 @@ record PlannedFaults(List<Nemesis> planned, List<Nemesis> suiting, List<Nemesis>
         }
         List<Nemesis> share = fitting(suiting, 0, run.load());
         int from = 0;
-        // A turn takes at least one, so a list is over after as many turns as it is long: then it starts again.
+        // Each turn takes at least one fault, so the list is covered after as many turns as it has entries.
         for (long before = Math.floorMod(run.turn(), (long) suiting.size()); before > 0; before--) {
             from = (from + share.size()) % suiting.size();
             share = fitting(suiting, from, run.load());
@@ -67,7 +67,7 @@ record PlannedFaults(List<Nemesis> planned, List<Nemesis> suiting, List<Nemesis>
         return fitting;
     }
 
-    /** Why the faults that were done are not what was planned; those done without evidence are reported by the verdict. */
+    /** Lists the planned faults that were not injected. The verdict reports those injected without evidence. */
     List<String> gaps(List<FaultRecord> done) {
         Set<String> struck = done.stream().map(FaultRecord::fault).collect(Collectors.toSet());
         return planned.stream()

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Runs and campaigns of runs: a cluster, clients, faults, and all checks after it. */
+/** Chaos runs and campaigns of runs. A run consists of a cluster, clients, faults and the final checks. */
 @NullMarked
 package io.tidemark.chaos;
 

@@ -34,7 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 
-/** Backs up the whole cluster while faults strike, then restores beside the originals and compares. */
+/** Backs up the whole cluster during the faults, then restores next to the original topics and compares them. */
 public final class BackupWorkload implements AutoCloseable {
     private static final String AT_END = "restored.";
     private static final String MIDWAY = "midway.";

@@ -129,7 +129,7 @@ public final class CleanupWorkload implements AutoCloseable {
      * Checks every replica of the compacted topic, from the files of the stopped nodes.
      *
      * @param violations receives each lost or resurrected value
-     * @param gaps receives the reasons why the run says nothing about compaction
+     * @param gaps receives the reasons why the run is inconclusive about compaction
      */
     public void check(Consumer<String> violations, Consumer<String> gaps) {
         boolean compacted = false;

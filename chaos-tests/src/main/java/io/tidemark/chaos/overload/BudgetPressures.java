@@ -61,7 +61,7 @@ final class BudgetPressures {
         return groups;
     }
 
-    /** What stays when its clients are gone. */
+    /** Pressures on state that remains after its clients disconnect. */
     List<Pressure> onState() {
         Channel channel = clients.connect();
         return List.of(
@@ -195,7 +195,7 @@ final class BudgetPressures {
                                 response -> {})));
     }
 
-    /** The connection of each call, with so many consecutive calls on each. */
+    /** Maps a call's number to its connection, with the given number of consecutive calls per connection. */
     private LongFunction<Channel> connections(int calls) {
         List<Channel> channels = new ArrayList<>();
         return number -> {

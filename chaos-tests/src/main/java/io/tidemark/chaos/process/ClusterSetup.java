@@ -7,15 +7,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How a cluster is made.
+ * The configuration of a test cluster.
  *
- * @param home where the distribution was laid out
- * @param directory where everything of the cluster lies
+ * @param home the directory of the unpacked distribution
+ * @param directory the directory for all files of the cluster
  * @param nodeCount number of nodes; the first three are brokers and voters, others only brokers
- * @param storage what data directories lie on
+ * @param storage the storage that backs the data directories
  * @param jvmOptions more options for every node's JVM
- * @param hasSeams whether an agent lets clocks jump and disks fail
- * @param config settings of every node beyond those that the harness makes
+ * @param hasSeams whether the nodes run the agent that injects clock jumps and disk failures
+ * @param config settings for every node, in addition to those that the harness generates
  */
 public record ClusterSetup(
         Path home,
@@ -27,13 +27,13 @@ public record ClusterSetup(
         Map<String, String> config) {
     private static final int VOTERS = 3;
 
-    /** Nodes run in directories of their own: to them a path from here would mean another. */
+    /** Makes the paths absolute, because each node runs in its own working directory. */
     public ClusterSetup {
         home = home.toAbsolutePath();
         directory = directory.toAbsolutePath();
     }
 
-    /** Three nodes with timeouts that let a fault show within seconds; one of them coordinates all groups. */
+    /** Three nodes with timeouts short enough for a fault to show within seconds. One node coordinates all groups. */
     public static ClusterSetup threeNodes(Path home, Path directory) {
         Map<String, String> config = Map.of(
                 "log.scrub.interval.ms",
@@ -88,7 +88,7 @@ public record ClusterSetup(
         return new ClusterSetup(home, directory, nodeCount, storage, options, hasSeams, config);
     }
 
-    /** With nodes that are brokers only, and with an agent in each node. */
+    /** With additional broker-only nodes, and with or without the fault injection agent in each node. */
     public ClusterSetup having(int extraBrokers, boolean seams) {
         return new ClusterSetup(home, directory, nodeCount + extraBrokers, storage, jvmOptions, seams, config);
     }

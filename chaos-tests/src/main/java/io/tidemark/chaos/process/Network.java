@@ -5,18 +5,18 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What nodes and clients reach each other through, and what can be done to it. Not thread-safe. */
+/** The network between nodes and clients, with operations to inject faults into it. Not thread-safe. */
 public interface Network extends AutoCloseable {
-    /** Gives nodes their addresses; once. */
+    /** Assigns the nodes their addresses. Call it once. */
     List<NodePlan> plan(Path directory, int nodeCount) throws IOException;
 
-    /** Words before a node's command that place it in the network. */
+    /** The command prefix that runs a node inside this network. */
     List<String> prefix(int nodeId);
 
     /** Records a node's current process. */
     void placed(int nodeId, long pid);
 
-    /** From now on what is sent this way is dropped silently. */
+    /** Starts silently dropping the traffic on the link. */
     void cut(Link link) throws IOException;
 
     /** Undoes one cut. */
@@ -25,16 +25,16 @@ public interface Network extends AutoCloseable {
     /** Whether {@link #slow} is possible. */
     boolean canSlow();
 
-    /** From now on what is sent this way takes longer. */
+    /** Starts delaying the traffic on the link. */
     void slow(Link link, int delayMs) throws IOException;
 
     /**
-     * Whether a link, in its own direction, was seen to be cut since {@link #cut}: bytes that were sent over it are held, or
-     * the kernel sends packets of its kind nowhere and a connection between the two does not come about.
+     * Whether there is evidence since {@link #cut} that the link is cut in its direction. Either bytes sent over it are
+     * being held, or the kernel blackholes its packets and a connection between its ends cannot be established.
      */
     boolean isSeenCut(Link link) throws IOException;
 
-    /** Whether nobody sent anything over a link since {@link #cut}, so that nothing is known of it. */
+    /** Whether the link has had no traffic since {@link #cut}, so that its state cannot be observed. */
     boolean isIdle(Link link);
 
     /** Undoes every cut and delay. */

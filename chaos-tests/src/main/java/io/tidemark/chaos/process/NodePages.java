@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodePages {
     private static final int LIMIT_MS = 400;
     private static final int HTTPS_LIMIT_MS = 2_000;
-    /** What is asked for once only may take long on a busy machine. */
+    /** The timeout for requests that are not retried, which may be slow on a busy machine. */
     private static final int LONG_LIMIT_MS = 5_000;
 
     private static final String READY = "ready";
@@ -57,11 +57,11 @@ public final class NodePages {
                 connection.disconnect();
             }
         } catch (IOException e) {
-            return e.toString(); // Not there yet, or not any more.
+            return e.toString(); // The node has not started yet, or has stopped.
         }
     }
 
-    /** The node's state page; null while it does not answer. */
+    /** The node's state page; null if it does not respond. */
     static @Nullable JsonObject state(NodePlan node) {
         try {
             HttpURLConnection connection = open(node, "/state", node.https() == null ? LIMIT_MS : HTTPS_LIMIT_MS);
@@ -71,7 +71,7 @@ public final class NodePages {
                 connection.disconnect();
             }
         } catch (IOException | JsonParseException | IllegalStateException e) {
-            return null; // Dead, frozen or cut off.
+            return null; // The node is down, frozen or partitioned.
         }
     }
 
@@ -90,7 +90,7 @@ public final class NodePages {
                 connection.disconnect();
             }
         } catch (IOException e) {
-            return ""; // Dead, frozen or cut off.
+            return ""; // The node is down, frozen or partitioned.
         }
     }
 

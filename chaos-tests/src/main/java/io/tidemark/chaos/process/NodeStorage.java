@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** The data directory of one node and what can be done to what it lies on. */
+/** One node's data directory, with operations to inject faults into its storage. */
 final class NodeStorage {
     private static final long MEMORY_MIB = 384;
     private static final long IMAGE_BYTES = 1L << 30;
@@ -68,7 +68,7 @@ final class NodeStorage {
         Files.writeString(bootId(), UUID.randomUUID() + "\n");
     }
 
-    /** Words before a node's command that let it see this storage's kernel boot. */
+    /** The command prefix that makes a node see this storage's boot id. */
     List<String> prefix() {
         return kind != Storage.IMAGE
                 ? List.of()
@@ -82,9 +82,9 @@ final class NodeStorage {
     }
 
     /**
-     * Loses what was not written to the image yet and takes another boot id, as a power cut does. The node must not run.
+     * Simulates a power cut: discards data not yet written to the image and changes the boot id. The node must be stopped.
      *
-     * @return bytes by which the files differ from what the node last saw
+     * @return the digests of the files before and after, as evidence; empty if no file changed
      */
     String cutPower() throws IOException {
         if (kind != Storage.IMAGE) {
@@ -107,7 +107,7 @@ final class NodeStorage {
                 "sh", "-c", "cd " + data() + " && find . -type f -print0 | sort -z | xargs -0 md5sum | md5sum");
     }
 
-    /** Deletes all that it holds. */
+    /** Deletes the contents of the data directory. */
     void empty() throws IOException {
         try (Stream<Path> files = Files.walk(data())) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -147,7 +147,7 @@ final class NodeStorage {
         return data().resolve("ballast");
     }
 
-    /** Puts a copy of the files where the file system was, so that they outlive it. The node must not run. */
+    /** Replaces the mounted file system with a plain copy of its files. The node must be stopped. */
     void removeButKeepFiles() throws IOException {
         Path copy = node.directory().resolve("data-kept");
         try {

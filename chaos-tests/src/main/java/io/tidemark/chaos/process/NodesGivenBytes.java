@@ -5,7 +5,7 @@ import io.tidemark.chaos.workload.GivenBytes;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What nodes gave to consumers, as they count it on their pages of metrics. */
+/** The bytes that each node served to consumers, according to its metrics page. */
 public record NodesGivenBytes(ProcessCluster cluster) implements GivenBytes {
     private static final String METRIC = "tidemark_fetch_bytes_total";
 

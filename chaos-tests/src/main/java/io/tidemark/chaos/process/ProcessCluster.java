@@ -33,7 +33,7 @@ import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Node processes that end with this process, and the network between them. Faults are done by node id, by one thread. */
+/** The node processes, which exit with this process, and their network. One thread injects the faults, by node id. */
 public final class ProcessCluster implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(20);
     private static final Duration READY_LIMIT = Duration.ofMinutes(2);
@@ -64,7 +64,7 @@ public final class ProcessCluster implements AutoCloseable {
         this.admin = Admin.create(settings.administrator());
     }
 
-    /** Starts a cluster and waits until every node may lead. It closes the network at its own end. */
+    /** Starts a cluster and waits until every node may lead. Closing the cluster also closes the network. */
     public static ProcessCluster start(ClusterSetup setup, Network network) throws IOException {
         ProcessCluster cluster = new ProcessCluster(setup, network, network.plan(setup.directory(), setup.nodeCount()));
         Runtime.getRuntime().addShutdownHook(cluster.interruption);
@@ -103,12 +103,12 @@ public final class ProcessCluster implements AutoCloseable {
         }
     }
 
-    /** How it was made. */
+    /** The cluster's setup. */
     public ClusterSetup setup() {
         return setup;
     }
 
-    /** Its network, to do harm to. */
+    /** The cluster's network, for fault injection. */
     public Network network() {
         return network;
     }
@@ -123,7 +123,7 @@ public final class ProcessCluster implements AutoCloseable {
         return List.copyOf(plans.keySet());
     }
 
-    /** How clients find it; they give up on a write after half a minute, long after a whole cluster is back. */
+    /** The client config. Writes time out after 30 seconds, much longer than the cluster takes to recover. */
     public ClientConfig config() {
         return settings.workload();
     }
@@ -138,23 +138,23 @@ public final class ProcessCluster implements AutoCloseable {
         return process(nodeId).pid();
     }
 
-    /** Creates a topic with a replica on every node, at most three, and two of them needed to acknowledge. */
+    /** Creates a topic with one replica per node, at most three. The minimum ISR defaults to two, or one on a single node. */
     public void createTopic(String topic, int partitionCount, Map<String, String> configs) {
         Map<String, String> all = new TreeMap<>(configs);
         all.putIfAbsent("min.insync.replicas", Integer.toString(Math.min(2, setup.nodeCount())));
         admin.createTopic(topic, partitionCount, replicas(), all);
     }
 
-    /** Of each topic, where there are nodes enough. */
+    /** The replication factor of every topic: three, or the number of nodes if that is lower. */
     private int replicas() {
         return Math.min(3, setup.nodeCount());
     }
 
     /**
-     * Has the topic made that groups are kept in, on as many nodes as there are, up to three. One that all nodes must not
-     * lose at once is flushed as the topic under load is.
+     * Triggers the creation of the offsets topic, with one replica per node, at most three. It gets the durability of the
+     * topic under load, so that it is flushed too if it must survive the failure of all nodes at once.
      *
-     * @param topic a topic that is there
+     * @param topic an existing topic
      * @param configs configs of the topic under load
      */
     public void createOffsetsTopic(String topic, Map<String, String> configs) {
@@ -241,7 +241,7 @@ public final class ProcessCluster implements AutoCloseable {
         frozen.add(nodeId);
     }
 
-    /** Lets frozen nodes run on. */
+    /** Resumes frozen nodes. */
     public void thaw(Collection<Integer> nodeIds) {
         for (int nodeId : nodeIds) {
             if (frozen.remove(nodeId)) {
@@ -279,7 +279,7 @@ public final class ProcessCluster implements AutoCloseable {
         return process;
     }
 
-    /** Starts every node that does not run. Those that had ended by themselves are noted. */
+    /** Starts every node that is not running, and records those that had exited by themselves. */
     public void startMissing() {
         processes.keySet().forEach(this::start);
     }
@@ -305,7 +305,7 @@ public final class ProcessCluster implements AutoCloseable {
         }
     }
 
-    /** Whether a node, in this incarnation, may end by itself and does right in it. */
+    /** Sets whether the node's current incarnation is allowed to exit by itself. */
     public void expectEnd(int nodeId, boolean may) {
         process(nodeId).expectEnd(may);
     }
@@ -323,12 +323,12 @@ public final class ProcessCluster implements AutoCloseable {
                 .toList();
     }
 
-    /** Loses what a stopped node's disk had not written; what changed by it, empty when nothing did. */
+    /** Discards a stopped node's unflushed data. Returns evidence of the change; empty if no file changed. */
     public String cutPower(int nodeId) throws IOException {
         return storage(nodeId).cutPower();
     }
 
-    /** Fills a node's disk; the bytes taken. */
+    /** Fills a node's disk and returns the number of bytes used. */
     public long fillDisk(int nodeId) throws IOException {
         return storage(nodeId).fill();
     }
@@ -338,7 +338,7 @@ public final class ProcessCluster implements AutoCloseable {
         return storage(nodeId).usableBytes();
     }
 
-    /** Frees what {@link #fillDisk} took. */
+    /** Frees the space that {@link #fillDisk} used. */
     public void drainDisk(int nodeId) throws IOException {
         storage(nodeId).drain();
     }
@@ -381,7 +381,7 @@ public final class ProcessCluster implements AutoCloseable {
         return NodePages.isReady(plan(nodeId));
     }
 
-    /** Waits until every partition of a topic, and of that of groups, has a leader and all replicas in sync. */
+    /** Waits until every partition of the topic and of the offsets topic has a leader and all replicas in sync. */
     public void awaitWhole(String topic, Duration limit) {
         await("every replica of " + topic + " in sync", limit, () -> isWhole(topic));
         if (hasOffsetsTopic) {
@@ -393,7 +393,7 @@ public final class ProcessCluster implements AutoCloseable {
         try {
             return describe(topic).getPartitionsList().stream().allMatch(ProcessCluster::isWhole) && areReady();
         } catch (TidemarkException e) {
-            // Asked again until the limit: nodes may be away.
+            // Nodes may be down; the caller retries until its limit.
             return false;
         }
     }
@@ -419,7 +419,7 @@ public final class ProcessCluster implements AutoCloseable {
         return NodePages.state(node);
     }
 
-    /** What an operator changes. */
+    /** Returns the administrative operations on this cluster. */
     public ClusterChanges changes() {
         return new ClusterChanges(admin);
     }
@@ -438,7 +438,7 @@ public final class ProcessCluster implements AutoCloseable {
         settings.write(plan(nodeId).directory());
     }
 
-    /** How often what the settings ask for took effect in a node's current incarnation. */
+    /** How many times the given faults took effect in the node's current incarnation. */
     public long seamsSeen(int nodeId, SeamSettings settings) throws IOException {
         return settings.seen(plan(nodeId).directory());
     }
@@ -448,7 +448,7 @@ public final class ProcessCluster implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(interruption);
         } catch (IllegalStateException e) {
-            return; // The process ends: the hook does it.
+            return; // The JVM is shutting down, so the hook cleans up.
         }
         try {
             admin.close();
@@ -457,12 +457,12 @@ public final class ProcessCluster implements AutoCloseable {
         }
     }
 
-    /** Nobody needs what the nodes stored: it may go with the file systems on which it lies. */
+    /** Marks the nodes' data as unneeded, so that it may be discarded with its file systems. */
     public void forgoData() {
         keepsData = false;
     }
 
-    /** When the harness is interrupted nothing of the cluster may stay. */
+    /** Removes the whole cluster when the harness is interrupted. */
     private void end() {
         keepsData = false;
         try {
@@ -484,7 +484,7 @@ public final class ProcessCluster implements AutoCloseable {
         network.close();
     }
 
-    /** What a run came to counts also when its data cannot be kept; then the node's folder says why. */
+    /** Removes a node's storage. If its data cannot be kept, the reason goes to its directory and the run's result stands. */
     private void remove(NodePlan node, NodeStorage storage) throws IOException {
         if (!keepsData) {
             storage.remove();

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Which links of a proxied network are cut or slow, and what was held because of it. Thread-safe. */
+/** Tracks the cut and slow links of a proxied network, and which cuts have blocked traffic. Thread-safe. */
 final class ProxyGate {
     private static final long CHECK_MS = 10;
 
@@ -37,7 +37,7 @@ final class ProxyGate {
         notifyAll();
     }
 
-    /** Waits while the link is cut, as bytes in a network that loses every packet do, then as long as it is slow. */
+    /** Blocks while the link is cut, which simulates total packet loss, and then for the link's delay. */
     synchronized void pass(int from, int to, Lane lane) throws InterruptedException {
         while (isCut(from, to, lane)) {
             wait(CHECK_MS);
@@ -80,7 +80,7 @@ final class ProxyGate {
         return held.contains(link);
     }
 
-    /** Whether nobody sent anything over a link since it was cut. */
+    /** Whether the link has had no traffic since it was cut. */
     boolean isIdle(Link link) {
         return !held.contains(link) && passed.stream().noneMatch(one -> covers(link, one.from(), one.to(), one.lane()));
     }

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A port that stands before one listener of a node and lets through what the gate lets through. */
+/** A proxy port in front of one listener of a node. It forwards the traffic that the gate allows. */
 final class ProxyPort implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 * 1024;
     private static final int BACKLOG = 128;
@@ -66,7 +66,7 @@ final class ProxyPort implements AutoCloseable {
             Socket far = new Socket(InetAddress.getLoopbackAddress(), targetPort);
             join(near, far);
         } catch (IOException e) {
-            close(near); // Refused by the node: the other end learns it as a connection that is closed.
+            close(near); // The node refused the connection; the client sees it as closed.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             close(near);
@@ -89,7 +89,7 @@ final class ProxyPort implements AutoCloseable {
         copy(near, far, from, nodeId, lane.requests());
     }
 
-    /** Of two that come at once, a connection and the end of this port, the later sees the other. */
+    /** Registers a socket before checking the listener, so that a concurrent close of the port cannot miss it. */
     private void keep(Socket socket) throws IOException {
         open.add(socket);
         if (listener.isClosed()) {
@@ -109,7 +109,7 @@ final class ProxyPort implements AutoCloseable {
             }
             gate.pass(from, to, over);
         } catch (IOException e) {
-            close(source); // An end went away: so does the other.
+            close(source); // One side closed, so close the other too.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {

@@ -12,7 +12,7 @@ public final class Shell {
 
     private Shell() {}
 
-    /** Runs a program to its end and returns what it said; fails when it does. */
+    /** Runs a program to completion and returns its output. Throws if the program fails. */
     public static String run(List<String> words) throws IOException {
         Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
         process.getOutputStream().close();
@@ -24,7 +24,7 @@ public final class Shell {
         return said;
     }
 
-    /** Runs a program to its end; whether it went well. */
+    /** Runs a program to completion and returns whether it succeeded. */
     public static boolean succeeds(List<String> words) {
         try {
             run(words);
@@ -52,7 +52,7 @@ public final class Shell {
         }
     }
 
-    /** Whether this process may do what only root may. */
+    /** Whether this process runs as root. */
     public static boolean isRoot() {
         return "root".equals(System.getProperty("user.name"));
     }

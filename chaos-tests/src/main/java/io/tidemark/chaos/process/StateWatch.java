@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
-/** Asks every node of itself, again and again, each on a thread of its own, and keeps their responses. */
+/** Polls the state page of every node, with one thread per node, and keeps the responses. */
 public final class StateWatch implements AutoCloseable {
     private static final long PAUSE_NANOS = 200_000_000L;
     /** Each sample costs a TLS handshake. */

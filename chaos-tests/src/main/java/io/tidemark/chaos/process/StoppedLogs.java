@@ -29,10 +29,10 @@ public final class StoppedLogs {
     private StoppedLogs() {}
 
     /**
-     * What nodes left.
+     * The logs found on the stopped nodes.
      *
      * @param logs every log that could be read
-     * @param unreadable what is wrong with each of the others
+     * @param unreadable the error for each log that could not be read
      */
     public record Found(List<ReplicaLog> logs, List<String> unreadable) {}
 

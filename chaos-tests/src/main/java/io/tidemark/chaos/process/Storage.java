@@ -3,16 +3,16 @@ package io.tidemark.chaos.process;
 
 import java.util.List;
 
-/** What a node's data directory lies on. */
+/** The kind of storage that backs a node's data directory. */
 public enum Storage {
-    /** The file system that is there. */
+    /** The existing file system. */
     PLAIN,
     /** A small file system in memory that can be filled up; needs root. */
     MEMORY,
-    /** A file system of its own on an image file, whose unwritten part a power cut loses; needs root. */
+    /** A dedicated file system on an image file, which loses unflushed data in a power cut; needs root. */
     IMAGE;
 
-    /** Whether this machine can do it: being root is not enough where mounts or loop devices are not to be had. */
+    /** Whether this machine supports the storage. Root is not enough if mounts or loop devices are unavailable. */
     public boolean isPossible() {
         return switch (this) {
             case PLAIN -> true;

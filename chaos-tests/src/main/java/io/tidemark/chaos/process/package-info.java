@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Clusters of real node processes, and what is done to them. */
+/** Clusters of real node processes, and the operations that control them and inject faults. */
 @NullMarked
 package io.tidemark.chaos.process;
 

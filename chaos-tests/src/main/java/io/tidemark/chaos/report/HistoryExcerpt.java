@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The lines of a history that anomalies name, as {@code [op 123]}, so that nobody has to look for them in a large file. */
+/** The history lines that anomalies refer to as {@code [op 123]}, extracted to save searching a large file. */
 final class HistoryExcerpt {
     private static final Pattern NAMED = Pattern.compile("\\[op (\\d+)]");
     private static final int LONGEST = 2_000;
@@ -26,7 +26,7 @@ final class HistoryExcerpt {
 
     private HistoryExcerpt() {}
 
-    /** Of a history's file; empty when there is none, as when a run broke off before it. */
+    /** Reads the excerpt from a history file. It is empty if the file is missing, as after a run that aborted early. */
     static HistoryExcerpt of(Path history, Collection<String> anomalies) throws IOException {
         Set<Long> wanted = new HashSet<>();
         anomalies.forEach(anomaly -> wanted.addAll(named(anomaly)));
@@ -46,7 +46,7 @@ final class HistoryExcerpt {
         return named;
     }
 
-    /** An operation is named by its invocation; its completion is the next line of the same process. */
+    /** Reads the wanted operations, identified by invocation. A completion is the next line of the same process. */
     private void read(Path history, Set<Long> wanted) throws IOException {
         Map<String, Long> open = new HashMap<>();
         try (BufferedReader reader = Files.newBufferedReader(history)) {
@@ -74,7 +74,7 @@ final class HistoryExcerpt {
         return line.length() <= LONGEST ? line : line.substring(0, LONGEST) + " and so on";
     }
 
-    /** What an anomaly names, in the order in which it does. */
+    /** Returns the lines of the operations that an anomaly refers to, in order of mention. */
     List<String> of(String anomaly) {
         return named(anomaly).stream()
                 .distinct()

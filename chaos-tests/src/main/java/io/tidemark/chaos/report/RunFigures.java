@@ -18,16 +18,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Numbers of a run.
+ * The statistics of a run.
  *
  * @param operations operations of all kinds
  * @param sent values sent
  * @param acknowledged values acknowledged
  * @param polled records polled
- * @param okShare share of send operations that were acknowledged whole, 0 to 1
- * @param elections changes of leadership over all partitions, those to none included
- * @param electionMoments distinct moments of such changes: what lies within one second counts as one
- * @param generations generations of the reading group in which a member was given something
+ * @param okShare fraction of send operations that were fully acknowledged, 0 to 1
+ * @param elections leader changes over all partitions, including changes to no leader
+ * @param electionMoments distinct times of such changes; changes within one second count as one
+ * @param generations generations of the reading group in which a member was assigned partitions
  * @param commits commits of its members that were acknowledged
  */
 public record RunFigures(
@@ -43,7 +43,7 @@ public record RunFigures(
     private static final long AFTER_NANOS = 8_000_000_000L;
     private static final long MOMENT_NANOS = 1_000_000_000L;
 
-    /** Counts. */
+    /** Computes the statistics of a run. */
     public static RunFigures of(RunRecord run) {
         List<Operation> sends = run.history().operations(Function.SEND);
         long ok = sends.stream()
@@ -95,7 +95,7 @@ public record RunFigures(
         return epochs.values().stream().mapToInt(Integer::intValue).sum();
     }
 
-    /** One death makes every partition that the node led change its leader: that is one moment. */
+    /** Counts bursts of leader changes. One node failure changes the leader of all its partitions, and counts once. */
     private static int electionMoments(RunRecord run) {
         Map<Integer, Integer> epochs = new HashMap<>();
         int moments = 0;
@@ -116,8 +116,8 @@ public record RunFigures(
     }
 
     /**
-     * For each fault the longest time within it, and eight seconds after, in which nothing was acknowledged in the hottest
-     * partition, milliseconds.
+     * Returns, for each fault, the longest gap between acknowledgements in the hottest partition, in milliseconds. The
+     * window covers the fault and the eight seconds after it.
      */
     public static List<Long> pausesMs(RunRecord run) {
         List<Long> acknowledgedNanos = run.history().sends().stream()
@@ -144,7 +144,7 @@ public record RunFigures(
                 last = time;
             }
         }
-        // What came after the last acknowledgement counts too, but for the end of the load itself.
+        // The time after the last acknowledgement counts too, unless the load had ended.
         boolean isLoadOver = times.isEmpty() || times.get(times.size() - 1) <= last;
         return isLoadOver && longest > 0 ? longest : Math.max(longest, to - last);
     }

@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a run came to. A run in which too little happened proves nothing: it is invalid, not good.
+ * The verdict on a run. A run with too little activity proves nothing, so it is invalid rather than good.
  *
- * @param anomalies per broken property how it was broken
- * @param gaps why the run proves nothing; empty when it does
+ * @param anomalies the violations of each violated property
+ * @param gaps the reasons why the run is inconclusive; empty if it is conclusive
  */
 public record Verdict(Map<String, List<String>> anomalies, List<String> gaps) {
     private static final long LEAST_ACKNOWLEDGED_PER_MINUTE = 5_000;
@@ -24,7 +24,7 @@ public record Verdict(Map<String, List<String>> anomalies, List<String> gaps) {
     private static final double MINUTE_NANOS = 60e9;
 
     /**
-     * Judges.
+     * Checks the invariants over a run, and whether it had enough activity.
      *
      * @param loadNanos how long clients worked, without the time that they needed for missing writes
      * @param electionsExpected whether the faults of the run must make leaders change
@@ -83,7 +83,7 @@ public record Verdict(Map<String, List<String>> anomalies, List<String> gaps) {
         return gaps;
     }
 
-    /** Whether nothing was broken and the run proves it. */
+    /** Whether no property was violated and the run is conclusive. */
     public boolean isGood() {
         return anomalies.isEmpty() && gaps.isEmpty();
     }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What a run came to: its verdict, and a page that shows it. */
+/** The result of a run: its verdict and its report page. */
 @NullMarked
 package io.tidemark.chaos.report;
 

@@ -10,16 +10,16 @@ import java.nio.file.StandardCopyOption;
 import java.util.Properties;
 
 /**
- * What a node's seams are to do. Written by the harness to a file in the node's folder, read there by the agent, which
- * writes beside it how often each took effect.
+ * The faults that a node's agent injects. The harness writes them to a file in the node's directory. The agent reads that
+ * file, and writes to a second one how many times each fault took effect.
  *
- * @param clockShiftMs how far the wall clock is off, milliseconds
- * @param forceDelayMs how much longer it takes to force a file, milliseconds
- * @param isLogFailing whether appends to partitions' logs, and forcing them, fail
+ * @param clockShiftMs offset of the wall clock, in milliseconds
+ * @param forceDelayMs added latency of each fsync, in milliseconds
+ * @param isLogFailing whether appends to partition logs and their fsyncs fail
  * @param isDiskHung whether appends to partitions' logs and all fsyncs block until this is cleared
  */
 public record SeamSettings(long clockShiftMs, long forceDelayMs, boolean isLogFailing, boolean isDiskHung) {
-    /** Everything as usual. */
+    /** No faults. */
     public static final SeamSettings NONE = new SeamSettings(0, 0, false);
 
     /** The disk does not respond. */
@@ -75,7 +75,7 @@ public record SeamSettings(long clockShiftMs, long forceDelayMs, boolean isLogFa
         try {
             values.load(new StringReader(Files.readString(file)));
         } catch (NoSuchFileException e) {
-            return values; // Nothing was asked for or seen yet.
+            return values; // No settings or counts have been written yet.
         }
         return values;
     }

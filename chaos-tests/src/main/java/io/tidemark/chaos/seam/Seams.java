@@ -6,7 +6,7 @@ import java.nio.channels.FileChannel;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/** What rewritten code calls instead of the clock and the disk. Thread-safe. */
+/** The replacements for clock and disk calls that instrumented code invokes. Thread-safe. */
 public final class Seams {
     private static final AtomicLong SHIFTED = new AtomicLong();
     private static final AtomicLong SLOWED = new AtomicLong();

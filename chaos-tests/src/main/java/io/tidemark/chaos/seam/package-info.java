@@ -1,6 +1,6 @@
 /**
- * An agent in nodes under test through which clocks jump and disks are slow or fail: it puts a seam where the node reads the
- * wall clock, forces a file, or appends to a log.
+ * A Java agent that injects clock jumps, slow disks and disk failures into the nodes under test. It instruments the places
+ * where a node reads the wall clock, fsyncs a file or appends to a log.
  */
 @NullMarked
 package io.tidemark.chaos.seam;

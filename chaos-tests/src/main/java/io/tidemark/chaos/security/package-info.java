@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What runs beside the workload on a secured cluster: certificate rotation, and a user who must always be denied. */
+/** Security checks during a run on a secured cluster: certificate rotation, and a user who must always be denied. */
 @NullMarked
 package io.tidemark.chaos.security;
 

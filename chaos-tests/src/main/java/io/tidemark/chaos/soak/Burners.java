@@ -4,14 +4,14 @@ package io.tidemark.chaos.soak;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Threads that use up processors. */
+/** Threads that burn CPU time. */
 final class Burners implements AutoCloseable {
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean ended;
-    /** What was computed, so that the computing is not left out. */
+    /** Stores the result so that the JIT compiler cannot eliminate the computation. */
     private volatile long result;
 
-    /** Starts so many. */
+    /** Starts the given number of threads. */
     Burners(int count) {
         for (int i = 0; i < count; i++) {
             Thread thread = new Thread(this::burn, "burner-" + i);
@@ -31,12 +31,12 @@ final class Burners implements AutoCloseable {
         }
     }
 
-    /** How many there are. */
+    /** The number of threads. */
     int count() {
         return threads.size();
     }
 
-    /** The last thing computed. */
+    /** The most recently computed value. */
     long result() {
         return result;
     }

@@ -4,15 +4,15 @@ package io.tidemark.chaos.soak;
 import java.util.List;
 
 /**
- * What was seen of a cluster under load.
+ * The measurements of a cluster under load.
  *
  * @param acknowledged records that were acknowledged by all in-sync replicas
  * @param failed records that were not
  * @param largestGapMs longest time without an acknowledgement while records were sent, in milliseconds
  * @param fencings brokers that were fenced or registered again, though none was stopped
  * @param demotions demotions of brokers, though none had a fault
- * @param elections elections of the quorum's leader, by its term
- * @param electionsMax elections that may be
+ * @param elections elections of the quorum's leader, counted by its term
+ * @param electionsMax the maximum number of elections allowed
  */
 record SoakFigures(
         long acknowledged,
@@ -27,7 +27,7 @@ record SoakFigures(
         return acknowledged > 0 && failed == 0 && fencings == 0 && demotions == 0 && elections <= electionsMax;
     }
 
-    /** The figures, one a line, and what they come to. */
+    /** Returns one line per figure, followed by the verdict. */
     List<String> lines() {
         return List.of(
                 "acknowledged records: " + acknowledged,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A cluster without faults on a machine that has no processor to spare: nobody may be taken for dead. */
+/** A soak test of a fault-free cluster on a machine with saturated CPUs. No node may be falsely declared dead. */
 @NullMarked
 package io.tidemark.chaos.soak;
 

@@ -26,7 +26,7 @@ interface Library {
 
         void sendOffset(String group, int partition, long offset);
 
-        /** What the library reports. After an unknown outcome, the writer must be replaced. */
+        /** Commits and returns the outcome that the library reports. After an unknown outcome, the writer must be replaced. */
         Outcome commit();
 
         void abort();

@@ -109,7 +109,7 @@ public final class TransactionWorkload implements AutoCloseable {
      * transactions.txt} in the run's directory.
      *
      * @param violations receives each anomaly
-     * @param gaps receives the reasons why the run says too little
+     * @param gaps receives the reasons why the run is inconclusive
      * @throws IllegalStateException if a worker hangs or the final reads do not finish
      */
     public void finish(Consumer<String> violations, Consumer<String> gaps) throws IOException, InterruptedException {

@@ -10,7 +10,7 @@ import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.Consumer;
 import java.util.List;
 
-/** A client that asks for ends, starts and times of partitions. */
+/** A client that looks up the end offsets, start offsets and offsets by timestamp of partitions. */
 final class AskingClient implements Runnable {
     private static final long PAUSE_MEAN_MS = 20;
     private static final int LOOK_BACK_MS = 20_000;

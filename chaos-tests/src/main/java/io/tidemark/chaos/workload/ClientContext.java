@@ -6,15 +6,15 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * What every client of a workload shares.
+ * The state shared by all clients of a workload.
  *
- * @param plan what they work on
- * @param recorder where they note what they do
- * @param progress what was acknowledged and read
+ * @param plan the topic and cluster that they use
+ * @param recorder records their operations
+ * @param progress the progress of acknowledged writes and of reads
  * @param nextProcess ids of clients; a client that crashed comes back under a new one
  * @param abandoned clients that crashed and whose connections are still open
  * @param pace slows the clients down on a saturated machine
- * @param stopping whether the workload ends
+ * @param stopping whether the workload is stopping
  */
 record ClientContext(
         WorkloadPlan plan,
@@ -30,7 +30,7 @@ record ClientContext(
         return stopping.getAsBoolean();
     }
 
-    /** Does nothing for some time, at most until the workload ends. */
+    /** Sleeps for the given time, or until the workload stops. */
     void busyFor(long ms) {
         long endNanos = System.nanoTime() + ms * 1_000_000;
         while (!isStopping() && System.nanoTime() < endNanos) {

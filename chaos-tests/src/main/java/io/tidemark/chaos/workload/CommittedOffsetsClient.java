@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** A client that asks, from outside of the group, how far its members have committed. */
+/** A client outside the group that fetches the group's committed offsets. */
 final class CommittedOffsetsClient implements Runnable {
     private static final long PAUSE_MEAN_MS = 100;
     private static final String LIMIT_MS = "3000";

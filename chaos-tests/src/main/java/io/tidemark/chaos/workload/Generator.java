@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What one client does next. Values are drawn from a counter that all generators share, so each is unique. */
+/** Generates one client's next operations. Values come from a counter shared by all generators, so each is unique. */
 public final class Generator {
     private static final int MOST_SENDS = 6;
     /** Bursts make longer batches. */
@@ -17,7 +17,7 @@ public final class Generator {
     private static final int MOST_BURST_SENDS = 48;
     private static final int VALUE_INTERVAL_MS = 15;
     private static final int REASSIGN_ONE_IN = 64;
-    /** The last partition is trimmed again and again and is to be empty most of the time. */
+    /** The last partition is trimmed repeatedly and should be empty most of the time. */
     private static final int LAST_ONE_IN = 4;
 
     private static final int LARGE_VALUES = 3;
@@ -67,7 +67,7 @@ public final class Generator {
         return isTooOften ? 0 : partition;
     }
 
-    /** A set of partitions that holds those that are behind, or all. */
+    /** Picks all partitions, or a random subset that includes the lagging ones. */
     List<Integer> partitions(List<Integer> behind) {
         List<Integer> chosen = new ArrayList<>();
         boolean isWhole = random.nextInt(3) == 0;
@@ -83,12 +83,12 @@ public final class Generator {
         return random.nextInt(REASSIGN_ONE_IN) == 0;
     }
 
-    /** Whether the client dies now, when it should about every {@code meanMs}. */
+    /** Whether the client should crash now, given a mean time between crashes of {@code meanMs}. */
     boolean isTimeToCrash(long sinceLastOperationMs, long meanMs) {
         return random.nextDouble() < (double) sinceLastOperationMs / meanMs;
     }
 
-    /** A pause in nanoseconds, exponential. */
+    /** An exponentially distributed pause, in nanoseconds. */
     long pauseNanos(long meanMs) {
         return (long) (-Math.log(1 - random.nextDouble()) * meanMs * 1_000_000);
     }

@@ -2,8 +2,8 @@
 package io.tidemark.chaos.workload;
 
 /**
- * A member of a group that reads the topic and commits what it has read. Now and then it leaves, or crashes, and
- * comes back as another member, or it is busy for so long with something else that its group gives it up.
+ * A group member that reads the topic and commits its positions. Occasionally it leaves or crashes and rejoins as a new
+ * member, or stalls for long enough to be removed from the group.
  */
 final class GroupMemberClient implements Runnable {
     private static final long LIFE_MEAN_MS = 12_000;
@@ -45,7 +45,7 @@ final class GroupMemberClient implements Runnable {
             case 1 -> life.abandon();
             default -> {
                 context.busyFor(BUSY_MS);
-                // Whatever it was busy with, it believes that what it read is its own to commit.
+                // Unaware of its removal from the group, it commits the offsets that it read before the stall.
                 life.commit();
                 return life;
             }

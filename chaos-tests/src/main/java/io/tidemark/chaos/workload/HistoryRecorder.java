@@ -32,7 +32,7 @@ public final class HistoryRecorder implements AutoCloseable {
     private long acknowledged;
     private long sent;
 
-    /** An operation that was asked for and has no outcome yet. */
+    /** An operation that was invoked and has not completed. */
     record Invocation(long index, int process, Function function, long invokedNanos, List<Step> steps) {
         Operation completed(long completedNanos, Outcome outcome, List<Step> told) {
             return new Operation(index, process, function, invokedNanos, completedNanos, outcome, List.copyOf(told));
@@ -69,7 +69,7 @@ public final class HistoryRecorder implements AutoCloseable {
         }
     }
 
-    /** Notes what the nemesis did. */
+    /** Records an action of the nemesis. */
     public synchronized void nemesis(String fault, String value) {
         write(HistoryLine.nemesis(nextIndex++, nowNanos(), fault, value));
     }
@@ -94,7 +94,7 @@ public final class HistoryRecorder implements AutoCloseable {
         return sent;
     }
 
-    /** The history with the last reads. What has not ended by now is in it too, and may take effect at any time. */
+    /** Returns the history with the final reads. Pending operations are included, and may take effect at any time. */
     public synchronized History finish(SortedMap<Integer, List<Seen>> finalReads) {
         long nowNanos = nowNanos();
         List<Operation> all = new ArrayList<>(operations);

@@ -67,7 +67,10 @@ record KafkaRecordClients(WorkloadPlan plan) implements RecordClients {
             return offset;
         }
 
-        /** Kafka's protocol does not say whether a refused batch was appended. No fault justifies a permanent error. */
+        /**
+         * A retriable error has an unknown outcome: Kafka's protocol does not report whether the batch was appended. No
+         * fault justifies a permanent error.
+         */
         @Override
         public Outcome outcomeOf(@Nullable Throwable failure) {
             if (failure instanceof RetriableException) {

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** A client that reads partitions from their start to their end when all is over. Its reads are in the history as any. */
+/** A client that reads partitions from start to end after the workload. Its reads are recorded in the history like any other. */
 final class LastReader implements Runnable {
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration LIMIT = Duration.ofSeconds(60);
@@ -79,7 +79,7 @@ final class LastReader implements Runnable {
         }
     }
 
-    /** What it read, by partition; complete once it has ended. */
+    /** The records read, by partition; complete once the reader has finished. */
     SortedMap<Integer, List<Seen>> all() {
         return all;
     }

@@ -15,9 +15,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Clients that write unique values to all partitions of a topic, read them, each for itself and as a group, and ask for
- * offsets while things go wrong. Each client has a thread; {@link #stop} ends them, reads everything back, from the leaders and
- * from every replica, and lets the group read on to the ends.
+ * Clients that write unique values to all partitions of a topic, read them individually and as a group, and look up offsets
+ * while faults are injected. Each client has its own thread. {@link #stop} stops them, reads everything back from the
+ * leaders and from every replica, and lets the group consume up to the end offsets.
  */
 public final class LogWorkload {
     /** Longer than a client may take for one operation and its shutdown when no node responds. */
@@ -43,9 +43,9 @@ public final class LogWorkload {
     private volatile boolean stopping;
 
     /**
-     * Over one topic.
+     * Creates a workload over one topic.
      *
-     * @param given what nodes gave to consumers
+     * @param given the bytes that the nodes served to consumers
      */
     public LogWorkload(WorkloadPlan plan, HistoryRecorder recorder, GivenBytes given) {
         this.plan = plan;
@@ -63,8 +63,8 @@ public final class LogWorkload {
     }
 
     /**
-     * Starts clients, the members of a group, one that asks for offsets and one for committed ones, one that deletes records,
-     * and three for each node that work on registers.
+     * Starts the clients. In addition to the writers and readers, these are the group members, one client each for offset
+     * lookups, committed offsets and record deletion, and three register clients per node.
      */
     public void start(int writers, int readers) {
         RecordClients.of(plan).warmUp();
@@ -109,7 +109,7 @@ public final class LogWorkload {
     }
 
     /**
-     * Ends the clients, reads every partition from its start, and gives the history.
+     * Stops the clients, reads every partition from its start, and returns the history.
      *
      * @throws IllegalStateException when a client failed, or does not stop
      */
@@ -130,12 +130,12 @@ public final class LogWorkload {
         return recorder.finish(reader.all());
     }
 
-    /** What nothing shows of the last reads. */
+    /** The reasons why the final reads are inconclusive. */
     public List<String> unproven() {
         return unproven;
     }
 
-    /** Ends the clients and asks for nothing more, not even what became of them. */
+    /** Stops the clients without the final reads and without checking whether they failed. */
     public void abandon() throws InterruptedException {
         stopping = true;
         clients.await(END_LIMIT);
@@ -149,7 +149,7 @@ public final class LogWorkload {
         }
     }
 
-    /** One last member begins where the others had committed and commits where it ends: so the group has read everything. */
+    /** Runs one last member from the committed offsets to the ends and commits, so that the group has read everything. */
     private void readOnAsGroup(SortedMap<Integer, List<Seen>> all) {
         Map<TopicPartition, Long> ends = new HashMap<>();
         all.forEach((partition, records) -> {

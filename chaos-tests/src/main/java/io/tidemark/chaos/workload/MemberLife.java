@@ -25,12 +25,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One incarnation of a member of a group, with the real client: polls what it is given, notes what it owns in which generation, and
- * commits what it has polled, also when that is taken from it. In the history it does one thing at a time: a rebalance, which
- * comes in the midst of a poll, ends that poll without records and begins another. Confined to one thread.
+ * One incarnation of a group member, using the real client. It polls its assigned partitions, records its assignment in
+ * each generation, and commits the polled offsets, also on revocation. Its operations never overlap in the history: a
+ * rebalance during a poll completes that poll without records and starts another. Confined to one thread.
  */
 final class MemberLife implements RebalanceListener {
-    /** Who does not poll for so long is given up by its own client. */
+    /** The client removes its member from the group after this long without a poll. */
     static final int MAX_POLL_INTERVAL_MS = 4_000;
 
     private static final int CALL_LIMIT_MS = 6_000;
@@ -45,7 +45,7 @@ final class MemberLife implements RebalanceListener {
     private boolean isUnsure;
     private boolean isAbandoned;
 
-    /** Begins to subscribe. */
+    /** Creates the consumer and subscribes it. */
     MemberLife(ClientContext context) {
         this.context = context;
         this.process = new RecordedProcess(context);
@@ -58,7 +58,7 @@ final class MemberLife implements RebalanceListener {
         consumer.subscribe(List.of(context.plan().topic()), this);
     }
 
-    /** Whether nobody knows what became of a commit; nothing may follow under this incarnation. */
+    /** Whether a commit has an unknown outcome, after which this incarnation must not perform any more operations. */
     boolean isUnsure() {
         return isUnsure;
     }
@@ -102,7 +102,7 @@ final class MemberLife implements RebalanceListener {
         }
     }
 
-    /** The newest that the commit can have named: its member may have come to another generation while it was asked. */
+    /** Returns the newest generation that the commit can have carried, since the generation may advance during the call. */
     private int generationOf(ConsumerGroupMetadata before) {
         ConsumerGroupMetadata after = consumer.groupMetadata();
         return after.memberId().equals(before.memberId()) ? after.generationId() : before.generationId();
@@ -160,7 +160,10 @@ final class MemberLife implements RebalanceListener {
         }
     }
 
-    /** An incarnation whose last commit is in doubt goes under another number, which owns nothing as far as the history knows. */
+    /**
+     * Records the assignment, unless the last commit is in doubt. In that case the incarnation has a new process id, which
+     * owns no partitions in the history.
+     */
     private void noteShare() {
         if (!isUnsure) {
             int generation = consumer.groupMetadata().generationId();
@@ -170,19 +173,19 @@ final class MemberLife implements RebalanceListener {
         }
     }
 
-    /** Whether it owns all partitions, has come to these ends and has committed that. */
+    /** Whether the member owns all partitions, has reached the given end offsets and has committed them. */
     boolean isDone(Map<TopicPartition, Long> ends) {
         return owned.size() == ends.size()
                 && uncommitted.isEmpty()
                 && ends.entrySet().stream().allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
     }
 
-    /** Leaves the group as it should. */
+    /** Leaves the group gracefully. */
     void leave() {
         consumer.close();
     }
 
-    /** Does nothing any more; its client keeps it in the group until it has not polled for too long. */
+    /** Simulates a crash by ceasing all calls. The client keeps the member in the group until the poll interval expires. */
     void abandon() {
         isAbandoned = true;
         context.abandoned().add(consumer);

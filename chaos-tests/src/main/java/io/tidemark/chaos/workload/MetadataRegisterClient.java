@@ -5,8 +5,8 @@ import io.tidemark.v1.ErrorCode;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A client of one node that works on a register of the cluster's metadata. A read first takes a change of a config through the
- * controller ({@link #touch}): what the node knows after that is at least as new as the read.
+ * A client of one node that uses the cluster metadata as a register. Each read first sends a config change through the
+ * controller ({@link #touch}), so that the node's metadata is at least as recent as the start of the read.
  */
 abstract class MetadataRegisterClient implements Runnable {
     private static final String TOUCHED = "delete.retention.ms";
@@ -42,7 +42,7 @@ abstract class MetadataRegisterClient implements Runnable {
     /** Reads, or writes, or both. */
     abstract void work(NodeCalls node);
 
-    /** What nobody wrote before. */
+    /** Returns a value that has never been written. */
     long newValue() {
         return LEAST_VALUE + nextValue.incrementAndGet();
     }

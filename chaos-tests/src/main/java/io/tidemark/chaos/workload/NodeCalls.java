@@ -18,8 +18,8 @@ import io.tidemark.v1.TopicDescription;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Calls of one node and no other, each tried once: what a client that goes from node to node would smooth over. They fail
- * with {@link io.grpc.StatusRuntimeException}. Thread-safe.
+ * Calls to a single node, without retries, which expose behavior that a client with failover would hide. They fail with
+ * {@link io.grpc.StatusRuntimeException}. Thread-safe.
  */
 final class NodeCalls implements AutoCloseable {
     private static final long LIMIT_MS = 3_000;
@@ -27,7 +27,7 @@ final class NodeCalls implements AutoCloseable {
 
     private final ManagedChannel channel;
 
-    /** Of the node at an address, host:port. */
+    /** Connects to the node at the given host:port. */
     NodeCalls(String address, ClientConfig config) {
         this.channel = NodeChannels.open(address, config);
     }
@@ -36,7 +36,7 @@ final class NodeCalls implements AutoCloseable {
         return AdminServiceGrpc.newBlockingStub(channel).withDeadlineAfter(limitMs, TimeUnit.MILLISECONDS);
     }
 
-    /** Sets a config; answered once this node knows of it. */
+    /** Sets a config. Returns once this node has applied the change. */
     ErrorCode set(String topic, String key, long value) {
         return admin(LIMIT_MS)
                 .alterConfigs(AlterConfigsRequest.newBuilder()
@@ -46,21 +46,21 @@ final class NodeCalls implements AutoCloseable {
                 .getError();
     }
 
-    /** A config as this node knows it, as soon as a topic is described; -1 when it is not set. */
+    /** Reads a config from this node's metadata, with the deadline of {@link #describeSoon}; -1 if it is not set. */
     long config(String topic, String key) {
         String value = describeSoon(topic).getConfigsMap().get(key);
         return value == null ? -1 : Long.parseLong(value);
     }
 
     /**
-     * A topic as this node knows it; its error says when it does not. Sooner than a node could be killed and come back: its next
-     * incarnation begins with what it knew long before.
+     * Like {@link #describe(String)}, with a deadline shorter than a node restart. A restarted node begins with stale
+     * metadata, so it must not be the one to respond.
      */
     TopicDescription describeSoon(String topic) {
         return describe(topic, SHORT_MS);
     }
 
-    /** A topic as this node knows it; its error says when it does not. */
+    /** Describes a topic from this node's metadata. The description carries an error if the node does not know the topic. */
     TopicDescription describe(String topic) {
         return describe(topic, LIMIT_MS);
     }
@@ -72,7 +72,7 @@ final class NodeCalls implements AutoCloseable {
                 .getTopics(0);
     }
 
-    /** Creates a topic of one partition with a config; answered once this node knows of it. */
+    /** Creates a single-partition topic with one config. Returns once this node has applied the creation. */
     ErrorCode create(String topic, String key, long value) {
         return admin(LIMIT_MS)
                 .createTopic(CreateTopicRequest.newBuilder()
@@ -94,7 +94,7 @@ final class NodeCalls implements AutoCloseable {
                 .getError();
     }
 
-    /** Deletes records before an offset; the error says whether this node leads the partition. */
+    /** Deletes the records before an offset. The error code shows whether this node leads the partition. */
     ErrorCode trim(String topic, int partition, long beforeOffset) {
         DeletedRecords answer = ProduceServiceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(LIMIT_MS, TimeUnit.MILLISECONDS)

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What one poll returned, as steps of its operation. */
+/** Converts the records of one poll to the steps of its operation. */
 final class PolledRecords {
     private PolledRecords() {}
 

@@ -26,7 +26,7 @@ interface RecordClients {
         /** Completes with the offset; -1 if the record was written at an unknown one. */
         CompletableFuture<Long> send(int partition, byte[] value);
 
-        /** What the failure of a send says about its record. */
+        /** Maps the failure of a send to the outcome of its record. */
         Outcome outcomeOf(@Nullable Throwable failure);
 
         @Override

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * One client in the history, which after an operation of unknown outcome continues under another number. One thread.
+ * One client process in the history. It takes a new process id after an operation with an unknown outcome. Used by one thread.
  */
 final class RecordedProcess {
     private final ClientContext context;
@@ -27,8 +27,8 @@ final class RecordedProcess {
     }
 
     /**
-     * Does something that changes what is there. Refused, it may be what an earlier attempt inside of the node did: then, and
-     * without an answer, nobody knows.
+     * Performs and records a mutating call. A missing response leaves the outcome unknown. So does an error, because an
+     * earlier attempt inside the node may have applied the change.
      */
     void change(Function function, List<Step> steps, Supplier<ErrorCode> call) {
         Invocation invocation = invoke(function, steps);

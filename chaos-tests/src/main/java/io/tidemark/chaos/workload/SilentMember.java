@@ -20,9 +20,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of the group that reads, as a machine makes it that stands still or is cut off: it joins, falls silent for some
- * time, maybe longer than its session, and then commits, in its old generation, what was committed when it came. A client
- * library would know better. It never leaves.
+ * A member of the reading group that simulates a frozen or partitioned machine. It joins and goes silent, possibly for
+ * longer than its session timeout. Then it uses its old generation to commit the offsets that were committed when it
+ * joined, which a client library would not do. It never leaves the group.
  */
 final class SilentMember implements Runnable {
     private static final long PAUSE_MEAN_MS = 4_000;
@@ -33,7 +33,7 @@ final class SilentMember implements Runnable {
     private final ClientContext context;
     private final Generator generator;
 
-    /** A place in the group, as a coordinator assigned it. */
+    /** A membership in the group, as a coordinator assigned it. */
     private record Place(GroupCalls coordinator, String memberId, int generation, List<Integer> partitions) {}
 
     SilentMember(ClientContext context, Generator generator) {
@@ -75,7 +75,7 @@ final class SilentMember implements Runnable {
         }
     }
 
-    /** Null when no coordinator gave it anything. */
+    /** Joins the group. Returns null if no coordinator assigned any partitions. */
     private @Nullable Place join(List<GroupCalls> nodes) {
         ConsumerHeartbeatRequest.Builder request = ConsumerHeartbeatRequest.newBuilder()
                 .setGroupId(context.plan().readingGroup())
@@ -128,7 +128,7 @@ final class SilentMember implements Runnable {
                 }
             });
         } catch (StatusRuntimeException e) {
-            return new TreeMap<>(); // It does not know what to commit.
+            return new TreeMap<>(); // Without the offsets there is nothing to commit.
         }
         return offsets;
     }

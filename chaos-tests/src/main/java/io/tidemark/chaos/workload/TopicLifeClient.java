@@ -14,18 +14,18 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of one node that creates a topic where there is none of its name, or deletes the one that is there: a register that
- * says which creation the name stands for, if any. Each creation leaves its own number in a config; who deletes names the topic
- * by its id, so that no other creation can be meant.
+ * A client of one node that creates a topic if it is absent and deletes it if it exists. The topic name acts as a register
+ * whose value is the current incarnation of the topic, if any. Each creation stores a unique number in a config. A deletion
+ * specifies the topic id, so it cannot affect another incarnation.
  */
 final class TopicLifeClient extends MetadataRegisterClient {
     private static final String NUMBER = "retention.ms";
     private static final long PAUSE_MEAN_MS = 1_000;
 
     /**
-     * A topic as it was found.
+     * The result of reading the topic.
      *
-     * @param number its creation; {@code Step.Register.NONE} when there is none
+     * @param number the number stored at its creation; {@code Step.Register.NONE} if the topic does not exist
      */
     private record Found(long number, ByteString topicId) {}
 

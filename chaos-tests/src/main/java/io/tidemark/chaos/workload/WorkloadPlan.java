@@ -8,13 +8,13 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * What clients work on.
+ * The topic and cluster that a workload's clients use.
  *
  * @param topic topic
  * @param partitionCount its partitions
- * @param config how clients find the cluster
+ * @param config the client config for connecting to the cluster
  * @param nodes addresses of the nodes, host:port
- * @param seed where the generators begin
+ * @param seed the seed of the generators
  * @param kafkaBootstrap unless empty, the writers and readers use kafka-clients with these addresses
  */
 public record WorkloadPlan(
@@ -24,7 +24,7 @@ public record WorkloadPlan(
         return registerTopic(topic);
     }
 
-    /** The topic whose configs are registers, beside a topic under load. */
+    /** The name of the register topic that accompanies the given topic under load. */
     public static String registerTopic(String topic) {
         return topic + "-registers";
     }

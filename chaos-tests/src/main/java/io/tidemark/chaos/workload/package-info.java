@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What clients do to a cluster while things go wrong, and how they record it. */
+/** The clients that load a cluster while faults are injected, and the recording of their history. */
 @NullMarked
 package io.tidemark.chaos.workload;
 

@@ -10,7 +10,7 @@ package io.tidemark.chaos.overload.shares;
  */
 record Flood(Manner manner, int connections, int inFlight, int perSecond) {
     enum Manner {
-        /** Reads every response and asks again. */
+        /** Reads every response and sends another request. */
         REPEAT,
         /** Sends its first requests and then only keeps the connection. */
         HOLD,

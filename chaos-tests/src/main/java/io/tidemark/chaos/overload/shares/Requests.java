@@ -4,7 +4,7 @@ package io.tidemark.chaos.overload.shares;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** What the greedy caller sends, as a function of the request's number. */
+/** The greedy caller's requests, as a function of the request number. */
 enum Requests {
     PROBES(n -> GrpcRequests.healthCheckWithoutBody(), n -> KafkaRequests.apiVersions()),
     WRONG_PASSWORDS(GrpcRequests::wrongPassword, KafkaRequests::wrongPassword),

@@ -174,7 +174,7 @@ final class SharedCluster implements AutoCloseable {
                 nodes.credentials().asOutsider(addresses).values().get(setting)));
     }
 
-    /** What has happened to the nodes since {@link #prepare}; empty if nothing has. */
+    /** Lists the node failures since {@link #prepare}; empty if there were none. */
     List<String> nodeFailures() {
         List<String> failures = new ArrayList<>();
         nodes.endedByThemselves().forEach(node -> failures.add("node " + node + " exited"));

@@ -112,7 +112,7 @@ public final class Run {
         violations.computeIfAbsent(property, unused -> new LinkedHashSet<>()).add(detail);
     }
 
-    /** Reports why the run does not prove what it should. */
+    /** Reports a reason why the run is inconclusive. */
     public void unproven(String reason) {
         gaps.add(reason);
     }
