@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 
-/** What a campaign of a thousand seeds must reach for its silence to mean something. */
+/** The coverage points that a campaign of a thousand seeds must reach for a pass to be meaningful. */
 final class Coverage {
     private static final List<String> ELECTIONS = List.of(
             "in-sync replica",
@@ -101,7 +101,7 @@ final class Coverage {
             "latest rejected OFFSET_NOT_AVAILABLE",
             "time rejected OFFSET_NOT_AVAILABLE");
 
-    /** What a few hundred seeds with transactions must reach. */
+    /** The coverage points that a few hundred seeds with transactions must reach. */
     static final List<String> OF_TRANSACTIONS = List.of(
             "transactional history judged",
             "transaction v1 commit INVALID_PRODUCER_EPOCH",
@@ -131,7 +131,7 @@ final class Coverage {
 
     private Coverage() {}
 
-    /** Every effect, every error of a replica, every election, every fault, and what is rare besides. */
+    /** Returns the points for every effect, replica error, kind of election and fault, and for other rare events. */
     static List<String> ofAnyCampaign() {
         List<String> all = new ArrayList<>(EVENTS);
         for (Class<?> effect : Effect.class.getPermittedSubclasses()) {
@@ -140,7 +140,7 @@ final class Coverage {
             }
         }
         for (ReplicaError error : ReplicaError.values()) {
-            // What simulated logs hold does not change behind their backs: only a read of real files finds that.
+            // CORRUPT_BATCH needs a read of real files, since simulated logs are never corrupted in place.
             // DUPLICATE_SEQUENCE needs producer state without digests, as an earlier release leaves it.
             if (error != ReplicaError.CORRUPT_BATCH
                     && error != ReplicaError.INVALID_TRANSACTION_STATE

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A run as a file: what it showed in comments, seed, whether its configuration is a random one, the line {@code transactions}
- * if it has them, and the plan, one fault a line.
+ * A run stored as a file. It holds comments on the failure, the seed, whether the configuration is randomized, the line
+ * {@code transactions} if the run has them, and the plan with one fault per line.
  *
  * <pre>
  * # why it is kept
@@ -25,7 +25,7 @@ record Replay(long seed, boolean swarm, boolean transactions, FaultPlan plan) {
         this(seed, swarm, false, plan);
     }
 
-    /** With the plan that belongs to the seed. */
+    /** Creates a replay with the plan generated from the seed. */
     static Replay of(long seed, boolean swarm, boolean transactions) {
         return new Replay(
                 seed, swarm, transactions, FaultPlan.of(seed, SimulationConfig.of(seed, swarm, transactions)));

@@ -7,7 +7,7 @@ import io.tidemark.chaos.simulation.faults.FaultPlan;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Cuts the plan of a failing run down: leaves out what the same invariant breaks without, in ever smaller pieces. */
+/** Minimizes the plan of a failing run by removing ever smaller groups of faults while the same invariant still fails. */
 final class Shrinker {
     private final long seed;
     private final SimulationConfig config;
@@ -24,7 +24,7 @@ final class Shrinker {
         return runs;
     }
 
-    /** A plan from which no single fault can be left out, unless there were too many runs. */
+    /** Returns a plan from which no single fault can be removed, unless the limit on runs is reached first. */
     FaultPlan shrink(FaultPlan failing, int runsMax) {
         List<Fault> faults = new ArrayList<>(failing.faults());
         int piece = Math.max(1, faults.size() / 2);

@@ -38,8 +38,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run: a phase in which things go wrong and safety is checked, then everything heals and the cluster must come to rest
- * with nothing missing.
+ * One simulation run. A first phase injects faults and checks safety. Then all faults are healed, and the cluster must
+ * converge with nothing missing.
  */
 public final class Simulation implements Stage, SimQuorum.Cluster {
     private static final long FULL_CHECK_STEPS = 1_000;
@@ -72,10 +72,10 @@ public final class Simulation implements Stage, SimQuorum.Cluster {
     private long nextFullCheck = FULL_CHECK_STEPS;
 
     /**
-     * What a run gave.
+     * The result of a run.
      *
-     * @param hash of everything that happened: equal for equal seeds
-     * @param lines what happened last, when it was asked to remember
+     * @param hash a hash of all events; equal for equal seeds
+     * @param lines the last lines of the trace, if the run was verbose
      */
     public record Outcome(
             long seed,
@@ -264,7 +264,7 @@ public final class Simulation implements Stage, SimQuorum.Cluster {
         }
     }
 
-    /** Nothing happens any more, and nothing gets lost by it. */
+    /** Runs the idle cluster for a while longer and checks that it stays converged and loses nothing. */
     private void watch() {
         if (config.waits() && world.violation() == null && mustRest()) {
             runFor(WATCH_MS);

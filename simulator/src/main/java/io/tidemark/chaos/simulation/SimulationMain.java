@@ -15,12 +15,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Runs many seeds, {@code [--first N] [--seeds N] [--minutes N] [--threads N] [--swarm]}, or one with a trace, {@code --seed N
- * [--swarm] [--shrink]}, or a kept plan, {@code --replay FILE}. Prints steps per second, what was reached and what was
- * broken; ends with 1 when an invariant was. With {@code --shrink} it prints the smallest plan that still breaks it.
- * Without {@code --first} a campaign starts at a random seed. {@code --mirror} simulates two clusters and a link,
- * {@code --transactions} coordinators and transactional clients, and {@code --queue} share groups beside those. With
- * {@code --tier} the topics are tiered.
+ * Runs many seeds, {@code [--first N] [--seeds N] [--minutes N] [--threads N] [--swarm]}, one seed with a trace,
+ * {@code --seed N [--swarm] [--shrink]}, or a saved plan, {@code --replay FILE}. Prints the steps per second, the coverage
+ * and the violations, and exits with code 1 if an invariant was violated. With {@code --shrink} it prints the smallest plan
+ * that still violates it. Without {@code --first} a campaign starts at a random seed. {@code --mirror} simulates two
+ * clusters and a link, {@code --transactions} adds coordinators and transactional clients, and {@code --queue} adds share
+ * groups to those. With {@code --tier} the topics are tiered.
  */
 public final class SimulationMain {
     private static final int SHRINK_RUNS = 400;
@@ -40,7 +40,7 @@ public final class SimulationMain {
 
     private SimulationMain() {}
 
-    /** Runs. */
+    /** Runs the command. */
     public static void main(String[] args) throws IOException {
         Map<String, String> options = options(args);
         boolean swarm = options.containsKey("swarm");

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Reads partition 0 of a topic as a backup does, and holds the brokers to what they report about time and history. */
+/** Reads partition 0 of a topic as a backup does, and checks the brokers' claims about arrival times and log history. */
 public final class SimArchiver extends SimClient {
     private final String topic;
     private final boolean checksCompleteness;

@@ -13,14 +13,14 @@ import io.tidemark.metadata.image.TopicImage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A process of an application: knows the cluster as some broker described it some time ago. */
+/** An application process. Its view of the cluster is a possibly stale copy of some broker's metadata. */
 public class SimClient extends SimProcess {
     private final Stage stage;
     private final Prng prng;
     private ClusterImage view = ClusterImage.EMPTY;
     private boolean refreshing;
     private long refreshedMicros = Long.MIN_VALUE / 2;
-    /** Age at which it asks again without a reason. */
+    /** The metadata age that triggers a periodic refresh. */
     private final long ageMaxMicros;
 
     public SimClient(Stage stage, int node) {
@@ -54,7 +54,7 @@ public class SimClient extends SimProcess {
                 : topic.partitions().get(number);
     }
 
-    /** Asks some broker how the cluster looks, not more often than is polite. */
+    /** Requests the metadata from a random broker, subject to a rate limit. */
     void refresh() {
         if (refreshing || world().nowMicros() - refreshedMicros < 20_000) {
             return;
@@ -76,7 +76,7 @@ public class SimClient extends SimProcess {
         });
     }
 
-    /** Asks when what it knows is old ({@code metadata.max.age.ms}). */
+    /** Refreshes the metadata if it is too old ({@code metadata.max.age.ms}). */
     void refreshWhenOld() {
         if (world().nowMicros() - refreshedMicros >= ageMaxMicros) {
             refresh();

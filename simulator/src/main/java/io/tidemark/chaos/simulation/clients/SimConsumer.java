@@ -39,7 +39,7 @@ import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** An application that reads one partition from its start on with the client's own decisions, at its leader. */
+/** An application that reads one partition from its start at the leader, using the real client's fetch logic. */
 public final class SimConsumer extends SimClient {
     private static final long STEP_MICROS = 60_000;
     private static final long SEND_MICROS = 500;
@@ -56,7 +56,7 @@ public final class SimConsumer extends SimClient {
     private boolean hasRead;
     /** The leader epoch of the last batch that it fetched. */
     private int lastEpoch = -1;
-    /** What is read after a position was looked up is another reading. */
+    /** Counts position lookups. The reads after each lookup are recorded as a new process in the history. */
     private int jumps;
 
     public SimConsumer(Stage stage, int node, String topic, int partition, Writes writes) {
@@ -68,7 +68,7 @@ public final class SimConsumer extends SimClient {
         step();
     }
 
-    /** What keeps it from having read everything; null when nothing does. */
+    /** Describes why the consumer has not read everything yet; null if it has. */
     public @Nullable String missing() {
         TopicImage now = stage().quorum().image().topic(topic);
         if (now == null || stage().oracle().isBeyondBudget(new PartitionKey(now.topicId(), partition))) {
@@ -169,7 +169,7 @@ public final class SimConsumer extends SimClient {
         fetch.call.toServer(target -> fetch.at((SimBroker) target));
     }
 
-    /** A look-up of where the log begins. */
+    /** A lookup of the log start offset. */
     private final class FirstOffset implements Responder<ListOffsetsResponse> {
         private final SimConnection call;
 
@@ -204,7 +204,7 @@ public final class SimConsumer extends SimClient {
         }
     }
 
-    /** One fetch, at the leader and back. */
+    /** One fetch round trip to the leader. */
     private final class Fetch implements Responder<FetchResponse> {
         private final SteppedReader.Ask ask;
         private final SimConnection call;

@@ -53,7 +53,7 @@ public final class SimImporter extends SimClient {
         step();
     }
 
-    /** What has not converged yet; null for nothing. */
+    /** Describes what has not converged yet; null if everything has. */
     public @Nullable String missing() {
         PartitionImage now = stage().quorum().image().partition(key);
         return (now != null && now.leaderEpoch() == sealedEpoch)

@@ -34,8 +34,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An application that reads one partition from its start on, and asks now and then for its end or for a time. Some read from
- * the replica near them (KIP-392), and each asks now and then a replica that leads no longer, or never did.
+ * An application that reads one partition from its start, and occasionally looks up the end offset or a timestamp. Some
+ * readers fetch from a nearby replica (KIP-392). Every reader occasionally sends a request to a replica that is no longer
+ * the leader, or never was.
  */
 public final class SimReader extends SimClient {
     private static final long STEP_MICROS = 60_000;
@@ -54,7 +55,7 @@ public final class SimReader extends SimClient {
 
     private boolean asking;
     private int jumps;
-    /** The replica near it that the leader named; -1 for none. */
+    /** The preferred read replica that the leader named; -1 for none. */
     private int near = -1;
 
     public SimReader(Stage stage, int node, String topic, int partition, Writes writes) {
@@ -86,7 +87,7 @@ public final class SimReader extends SimClient {
         }
         PartitionKey wanted = new PartitionKey(known.topicId(), partition);
         if (!wanted.equals(key)) {
-            // An undeleted topic is read from its start again, which the checker must see as a new reading.
+            // An undeleted topic is read from its start again, so the checker must see a new process.
             jumps++;
             key = wanted;
             position = 0;
@@ -95,7 +96,7 @@ public final class SimReader extends SimClient {
             newestEpoch = -1;
         }
         if (image.leaderEpoch() < newestEpoch) {
-            // The client's view does not go back either.
+            // Like the real client, never go back to an older leader epoch.
             refresh();
             return;
         }
@@ -181,7 +182,7 @@ public final class SimReader extends SimClient {
         world().reached("read rejected " + SimRequests.nameOf(rejection.getError()));
         world().reached("error " + SimRequests.nameOf(rejection.getError()));
         if (rejection.getError() == ErrorCode.ERROR_CODE_OFFSET_OUT_OF_RANGE && of.equals(key) && from == position) {
-            // A deletion that was not answered may be undone by a fail-over: what follows is another reading.
+            // A failover may undo an unacknowledged deletion, so later reads count as a new process.
             jumps++;
             if (rejection.getLogStartOffset() > position) {
                 position = rejection.getLogStartOffset();
@@ -195,7 +196,7 @@ public final class SimReader extends SimClient {
         }
     }
 
-    /** A fetch at the leader. */
+    /** A fetch at a broker, which need not be the leader. */
     private final class Read implements Responder<FetchResponse> {
         private final SimBroker broker;
         private final SimConnection call;
@@ -256,7 +257,7 @@ public final class SimReader extends SimClient {
         }
     }
 
-    /** A look-up of the end, or of a time. */
+    /** A lookup of the end offset or of a timestamp. */
     private final class Lookup implements Responder<ListOffsetsResponse> {
         private final SimConnection call;
         private final PartitionKey of;

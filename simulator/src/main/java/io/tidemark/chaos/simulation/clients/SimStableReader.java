@@ -213,7 +213,7 @@ public final class SimStableReader extends SimClient {
         return kept;
     }
 
-    /** Asks for the end, or for the time of a recent value. */
+    /** Looks up the end offset, or the offset for the timestamp of a recent value. */
     private void lookUp(PartitionKey key, int target) {
         boolean isLatest = prng().chance(0.5);
         ListOffsetsRequest request = ListOffsetsRequest.newBuilder()

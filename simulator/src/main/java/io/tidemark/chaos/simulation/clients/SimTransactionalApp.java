@@ -52,12 +52,12 @@ public final class SimTransactionalApp extends SimClient {
         interfere();
     }
 
-    /** Asks it to commit one more transaction, and then to leave one open. */
+    /** Makes the application commit one more transaction and then leave one open. */
     public void stop() {
         phase = Phase.COMMITTING_ONE_MORE;
     }
 
-    /** What it has yet to do before it is stopped; null if nothing. */
+    /** Describes the phase that the application is still in; null once it has stopped. */
     public @Nullable String missing() {
         return phase.compareTo(Phase.STOPPED) < 0 ? id + " is still " + phase : null;
     }

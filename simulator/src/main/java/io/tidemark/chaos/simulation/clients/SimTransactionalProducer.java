@@ -21,9 +21,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process of a {@link SimTransactionalApp}, which runs transactions until it is fenced or crashes. It follows
- * Kafka's protocol by hand, so that it can also do what libraries rarely do: abort with writes in flight, outlast the
- * timeout, continue as a zombie, and repeat a commit in the other version.
+ * One process of a {@link SimTransactionalApp}, which runs transactions until it is fenced or crashes. It implements
+ * Kafka's protocol directly, so that it can also do what libraries rarely do: abort with writes in flight, exceed the
+ * timeout, continue as a zombie, and retry a commit with the other protocol version.
  */
 final class SimTransactionalProducer {
     private static final int ATTEMPTS = 8;

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What the transactional clients of a run did and saw. */
+/** Records the operations and observations of a run's transactional clients. */
 public final class TransactionJournal {
     /** A topic with one partition that no fault deletes. Groups commit their offsets for it. */
     public static final String LEDGER = "ledger";
@@ -29,7 +29,7 @@ public final class TransactionJournal {
     private final List<Read> reads = new ArrayList<>();
     private final Map<String, Long> groupOffsets = new TreeMap<>();
 
-    /** A transaction or a plain write. It counts as aborted until its client asks to commit it. */
+    /** A transaction or a plain write. It counts as aborted until its client requests the commit. */
     static final class Entry {
         final String producer;
         final List<Batch> batches = new ArrayList<>();

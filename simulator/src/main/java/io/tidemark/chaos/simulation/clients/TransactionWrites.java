@@ -12,7 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Writes one transaction's batches. Those of a partition are in flight together, and are repeated in order. */
+/** Writes one transaction's batches. The batches of a partition are in flight together, and are retried in order. */
 final class TransactionWrites {
     private static final int ATTEMPTS = 6;
 
@@ -38,7 +38,7 @@ final class TransactionWrites {
         byPartition.values().forEach(lane -> send(lane, 0));
     }
 
-    /** Stops repeating. What is in flight may still be written. */
+    /** Stops retrying. Batches in flight may still be written. */
     void giveUp(ErrorCode error) {
         if (!isOver) {
             isOver = true;

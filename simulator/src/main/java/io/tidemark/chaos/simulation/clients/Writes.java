@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What clients wrote and read: values, ids, and the history. */
+/** Generates the clients' values and producer ids, and records the history of their writes and reads. */
 public final class Writes {
     static final long TIMESTAMP_MS = 1_700_000_000_000L;
 
@@ -37,7 +37,7 @@ public final class Writes {
         this.tombstoneChance = hasTombstones ? 0.2 : 0;
     }
 
-    /** A batch whose outcome is known, or will not be. */
+    /** A batch whose outcome is known or will remain unknown. */
     record Done(
             int process,
             long firstValue,
@@ -47,7 +47,7 @@ public final class Writes {
             Outcome outcome,
             long baseOffset) {}
 
-    /** The first of as many values that nobody wrote. */
+    /** Reserves the given number of unused values and returns the first. */
     long values(int count) {
         long first = lastValue + 1;
         lastValue += count;
@@ -120,7 +120,7 @@ public final class Writes {
         return operations.computeIfAbsent(key, unused -> new ArrayList<>());
     }
 
-    /** What clients did to a partition, in order of completion. */
+    /** Returns the client operations on a partition, in order of completion. */
     public List<Operation> operations(PartitionKey key) {
         return operations.getOrDefault(key, List.of());
     }

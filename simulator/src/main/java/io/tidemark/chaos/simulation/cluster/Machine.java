@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** What outlives a broker's process: its disk, its small files, its clocks; and the process that runs now. */
+/** A broker's machine: the disk, small files and clocks that outlive a process, and the current process. */
 public final class Machine {
     private static final StopReport NOTHING_UNTOLD = new StopReport(-1, false, List.of());
 
@@ -96,14 +96,14 @@ public final class Machine {
         }
     }
 
-    /** Takes the clean-shutdown file away and reads it. */
+    /** Reads and deletes the clean-shutdown file. */
     CleanShutdownFile.@Nullable Content takeClean() {
         CleanShutdownFile.Content found = clean;
         forgetClean();
         return found;
     }
 
-    /** Guard G34, as the file that is simulated here has it. */
+    /** Deletes the simulated clean-shutdown file, which implements guard G34 here. */
     private void forgetClean() {
         clean = null;
     }
@@ -160,12 +160,12 @@ public final class Machine {
         };
     }
 
-    /** Does something once when the process that runs now has ended, however it ends. */
+    /** Runs an action once when the current process ends, for whatever reason. */
     public void whenStopped(Runnable action) {
         onStopped = action;
     }
 
-    /** The process is gone, with or without the power of the machine. */
+    /** Kills the process, with or without a power loss, and schedules a restart. */
     public void crash(boolean powerLoss, long downMs) {
         SimBroker current = broker();
         if (current != null) {
@@ -178,7 +178,7 @@ public final class Machine {
         startAfter(downMs);
     }
 
-    /** The process ends by itself, in no good order. */
+    /** Ends the process without any further shutdown work, with or without a power loss. */
     void end(SimBroker current, boolean powerLoss) {
         if (!current.isAlive()) {
             return;

@@ -4,6 +4,6 @@ package io.tidemark.chaos.simulation.cluster;
 import io.tidemark.metadata.image.PartitionKey;
 import java.nio.ByteBuffer;
 
-/** What a client asks a leader to write. */
+/** A client's produce request to a leader. */
 public record ProduceRequest(
         String topic, PartitionKey key, ByteBuffer batch, int acks, int leaderEpoch, int timeoutMs) {}

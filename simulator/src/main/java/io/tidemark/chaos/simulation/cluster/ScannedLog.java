@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What the invariants derive from the whole of one log. While the log only grows, each batch is read once. Any other change
- * discards the results, so they always equal those of a full scan.
+ * Caches the data that the invariants derive from a full scan of one log. While the log only grows, each batch is read
+ * once. Any other change discards the results, so they always equal those of a full scan.
  */
 public final class ScannedLog {
     private final MemoryLog log;

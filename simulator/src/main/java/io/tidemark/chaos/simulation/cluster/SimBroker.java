@@ -215,7 +215,7 @@ public final class SimBroker extends SimProcess {
         }
     }
 
-    /** Asks the controller for a stop until it is granted or the time is up, and then leaves. */
+    /** Requests permission to stop from the controller until it is granted or the time is up, and then shuts down. */
     public void leaveSafely(long untilMs, long downMs) {
         RequestStop request = new RequestStop(node(), brokerEpoch(), 0, List.of(), 0);
         var unused = metadata.submit(request, REPORT_MS).thenAccept(answer -> {
@@ -243,7 +243,7 @@ public final class SimBroker extends SimProcess {
         engine.onDamage(key.topicId(), key.partition(), "a simulated flipped bit");
     }
 
-    /** Shuts down gracefully; comes back after a while. */
+    /** Shuts down gracefully and restarts after the given time. */
     public void leave(long downMs) {
         LifecycleThread current = life;
         if (leaving || current == null) {
@@ -317,7 +317,7 @@ public final class SimBroker extends SimProcess {
         return shard().hosts();
     }
 
-    /** A replica here as it stands; null when it is not here. */
+    /** Returns the current state of a local replica; null if this broker does not host it. */
     public @Nullable ReplicaState stateOf(PartitionKey key) {
         for (PartitionHost host : hosts()) {
             if (host.key().equals(key)) {
@@ -341,7 +341,7 @@ public final class SimBroker extends SimProcess {
         return identity.brokerEpoch();
     }
 
-    /** Whether this incarnation is the registered one in its own image; before it is nothing may be held here (G36). */
+    /** Whether this incarnation is the registered one in its own image. Until then it must not host any replica (G36). */
     public boolean knowsItself() {
         BrokerImage self = image().brokers().get(node());
         return self != null && self.brokerEpoch() == identity.brokerEpoch();
@@ -406,7 +406,7 @@ public final class SimBroker extends SimProcess {
         return "rack" + node % 2;
     }
 
-    /** Asks to delete what is committed, or all that the log holds: what is not committed must stay. */
+    /** Requests deletion up to the high watermark or up to the log end. Uncommitted records must survive either request. */
     public void deleteRecords(PartitionKey key, boolean all) {
         ReplicaState state = stateOf(key);
         DeleteRecordsRequest request = DeleteRecordsRequest.newBuilder()

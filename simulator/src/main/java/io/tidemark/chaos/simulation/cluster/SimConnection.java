@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A stream between two nodes: what arrives on it arrives in order and once, and when a message is lost the stream breaks. A
- * lost message may arrive long after, at a later incarnation of its receiver too. A loose one also repeats and reorders.
+ * A stream between two nodes. Messages arrive in order and at most once, and a lost message breaks the stream. A lost
+ * message may still arrive much later, even at a later incarnation of its receiver. A loose stream also duplicates and
+ * reorders messages.
  */
 public final class SimConnection {
     private static final double LATE_CHANCE = 0.4;
@@ -64,7 +65,7 @@ public final class SimConnection {
         lastToServerMicros = deliver(target, () -> delivery.accept(target), lastToServerMicros);
     }
 
-    /** To the incarnation that opened the stream. */
+    /** Sends a message to the client incarnation that opened the stream. */
     public void toClient(SimProcess target, Runnable delivery) {
         if (!open || network.isListenerClosed(server) || network.loses(server, client)) {
             lose(client, unused -> {
@@ -77,7 +78,7 @@ public final class SimConnection {
         lastToClientMicros = deliver(target, delivery, lastToClientMicros);
     }
 
-    /** The same answer once more, long after: the stream that it was sent on may be gone by then. */
+    /** Delivers a duplicate of a response much later, possibly after its stream has closed. */
     void toClientAgain(SimProcess target, Runnable delivery) {
         network.deliverLate(client, unused -> {
             if (target.isAlive()) {

@@ -22,8 +22,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A machine's disk: the logs of the reference implementation, and what can happen to them. What a killed process wrote
- * stays; a power cut takes any suffix that was not forced; a flipped bit is found at the next recovery, which cuts there.
+ * A machine's disk: logs of the reference implementation, with fault injection. The writes of a killed process survive. A
+ * power cut may lose any unflushed suffix. The next recovery detects a flipped bit and truncates the log there.
  */
 public final class SimDisk implements LogStore {
     private final World world;
@@ -118,7 +118,7 @@ public final class SimDisk implements LogStore {
         // Each log was closed, or failed to.
     }
 
-    /** The process ends without closing; with the power, what was not forced may go, from anywhere on. */
+    /** Simulates a crash that leaves the logs unclosed. With a power loss, any unflushed suffix may be lost. */
     void crash(boolean powerLoss) throws IOException {
         store.crash(false);
         if (!powerLoss) {
@@ -137,7 +137,7 @@ public final class SimDisk implements LogStore {
             }
             List<Long> unforced = basesFrom(log, log.flushedEndOffset());
             if (log.flushedEndOffset() < log.logStartOffset() && prng.chance(0.3)) {
-                // All of it, but what says where it begins: of what was below nothing is known.
+                // Only the log start offset survives; the producer state below it is lost too.
                 log.restartAt(log.logStartOffset(), null);
                 lost.add(entry.getKey());
                 world.reached("power cut loses all above the log start");
@@ -200,7 +200,7 @@ public final class SimDisk implements LogStore {
         return log == null || undone.contains(key) ? 0 : log.logEndOffset();
     }
 
-    /** The next recovery of a log finds a flipped bit: of which; null when there is none. */
+    /** Flips a bit in a random log, for its next recovery to find. Returns the partition; null if there are no logs. */
     public @Nullable PartitionKey flipBit() {
         List<PartitionKey> candidates = List.copyOf(logs.keySet());
         if (candidates.isEmpty()) {
@@ -212,7 +212,7 @@ public final class SimDisk implements LogStore {
         return key;
     }
 
-    /** Logs that hold less than they did, unknown to the controller. */
+    /** Whether the log has lost records without the controller knowing. */
     public boolean hasUnreportedLoss(PartitionKey key) {
         return lost.contains(key);
     }
@@ -227,7 +227,7 @@ public final class SimDisk implements LogStore {
         lost.addAll(flipped);
     }
 
-    /** The controller knows that nobody may count on what these logs hold, now or when they are opened again. */
+    /** Records that the controller knows these logs are unreliable, both now and after they are reopened. */
     public void failureReported(List<PartitionKey> keys) {
         lost.removeAll(keys);
     }
@@ -253,7 +253,7 @@ public final class SimDisk implements LogStore {
         return failing;
     }
 
-    /** A log that fails to close lets go of its files as they are. */
+    /** Releases the files of a log that failed to close, leaving them unchanged. */
     void letGo(SimLog log) {
         logs.forEach((key, known) -> {
             if (known == log) {
@@ -278,7 +278,7 @@ public final class SimDisk implements LogStore {
         return slow ? prng.between(250_000, 3_000_000) : prng.between(750, 3_000);
     }
 
-    /** Of opening, closing, and reading what is not in memory. */
+    /** The latency of opening or closing a log, or of reading uncached data. */
     long accessMicros() {
         return slow && prng.chance(0.5) ? prng.between(15_000, 1_200_000) : prng.between(200, 15_000);
     }

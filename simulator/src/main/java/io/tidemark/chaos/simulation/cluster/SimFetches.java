@@ -20,7 +20,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Followers' fetches on simulated streams: the port's two ends. */
+/** Both ends of the replica fetch port, over simulated streams. */
 final class SimFetches implements ReplicaFetchSender {
     private static final int WAIT_MS = 500;
 
@@ -71,14 +71,14 @@ final class SimFetches implements ReplicaFetchSender {
         };
     }
 
-    /** The same message once more, some time later, on a stream that is gone by then. */
+    /** Delivers a duplicate of the request later, on a stream that is already closed. */
     private void ghost(int leader, Request request, Listener listener) {
         SimConnection gone = new SimConnection(network, broker.node(), leader);
         gone.close();
         network.deliverLate(leader, target -> new Door(gone, listener).onRequest((SimBroker) target, request));
     }
 
-    /** The leader's end. What is open belongs to the stream; a later incarnation of the leader knows nothing of it. */
+    /** The leader's end of a stream. Its open fetches belong to the stream and are unknown to a later leader incarnation. */
     private final class Door {
         private final SimConnection connection;
         private final Listener listener;
@@ -98,7 +98,7 @@ final class SimFetches implements ReplicaFetchSender {
         }
 
         private void send(PartitionKey key, ReplicaFetchedPartition answer) {
-            // A message that arrives twice is two messages: the core owns what it is given.
+            // Copy the bytes for each delivery, because the core takes ownership of the buffer.
             Runnable delivery = () -> listener.onReply(
                     key,
                     ReplicaWire.toReply(answer.toBuilder()
@@ -112,7 +112,7 @@ final class SimFetches implements ReplicaFetchSender {
         }
     }
 
-    /** Fetches here as if it were that broker, from where the log led here ends. */
+    /** Sends this leader a fetch that impersonates the named broker and starts at the leader's log end offset. */
     void forge(SimBroker named, PartitionKey key, ReplicaState state) {
         OptionalInt lastEpoch = state.logEndOffset() == 0 ? OptionalInt.empty() : OptionalInt.of(state.leaderEpoch());
         Effect.SendFetch fetch = new Effect.SendFetch(
@@ -133,16 +133,16 @@ final class SimFetches implements ReplicaFetchSender {
         new Door(gone, new Deaf()).onRequest(broker, request);
     }
 
-    /** Wants no answer. */
+    /** A listener that ignores all responses. */
     private static final class Deaf implements ReplicaFetchSender.Listener {
         @Override
         public void onReply(PartitionKey key, FetchReply reply) {
-            // Who forges a fetch is after its effect.
+            // Only the forged fetch's effect on the leader matters.
         }
 
         @Override
         public void onBroken(String reason) {
-            // Nor minds how it ends.
+            // A broken stream is irrelevant to a forged fetch.
         }
     }
 }

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** A broker's way to the quorum: follows the image of one voter, finds the controller, gives up after a time. */
+/** A broker's client of the quorum. It follows one voter's image, locates the controller and times out requests. */
 public final class SimMetadataClient implements MetadataClient {
     private static final long HEARTBEAT_PATIENCE_MICROS = 300_000;
     private static final int MERGED_MAX = 64;
@@ -64,7 +64,7 @@ public final class SimMetadataClient implements MetadataClient {
         });
     }
 
-    /** The voter has something new; what comes together goes together. */
+    /** Sends the voter's new image. Updates that arrive while a push is in flight are batched into the next one. */
     void push(SimVoter voter) {
         SimConnection connection = feed;
         if (pushing || source != voter || connection == null) {
@@ -80,7 +80,7 @@ public final class SimMetadataClient implements MetadataClient {
         }
     }
 
-    /** Brings the image to where the voter's was when it was sent; what came since goes together after it. */
+    /** Advances the image to the voter's index at send time. Later updates follow in one batch. */
     private void deliver(SimVoter voter, SimConnection connection, long index) {
         connection.toClient(process, () -> {
             long slowMicros = process.slowMicros();

@@ -8,14 +8,14 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Which messages arrive, when, how often. Nodes are numbers; who runs under a number changes with every start. */
+/** Decides whether, when and how often each message arrives. A node is a number, whose process changes with every start. */
 public final class SimNetwork {
     private static final int NOBODY = -1;
 
-    /** Of messages to and from voters, those of one broker are lost so much more often than those of others. */
+    /** How many times more often the targeted broker loses messages to and from voters than the other brokers do. */
     private static final int CONTROL_LOSS_FACTOR = 2;
 
-    /** Numbers of voters and clients; brokers count from 0. */
+    /** The first node numbers of voters and clients; brokers are numbered from 0. */
     public static final int FIRST_VOTER = 100;
 
     public static final int FIRST_CLIENT = 1000;
@@ -80,7 +80,7 @@ public final class SimNetwork {
         lossChance = chance;
     }
 
-    /** Of messages between a broker and voters; those of other brokers are lost less often. */
+    /** Sets the loss rate between a broker and the voters. Other brokers get a lower rate. */
     public void setControlLoss(int node, double chance) {
         controlLossNode = node;
         controlLossChance = chance;
@@ -102,17 +102,17 @@ public final class SimNetwork {
         lateCommandChance = chance;
     }
 
-    /** Whether a command's sender gives it up before it is its turn at the controller. */
+    /** Whether a command is delayed so that its sender times out before the controller handles it. */
     boolean isCommandLate() {
         return lateCommandChance > 0 && prng.chance(lateCommandChance);
     }
 
-    /** How late at most a broker hears of the metadata; 0 for at once. */
+    /** Sets the maximum delay of a broker's metadata updates; 0 for none. */
     public void setImageDelay(int node, long micros) {
         imageDelayMicros.put(node, micros);
     }
 
-    /** How late a broker hears of what is in the metadata now. */
+    /** Draws the delay of a broker's next metadata update. */
     long imageDelayMicros(int node) {
         long most = imageDelayMicros.getOrDefault(node, 0L);
         return most == 0 ? 0 : prng.between(most / 2, most);
@@ -183,7 +183,7 @@ public final class SimNetwork {
         connections.remove(connection);
     }
 
-    /** A process died: its peers hear of it soon when the machine still runs, else by their own patience. */
+    /** Breaks a dead process's connections: quickly if its machine is still up, otherwise after the peers' timeouts. */
     void onDeath(int node, boolean machineRuns) {
         for (SimConnection connection : List.copyOf(connections)) {
             if (connection.touches(node)) {

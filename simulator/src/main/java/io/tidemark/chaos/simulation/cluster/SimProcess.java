@@ -4,8 +4,9 @@ package io.tidemark.chaos.simulation.cluster;
 import java.util.ArrayDeque;
 
 /**
- * One incarnation of a process. What is planned for a dead one never happens; what is planned for a paused one waits. After a pause
- * timers and threads are slow for a while, each on its own: what arrived meanwhile may be answered before any of them.
+ * One incarnation of a process. Its events are dropped once it is dead and deferred while it is paused. For a while after a
+ * pause, each timer and thread is delayed independently, so messages that arrived during the pause may be handled before
+ * any of them runs.
  */
 public class SimProcess {
     private static final long SLOW_MICROS = 100_000;
@@ -58,7 +59,7 @@ public class SimProcess {
         }
     }
 
-    /** How much longer a thread takes for what it does next. */
+    /** Draws the extra delay of a thread's next task, which is 0 except shortly after a pause. */
     long slowMicros() {
         return world.nowMicros() < slowUntilMicros ? prng.between(0, SLOW_MICROS) : 0;
     }
@@ -69,6 +70,6 @@ public class SimProcess {
 
     /** Called after each event of this process. */
     void afterEvent() {
-        // Most processes have nothing to look after.
+        // Most processes have no follow-up work.
     }
 }

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The metadata log as a quorum gives it: entries commit in order, each is decided when it is applied, and a change of
- * leader keeps any prefix of what was in flight and loses the rest, without reporting which.
+ * A model of the quorum's metadata log. Entries commit in order, and each is decided when it is applied. A leader change
+ * keeps an arbitrary prefix of the in-flight entries and loses the rest, without reporting which.
  */
 public final class SimQuorum {
     private static final int VOTERS = 3;
@@ -39,7 +39,7 @@ public final class SimQuorum {
     private int leader;
     private long term = 1;
     private boolean changing;
-    /** The leader takes proposals and commits nothing: its followers have left it. */
+    /** Whether the leader has lost its followers, so that it accepts proposals but commits nothing. */
     private boolean stalled;
 
     private long silentSinceMs;
@@ -49,7 +49,7 @@ public final class SimQuorum {
         /** An entry was applied. */
         void onApplied(ClusterImage before, ClusterImage after, ClusterCommand command, CommandAnswer answer);
 
-        /** Whether a process listens where this incarnation of a broker did; if not, whether its machine says so. */
+        /** Probes a broker's address. The connection is refused if the machine is up but no process is listening. */
         ProbeResult dial(int brokerId);
     }
 
@@ -83,7 +83,7 @@ public final class SimQuorum {
         return images.get((int) index);
     }
 
-    /** Puts the tables back to an earlier index, as a quorum that is recovered from a lagging voter has them. */
+    /** Rewinds the tables to an earlier index, as when a quorum is recovered from a lagging voter. */
     public void rewindTables(long toIndex) {
         ClusterImage before = image();
         ClusterDelta delta = ClusterDelta.empty(before.index(), images.size())
@@ -105,7 +105,7 @@ public final class SimQuorum {
         return voters;
     }
 
-    /** Time for which the voter's followers have been silent, as it sees it while it takes itself for the leader. */
+    /** How long the voter's followers have been silent, from its view while it considers itself the leader. */
     long silenceMs(SimVoter voter) {
         boolean heard = voter == voters.get(leader) && !stalled && !changing;
         return heard ? 0 : world.nowMs() - silentSinceMs;
@@ -115,7 +115,7 @@ public final class SimQuorum {
         return SimNetwork.FIRST_VOTER + leader;
     }
 
-    /** Hands a command to the log of a voter that believes to lead. */
+    /** Proposes a command to a voter that considers itself the leader. */
     void propose(
             SimVoter by, long byTerm, ClusterCommand command, long controllerTerm, Consumer<CommandAnswer> answer) {
         CommandContext context = new CommandContext(-1, controllerTerm, world.nowMs(), prng.nextLong());
@@ -200,7 +200,7 @@ public final class SimQuorum {
                 .accept(CommandAnswer.failed(ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE, "", -1)));
     }
 
-    /** Another voter is elected; the old one may not know for a while. */
+    /** Elects another voter. The old leader may not notice for a while. */
     public void changeLeader(long zombieMs) {
         if (changing || stalled) {
             return;

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/** A thread of a process: runs what it is given, in order, each piece some virtual time later. */
+/** A simulated thread of a process. It runs its tasks in order, each after a delay in virtual time. */
 final class SimThread extends AbstractExecutorService implements ScheduledExecutorService {
     private static final long BLOCKED_POLL_MICROS = 50_000;
 
@@ -51,7 +51,7 @@ final class SimThread extends AbstractExecutorService implements ScheduledExecut
         plan();
     }
 
-    /** While the action runs, what is handed in runs at once. */
+    /** Runs the action, executing any task submitted during it immediately. */
     void inline(Runnable action) {
         inline = true;
         try {
@@ -141,7 +141,7 @@ final class SimThread extends AbstractExecutorService implements ScheduledExecut
         return stopped && tasks.isEmpty();
     }
 
-    /** What is left runs now: nobody else would let time pass. */
+    /** Runs the remaining tasks immediately, because virtual time cannot advance while the caller waits. */
     @Override
     public boolean awaitTermination(long timeout, TimeUnit unit) {
         while (!tasks.isEmpty()) {

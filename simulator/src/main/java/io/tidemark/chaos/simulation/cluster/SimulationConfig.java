@@ -2,7 +2,7 @@
 package io.tidemark.chaos.simulation.cluster;
 
 /**
- * The shape of a run, drawn from its seed.
+ * The parameters of a run, drawn from its seed.
  *
  * @param brokers brokers, 3 to 5
  * @param topics topics
@@ -13,12 +13,12 @@ package io.tidemark.chaos.simulation.cluster;
  * @param lagMaxMs time after which a follower is out of sync
  * @param leaseMs how long a broker may be silent
  * @param segmentBytes size of a segment
- * @param retentionMs time to keep, -1 for ever
- * @param retentionBytes bytes to keep, -1 for all
+ * @param retentionMs retention time; -1 for unlimited
+ * @param retentionBytes retention size; -1 for unlimited
  * @param faultsMs length of the phase of faults
- * @param faults how many things go wrong
+ * @param faults number of faults
  * @param requestCapacity requests that may wait at a broker
- * @param forgets whether a disk forgets without telling: from then on only that no loss stays unnoticed is asked for
+ * @param forgets whether a disk silently loses data; after that, the only requirement is that no loss goes undetected
  * @param waits whether the healed cluster is watched until the files of removed replicas are deleted
  * @param swarm whether some kinds of faults are left out and others come often
  * @param transactions whether the brokers run coordinators, and transactional clients replace the others
@@ -83,7 +83,7 @@ public record SimulationConfig(
                 false);
     }
 
-    /** The same shape for a cluster without coordinators. */
+    /** The same parameters for a cluster without coordinators. */
     public SimulationConfig withoutTransactions() {
         return new SimulationConfig(
                 brokers,

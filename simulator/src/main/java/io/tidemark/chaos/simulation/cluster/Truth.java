@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was ever committed of one partition: every batch below the highest high watermark that any leader had. Only a
- * recorded unclean election takes something back.
+ * The committed history of one partition: every batch below the highest high watermark that any leader had. Only a recorded
+ * unclean election removes batches from it.
  */
 public final class Truth {
     /** In place of a next sequence that a loss or an unseen deletion has made unknown. */
@@ -84,7 +84,7 @@ public final class Truth {
         return highWatermark < uncertainEndOffset;
     }
 
-    /** Visits the committed batches from an offset on, even deleted ones, and returns where they end. Void after a loss. */
+    /** Visits the committed batches from an offset on, even deleted ones, and returns where they end. Invalid after a loss. */
     public long replay(long fromOffset, Consumer<ByteBuffer> visitor) {
         return replay(fromOffset, highWatermark, visitor);
     }
@@ -126,8 +126,8 @@ public final class Truth {
     }
 
     /**
-     * The offset below which no unclean election has taken back what was committed in a leader epoch. It is 0 until the winner
-     * of the last such election leads, because only its log shows what was lost.
+     * The offset below which no unclean election has discarded records committed in a leader epoch. It is 0 until the
+     * winner of the last such election leads, because only its log shows which records were lost.
      */
     public long keptEndOffset(int lastUncleanEpoch, int leaderEpoch) {
         long kept = lastUncleanEpoch > lossEpoch ? 0 : Long.MAX_VALUE;
@@ -177,7 +177,7 @@ public final class Truth {
         latestAnswered = Math.max(latestAnswered, offset);
     }
 
-    /** How the log differs from what was committed within the range; null when it does not. */
+    /** Describes how the log differs from the committed batches within the range; null if it matches. */
     public @Nullable String difference(PartitionLog log, long from, long to) {
         long start = Math.max(from, log.logStartOffset());
         long end = Math.min(to, highWatermark);
@@ -207,12 +207,12 @@ public final class Truth {
         return baseOffset >= unseenFrom && endOffset <= unseenTo;
     }
 
-    /** Takes in what a leader committed; the fault found in it, or null. */
+    /** Adds the batches that a leader committed. Returns a violation found in them, or null. */
     public @Nullable String extend(PartitionLog log, long to) {
         String[] fault = {null};
         long from = highWatermark;
         if (log.logStartOffset() > from) {
-            // Committed and deleted within one step: nobody can say any more what it was.
+            // These batches were committed and deleted within one step, so they were never observed.
             unseenFrom = from;
             unseenTo = Math.min(to, log.logStartOffset());
             forgetSequences(unseenFrom, unseenTo);
@@ -266,7 +266,7 @@ public final class Truth {
                 .forEach(batch -> nextSequences.put(producerOf(batch), ANY_SEQUENCE));
     }
 
-    /** An unclean election lost what the new leader's log does not hold. */
+    /** Discards the committed batches that the winner of an unclean election does not have. */
     public void cutTo(PartitionLog log, int uncleanEpoch) {
         List<BatchHeader> kept = new ArrayList<>();
         int[] index = {indexOf(batches, log.logStartOffset())};
@@ -286,7 +286,7 @@ public final class Truth {
         highWatermark = batches.isEmpty()
                 ? Math.min(highWatermark, log.logStartOffset())
                 : batches.get(batches.size() - 1).endOffset();
-        // Their offsets are given out again.
+        // The offsets of the lost batches will be reused.
         unseenTo = Math.min(unseenTo, highWatermark);
         // The new leader may also lack the producer state below its log start.
         forgetSequences(log.logStartOffset() > 0 ? 0 : highWatermark, Long.MAX_VALUE);
@@ -296,8 +296,9 @@ public final class Truth {
     }
 
     /**
-     * A leader of an unclean election may bring back what an earlier such election had lost. That is committed again even
-     * above its own high watermark: another replica's may still cover it, and nobody joins the ISR without it.
+     * Adopts the batches that the winner of an unclean election restores after an earlier such election lost them. They
+     * count as committed again even above the winner's high watermark: another replica's high watermark may still cover
+     * them, and no replica joins the ISR without them.
      */
     public @Nullable String adopt(PartitionLog log, long leaderHighWatermark) {
         uncleanStartOffset = log.logEndOffset();

@@ -5,9 +5,9 @@ import io.tidemark.metadata.image.PartitionKey;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Receives what brokers and clients do, so that the invariants can check it. */
+/** Receives the events of brokers and clients, so that the invariants can check them. */
 public interface Witness {
-    /** From now on a partition has lost more than is promised against, but nothing below the offset. */
+    /** Records that a partition lost more data than the guarantee covers, but nothing below the offset. */
     void beyondBudget(PartitionKey key, long fromOffset);
 
     /** For a cluster whose records come from elsewhere, and whose logs another checker compares with their source. */
@@ -15,31 +15,31 @@ public interface Witness {
 
     boolean isBeyondBudget(PartitionKey key);
 
-    /** Whether any partition is. */
+    /** Whether any partition has lost more data than the guarantee covers. */
     boolean isBeyondBudget();
 
     Truth truth(PartitionKey key);
 
-    /** A broker's shard took a round. */
+    /** A broker's shard completed an event loop iteration. */
     void onRound(SimBroker broker);
 
-    /** A broker's process is gone: its replicas' volatile state with it. */
+    /** A broker's process has ended, and its replicas' volatile state is gone. */
     void forget(int node);
 
     void opened(SimWrite door, long dueMs);
 
     void answered(SimWrite door);
 
-    /** A leader answered acks=all with success. */
+    /** A leader acknowledged an acks=all write. */
     void acknowledged(SimBroker broker, PartitionKey key, ByteBuffer batch, long baseOffset);
 
     /** A leader sent a follower its high watermark. */
     void onTold(PartitionKey key, long highWatermark);
 
-    /** Batches on their way to a reader: looked at when the round has ended that may have committed them. */
+    /** A broker served batches to a reader. They are checked after the current iteration, which may have committed them. */
     void onServedToReader(SimBroker broker, PartitionKey key, int leaderEpoch, List<ByteBuffer> batches);
 
-    /** A client received the latest offset; {@code floor} is the highest that any client had received when it asked. */
+    /** A client received the latest offset; {@code floor} is the highest that any client had received before the request. */
     void onLatest(PartitionKey key, long offset, Truth.Floor floor, int leaderEpoch);
 
     /** A client received the offset of a time; -1 for none. */

@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Virtual time, what is planned, and what happened so far as a hash. */
+/** The virtual clock, the queue of scheduled events, and a hash of the events so far. */
 public final class World {
     /** Kinds of events, for the trace. */
     public static final int TICK = 1;
@@ -67,12 +67,12 @@ public final class World {
         return new TreeMap<>(coverage);
     }
 
-    /** Something worth reaching was reached. */
+    /** Counts a hit of a coverage point. */
     public void reached(String what) {
         coverage.merge(what, 1L, Long::sum);
     }
 
-    /** Remembers a line of what happened, for the report of a violation. */
+    /** Adds a line to the trace that is printed with a violation. */
     public void say(String line) {
         if (verbose) {
             if (lines.size() >= LINES_KEPT) {
@@ -112,7 +112,7 @@ public final class World {
         queue.add(new Event(nowMicros + delayMicros, planned++, process, kind, action));
     }
 
-    /** Lets everything happen that is planned before the time, or until an invariant is broken. */
+    /** Runs the events scheduled up to the given time, and stops early if an invariant is violated. */
     public void runUntil(long untilMicros) {
         while (violation == null) {
             Event next = queue.peek();

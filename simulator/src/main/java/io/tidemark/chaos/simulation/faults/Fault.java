@@ -2,27 +2,27 @@
 package io.tidemark.chaos.simulation.faults;
 
 /**
- * Something that goes wrong, or that an operator does.
+ * A failure or an operator action.
  *
  * @param atMs virtual time, milliseconds
- * @param a first number of its kind: mostly a broker
- * @param b second number of its kind
+ * @param a first parameter, whose meaning depends on the kind; usually a broker
+ * @param b second parameter, whose meaning depends on the kind
  * @param forMs how long it lasts, milliseconds
  */
 public record Fault(long atMs, Kind kind, int a, int b, long forMs) {
-    /** What there is. */
+    /** The kinds of fault. */
     public enum Kind {
         /** Messages from node a to node b are lost. */
         CUT,
-        /** Broker a hears nobody and nobody hears it. */
+        /** Broker a is partitioned from all other brokers and all voters. */
         ISOLATE,
-        /** Broker a and voter b do not hear each other. */
+        /** Broker a and voter b are partitioned from each other. */
         CUT_VOTER,
-        /** Broker a hears no voter and is not heard; with b = 1 it is only not heard, with 2 it only does not hear. */
+        /** Broker a is partitioned from all voters; b = 1 drops only its outgoing messages, b = 2 only incoming ones. */
         CUT_CONTROL,
         /** a of 1000 messages are lost. */
         LOSS,
-        /** a of 1000 messages between broker b and voters are lost, and some of others: brokers are fenced and come back. */
+        /** a of 1000 messages between broker b and voters are lost, fewer for others. Brokers are fenced and recover. */
         LOSS_CONTROL,
         /** a of 1000 commands wait at the controllers until after their senders gave up; heartbeats continue. */
         LATE_COMMANDS,
@@ -42,13 +42,13 @@ public record Fault(long atMs, Kind kind, int a, int b, long forMs) {
         POWER_ALL,
         /** All brokers are killed. */
         KILL_ALL,
-        /** Broker a stands still, and b times more soon after. */
+        /** Broker a is paused, and then b more times in quick succession. */
         PAUSE,
         /** Broker a is stopped gracefully. */
         SHUTDOWN,
         /** Broker a's disk is full. */
         DISK_FULL,
-        /** Broker a's disk takes up to three seconds for a force, and for a read of what is not in memory. */
+        /** Broker a's disk takes up to three seconds for an fsync or an uncached read. */
         DISK_SLOW,
         /** Broker a's disk does not respond while its heartbeats continue; with an odd b, its listener blocks too. */
         DISK_HANG,
@@ -64,11 +64,11 @@ public record Fault(long atMs, Kind kind, int a, int b, long forMs) {
         ROT,
         /** Broker a's logs do not close. */
         CLOSE_FAIL,
-        /** Broker a is stopped gracefully but for its logs, which do not close; then its power goes. */
+        /** Broker a shuts down gracefully except that its logs fail to close; then it loses power. */
         HALF_CLOSE,
         /** A client impersonates broker a and fetches from the log end offset of every leader. */
         FORGE,
-        /** All are killed and broker a's logs come back shorter without anybody knowing: more than is promised against. */
+        /** All brokers are killed, and broker a's logs silently lose their tails. This exceeds the guarantee. */
         FORGET,
         /**
          * Broker a is killed, with b above 0 all brokers, and its volume rolls back under the same boot id. With b = 2 it rolls
@@ -77,15 +77,15 @@ public record Fault(long atMs, Kind kind, int a, int b, long forMs) {
         ROLLBACK,
         /** Broker a's wall clock jumps by b seconds. */
         CLOCK_JUMP,
-        /** The quorum elects another leader, the old one believes for b milliseconds. */
+        /** The quorum elects another leader; the old one considers itself the leader for another b milliseconds. */
         CONTROLLER,
-        /** Voter a stands still. */
+        /** Voter a is paused. */
         PAUSE_VOTER,
         /** All voters are paused: no lease is granted and no metadata changes. */
         QUORUM_DOWN,
-        /** Topic a gets the minimum b. */
+        /** Topic a's minimum ISR size is set to b. */
         MIN_ISR,
-        /** Topic a becomes flushed, with b = 0 replicated. */
+        /** Topic a's durability is set to flushed, or to replicated if b = 0. */
         DURABILITY,
         /** Topic a, or the cluster, gets setting b of {@link ConfigChanges}. */
         CONFIG,
@@ -95,15 +95,15 @@ public record Fault(long atMs, Kind kind, int a, int b, long forMs) {
         MOVE,
         /** Broker a's replicas are reassigned to other brokers, usually because it is presumed lost. */
         EVACUATE,
-        /** Topic a gets other preferred leaders, who lead from then on, and perhaps its old ones after a while. */
+        /** Topic a's preferred leaders are rotated and elected, sometimes a second time after a while. */
         LEAD,
         /** Topic a is deleted and created again. */
         RECREATE,
-        /** Records of topic a are deleted, up to what its leader holds. */
+        /** Records of topic a are deleted, at most up to the leader's log end offset. */
         DELETE,
         /** Preferred leaders are elected. */
         PREFERRED,
-        /** An operator accepts losses for topic a. */
+        /** An operator triggers unclean elections for topic a, accepting data loss. */
         UNCLEAN,
         /** All brokers in the rack of broker a lose their power. */
         POWER_RACK

@@ -13,7 +13,7 @@ import io.tidemark.chaos.simulation.cluster.World;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 
-/** Makes faults happen. */
+/** Injects the faults of a plan. */
 public final class FaultActions {
     private final Stage stage;
     private final Operator operator;
@@ -161,7 +161,7 @@ public final class FaultActions {
         }
     }
 
-    /** A graceful shutdown but for logs that do not close, and then the power goes before what they hold is on disk. */
+    /** Shuts a broker down gracefully while its logs fail to close, then cuts the power before their data is flushed. */
     private void halfClose(Machine machine, long downMs) {
         if (machine.broker() == null) {
             return;
@@ -194,7 +194,7 @@ public final class FaultActions {
         }
     }
 
-    /** All are killed; one comes back with less than it had, does not know it, and is mostly the first to be back. */
+    /** Kills all brokers. One restarts with silently truncated logs, usually before the others. */
     private void forget(Fault fault) {
         for (Machine machine : stage.machines()) {
             machine.crash(false, machine.node() == fault.a() ? 50 : 50 + prng.between(0, 1_500));

@@ -11,14 +11,14 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** What goes wrong in a run, in order of time: plain data, so that a failing one can be cut down and kept. */
+/** The faults of a run, in time order. It is plain data, so a failing plan can be minimized and saved. */
 public record FaultPlan(List<Fault> faults) {
     /** The kinds that are drawn by weight. */
     private static final List<Fault.Kind> KINDS = Arrays.stream(Fault.Kind.values())
             .filter(kind -> kind != Fault.Kind.POWER_RACK)
             .toList();
 
-    /** What a fault strikes. */
+    /** The part of the system that a fault affects. */
     private enum Plane {
         CONTROL,
         NETWORK,
@@ -38,17 +38,17 @@ public record FaultPlan(List<Fault> faults) {
         List<Fault> faults = new ArrayList<>();
         while (faults.size() < config.faults()) {
             long atMs = prng.between(1_500, config.faultsMs());
-            // Much of what is interesting needs a second blow soon after the first.
+            // Many interesting states need a second fault soon after the first.
             int blows = prng.chance(0.5) ? 2 + prng.below(4) : 1;
             int victim = prng.below(config.brokers());
             Fault.Kind kind = pick(prng, weights, total);
             for (int i = 0; i < blows; i++) {
-                // What broke once breaks again there, and other troubles come to where trouble is.
+                // Faults are correlated: they tend to recur, and to hit the same broker.
                 boolean again = i > 0 && prng.chance(0.4);
                 kind = i == 0 || again ? kind : next(prng, weights, total, kind);
                 int broker = i == 0 || again || prng.chance(0.5) ? victim : prng.below(config.brokers());
                 faults.add(draw(prng, config, kind, atMs, broker));
-                // Who sees a broker in trouble takes from it what it has.
+                // An operator who notices a failing broker may move its replicas away.
                 if (isTrouble(kind) && prng.chance(0.12)) {
                     long soonMs = Math.min(atMs + prng.between(0, 2_000), config.faultsMs());
                     faults.add(draw(prng, config, Fault.Kind.EVACUATE, soonMs, broker));
@@ -93,7 +93,7 @@ public record FaultPlan(List<Fault> faults) {
             case FORGE, DURABILITY -> 1;
             // Planned by ConfigChanges.
             case CONFIG, MAINTENANCE, POWER_RACK -> 0;
-            // Only where the run is one of those that lose more than is promised against.
+            // Planned only in runs that deliberately lose more data than the guarantee covers.
             case FORGET -> 0;
         };
     }
@@ -116,7 +116,7 @@ public record FaultPlan(List<Fault> faults) {
         return Fault.Kind.KILL;
     }
 
-    /** What breaks after that: often another thing of the same plane, for what carries it is in trouble. */
+    /** Picks the next fault of a burst. It is often on the same plane, as failures with a common cause would be. */
     private static Fault.Kind next(Prng prng, Map<Fault.Kind, Integer> weights, int total, Fault.Kind before) {
         Fault.Kind kind = pick(prng, weights, total);
         int tries = prng.chance(0.5) ? 8 : 0;
@@ -147,7 +147,7 @@ public record FaultPlan(List<Fault> faults) {
         return switch (kind) {
             case CUT_VOTER -> new Fault(atMs, kind, broker, SimNetwork.FIRST_VOTER + prng.below(3), forMs);
             case LOSS -> new Fault(atMs, kind, prng.below(60), 0, forMs);
-            // Long enough for leases to end and to be had again.
+            // Long enough for leases to expire and be granted again.
             case LOSS_CONTROL -> new Fault(atMs, kind, 300 + prng.below(400), broker, prng.between(1_000, 10_000));
             case LATE_COMMANDS -> new Fault(atMs, kind, 500 + prng.below(450), 0, prng.between(1_000, 10_000));
             case STALE_IMAGE ->
@@ -157,7 +157,7 @@ public record FaultPlan(List<Fault> faults) {
                         broker,
                         100 + prng.below(prng.chance(0.5) ? 700 : 5_000),
                         prng.between(1_000, 10_000));
-            // Where memory is short one long pause comes after the other.
+            // Under memory pressure, long pauses come in series.
             case PAUSE -> new Fault(atMs, kind, broker, prng.chance(0.5) ? 1 + prng.below(5) : 0, forMs);
             case DUPLICATE, REORDER -> new Fault(atMs, kind, prng.below(400), 0, forMs);
             case SLOW_NETWORK -> new Fault(atMs, kind, 5 + prng.below(400), 0, forMs);

@@ -25,7 +25,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** What people do to a cluster: topics, configs, elections, moves. Asks any broker that runs, as the command line does. */
+/** Simulates an operator who manages topics, configs, elections and reassignments. Like the CLI, it uses any running broker. */
 public final class Operator {
     private static final long SUBMIT_TIMEOUT_MS = 5_000;
 
@@ -89,7 +89,7 @@ public final class Operator {
         }
     }
 
-    /** Moves a partition to other brokers; some moves are given another end or taken back, some are undone at once. */
+    /** Reassigns a partition to other brokers. Some reassignments are later cancelled, reverted or given a new target. */
     private void move(TopicImage topic, int number, Fault fault) {
         PartitionKey key = new PartitionKey(topic.topicId(), number);
         PartitionImage before = topic.partitions().get(number);
@@ -102,7 +102,10 @@ public final class Operator {
         }
     }
 
-    /** Gives what a broker has to others, where there are any, and perhaps back to it when all is well again. */
+    /**
+     * Moves a broker's replicas to other brokers, if there are any. Some partitions later get a random assignment, which
+     * may include that broker again.
+     */
     private void evacuate(Fault fault) {
         for (TopicImage topic : stage.quorum().image().topics().values()) {
             for (int number = 0; number < topic.partitions().size(); number++) {
@@ -131,7 +134,7 @@ public final class Operator {
         return List.copyOf(target);
     }
 
-    /** A balancer moves leadership to where it is cheaper, and sometimes back at once. */
+    /** Moves leadership to the next replica, as a balancer would, and sometimes does so again soon after. */
     private void lead(TopicImage topic, Fault fault) {
         leadNext(topic);
         if (prng.chance(0.5)) {
@@ -167,7 +170,7 @@ public final class Operator {
         submit(new ReassignPartitions(List.of(new ReplicaChange(key, replicas))));
     }
 
-    /** Asks for an election of every partition of a topic. */
+    /** Requests a leader election for every partition of a topic. */
     public void elect(ElectionKind kind, TopicImage topic) {
         List<PartitionKey> keys = new ArrayList<>();
         for (int number = 0; number < topic.partitions().size(); number++) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What goes wrong in a run, and what operators do to the cluster.
+ * The faults of a run, and the operators' actions on the cluster.
  *
  * <ul>
  *   <li>A {@code FaultPlan} is a list of {@code Fault}s drawn from the seed. It is plain data, so it can be shrunk and stored.

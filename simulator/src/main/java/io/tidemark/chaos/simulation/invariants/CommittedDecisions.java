@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What the transaction coordinators have committed to their topic. */
+/** The decisions that the transaction coordinators have committed to their topic. */
 final class CommittedDecisions {
     private final Stage stage;
     private final Map<PartitionKey, Long> endOffsets = new TreeMap<>();
@@ -35,7 +35,7 @@ final class CommittedDecisions {
         this.stage = stage;
     }
 
-    /** Takes in what was committed since the last call. Returns whether that is certainly everything. */
+    /** Applies the batches committed since the last call. Returns whether the model is certain to be complete. */
     boolean catchUp() {
         TopicImage topic = TransactionTopic.of(stage.quorum().image());
         if (topic == null || !stage.keepsTransactionState()) {

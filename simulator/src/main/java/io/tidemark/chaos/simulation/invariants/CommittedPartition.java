@@ -30,13 +30,13 @@ final class CommittedPartition {
         this.truth = truth;
     }
 
-    /** Takes in what was committed since the last call. */
+    /** Applies the batches committed since the last call. */
     CommittedPartition catchUp() {
         endOffset = truth.replay(endOffset, this::add);
         return this;
     }
 
-    /** What is decided by the batches below an offset. */
+    /** Returns the records whose outcome is decided by the batches below an offset. */
     static KeptPrefix prefix(String name, Truth truth, long keptOffset) {
         CommittedPartition kept = new CommittedPartition(truth);
         long stable = kept.stableOffsetAt(truth.replay(0, keptOffset, kept::add));

@@ -11,9 +11,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader never counts more of an in-sync replica than that replica holds: what is counted is what is acknowledged. Asked of
- * members that run in the incarnation that is registered and follow in the same epoch. Of one that has not come to the leader's epoch
- * yet it counts nothing: what that one held in an earlier epoch it may have cut away, or cut away still.
+ * A leader's recorded end offset for an in-sync follower never exceeds that follower's log end offset. This matters because
+ * acknowledgements are based on the recorded offsets. The check covers followers that run in their registered incarnation
+ * and follow in the leader's epoch. The leader must record no offset for a follower that is still in an earlier epoch,
+ * because that follower may have truncated its log, or may yet do so.
  */
 final class CountedIsHeld implements Invariant {
     @Override
@@ -75,7 +76,7 @@ final class CountedIsHeld implements Invariant {
         return null;
     }
 
-    /** The follower's replica as it stands; null when it cannot be asked. */
+    /** Returns the follower's replica state; null if it is absent, offline or not in the registered incarnation. */
     private static @Nullable ReplicaState stateOf(Stage stage, PartitionKey key, int follower) {
         SimBroker broker = stage.machines().get(follower).broker();
         BrokerImage registered = stage.quorum().image().brokers().get(follower);

@@ -3,7 +3,7 @@ package io.tidemark.chaos.simulation.invariants;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a replica takes for flushed is on its disk: with {@code durability=flushed} that is what it counts as held. */
+/** Data below a replica's flushed offset is on disk. With {@code durability=flushed}, only that data counts as held. */
 final class FlushedIsOnDisk implements Invariant {
     @Override
     public String name() {
@@ -12,7 +12,7 @@ final class FlushedIsOnDisk implements Invariant {
 
     @Override
     public @Nullable String onReplica(ReplicaStep step) {
-        // An empty log has nothing to force below its start.
+        // An empty log has nothing to fsync below its start.
         long onDisk = Math.max(step.log().flushedEndOffset(), step.log().logStartOffset());
         return step.now().flushedEndOffset() <= onDisk ? null : "forced up to " + onDisk + ": " + step;
     }

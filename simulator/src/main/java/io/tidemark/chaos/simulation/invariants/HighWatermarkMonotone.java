@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The high watermark lies within the log and, but for an unclean election or a failback, nothing below it is ever cut. */
+/** The high watermark lies within the log, and only an unclean election or a failback truncates below it. */
 final class HighWatermarkMonotone implements Invariant {
     /** The leader epoch of each replica's last record before its step. */
     private final Map<Integer, Map<PartitionKey, Integer>> lastEpochs = new HashMap<>();
@@ -48,7 +48,10 @@ final class HighWatermarkMonotone implements Invariant {
         return null;
     }
 
-    /** A log from before an unclean election falls to what that election kept. Only a reset or compaction takes it lower. */
+    /**
+     * Whether an unclean election explains the drop. A log that predates the election is truncated to the offset that the
+     * election kept, and only a reset or compaction takes it lower.
+     */
     private static boolean dropsLostRecords(ReplicaStep step, ReplicaState before, int lastEpoch) {
         long kept = step.keptEndOffset(lastEpoch);
         if (step.metadata().lastUncleanLeaderEpoch() <= lastEpoch || before.logEndOffset() < kept) {

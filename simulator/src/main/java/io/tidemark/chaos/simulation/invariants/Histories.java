@@ -33,9 +33,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What clients saw, judged by the invariants that judge real clusters too. */
+/** Checks the clients' history with the invariants that are also used for real clusters. */
 public final class Histories {
-    /** Those that do not ask a client to do one thing at a time. */
+    /** The invariants that allow a client to have concurrent operations. */
     private static final List<HistoryInvariant> JUDGES = List.of(
             new AcknowledgedRecordsSurvive(),
             new EachRecordOnce(),
@@ -87,7 +87,7 @@ public final class Histories {
                                 "history " + name, key + ": " + found.get(0) + " and " + (found.size() - 1) + " more"));
     }
 
-    /** The values that a leader appended above what a later unclean election kept. */
+    /** Returns the values that a leader appended above the offset that a later unclean election kept. */
     private static Set<Long> lostValues(Stage stage, PartitionKey key) {
         List<PollOperation.Seen> lost = new ArrayList<>();
         stage.oracle()

@@ -4,7 +4,7 @@ package io.tidemark.chaos.simulation.invariants;
 import io.tidemark.chaos.simulation.cluster.Stage;
 import org.jspecify.annotations.Nullable;
 
-/** A property that holds after every step. Each method gives what is wrong, or null. */
+/** A property that holds after every step. Each method returns a description of the violation, or null. */
 interface Invariant {
     /** Number and name in the specification. */
     String name();
@@ -19,7 +19,7 @@ interface Invariant {
         return null;
     }
 
-    /** Everything at once; costs more, runs now and then. */
+    /** Checks the whole cluster. This is expensive, so it runs only periodically. */
     default @Nullable String onCluster(Stage stage) {
         return null;
     }

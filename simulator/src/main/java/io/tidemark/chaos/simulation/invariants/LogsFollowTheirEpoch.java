@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A replica takes nothing of a leader epoch later than its own: what a later leader wrote comes only to who follows it. A log
- * may be ahead of an image that is old when a broker starts, but then it does not grow.
+ * A replica never appends batches from a leader epoch later than its own, since only that leader's followers receive them.
+ * A log may be ahead of a stale image after a broker starts, but then it does not grow.
  */
 final class LogsFollowTheirEpoch implements Invariant {
     private final Map<Integer, Map<PartitionKey, Integer>> lastEpochs = new HashMap<>();

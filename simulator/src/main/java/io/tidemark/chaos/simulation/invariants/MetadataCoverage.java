@@ -16,7 +16,7 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 
-/** Which decisions of the controller a run reached. */
+/** Records which of the controller's decisions a run covered. */
 final class MetadataCoverage {
     private MetadataCoverage() {}
 
@@ -49,7 +49,7 @@ final class MetadataCoverage {
         }
     }
 
-    /** A replica that is reported but not offline only asks for another leader. */
+    /** Counts the reported replicas that are not offline, which only request another leader. */
     private static void noteGivenUp(World world, MetadataStep step, ReportFailedReplicas report) {
         SimBroker sender =
                 step.stage().machines().get(report.sender().brokerId()).broker();

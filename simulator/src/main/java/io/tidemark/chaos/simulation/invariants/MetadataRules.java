@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** In-sync, eligible and last known replicas are disjoint, replicas, and live as their kind asks. */
+/**
+ * The ISR, the ELR and the last known ELR are disjoint subsets of the replicas, and each meets its own conditions. For
+ * example, no ISR member is fenced or shutting down.
+ */
 final class MetadataRules implements Invariant {
     @Override
     public String name() {

@@ -6,6 +6,6 @@ import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.image.ClusterImage;
 
-/** An entry of the metadata log and what it did. */
+/** An applied entry of the metadata log, with the images before and after it. */
 record MetadataStep(
         Stage stage, ClusterImage before, ClusterImage after, ClusterCommand command, CommandAnswer answer) {}

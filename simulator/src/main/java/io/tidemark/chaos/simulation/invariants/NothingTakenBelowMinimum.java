@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
-/** A leader whose in-sync replicas are below the minimum takes no client's write that asks for all of them. */
+/** A leader appends no acks=all write from a client while its ISR is below the minimum. */
 final class NothingTakenBelowMinimum implements Invariant {
     @Override
     public String name() {

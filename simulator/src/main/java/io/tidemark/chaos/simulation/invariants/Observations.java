@@ -5,7 +5,7 @@ import io.tidemark.chaos.simulation.cluster.Stage;
 import io.tidemark.chaos.simulation.cluster.Truth;
 import io.tidemark.metadata.image.PartitionKey;
 
-/** Checks what clients are told about offsets. A loss excuses only the offsets and leader epochs that it can have affected. */
+/** Checks the offsets returned to clients. A loss excuses only the offsets and leader epochs that it can have affected. */
 record Observations(Stage stage) {
     /** Whether a batch that a replica in this leader epoch acknowledged or served was never committed. */
     boolean isUncommitted(PartitionKey key, int leaderEpoch, long baseOffset, long endOffset, int crc) {

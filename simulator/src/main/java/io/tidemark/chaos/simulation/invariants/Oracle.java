@@ -29,7 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Knows what was ever committed and asks every invariant after every step that can concern it. */
+/** Tracks every committed batch, and checks each invariant after every step that can affect it. */
 public final class Oracle implements Witness {
     private static final long ANSWER_SLACK_MS = 10_000;
 
@@ -38,14 +38,14 @@ public final class Oracle implements Witness {
     private final Map<Integer, Map<PartitionKey, ReplicaState>> last = new HashMap<>();
     private final List<Acknowledged> acknowledged = new ArrayList<>();
     private final List<Served> served = new ArrayList<>();
-    /** The highest high watermark that followers received in this round. */
+    /** The highest high watermark that followers received in this event loop iteration. */
     private final Map<PartitionKey, Long> told = new TreeMap<>();
 
     private final Map<SimWrite, Long> open = new LinkedHashMap<>();
     private final TransactionModel transactions;
     private final List<Invariant> invariants;
     private final Invariant highWatermarks = new HighWatermarkMonotone();
-    /** What still holds for a replica when its partition lost more than is promised against. */
+    /** The replica invariants that still hold after a partition has lost more data than the guarantee covers. */
     private final List<Invariant> beyondBudget = List.of(highWatermarks, new LossSparesThePrefix());
 
     private final Observations observations;
@@ -177,8 +177,9 @@ public final class Oracle implements Witness {
     }
 
     /**
-     * A replica that is removed or offline reports no high watermark, but what it acknowledged, served or sent in its last round
-     * was committed. That does not bind the successor of a leader that an unclean election has deposed.
+     * Marks as committed the offsets that a removed or offline replica acknowledged, served or sent in its last iteration.
+     * Such a replica no longer reports a high watermark. A leader deposed by an unclean election is skipped, because its
+     * commits do not bind its successor.
      */
     private void commitLastRound(
             PartitionKey key, PartitionLog log, @Nullable ReplicaState before, PartitionImage metadata) {
@@ -237,7 +238,7 @@ public final class Oracle implements Witness {
         if (command instanceof ReportFailedReplicas report && answer.isOk()) {
             Machine machine = stage.machines().get(report.sender().brokerId());
             SimBroker broker = machine.broker();
-            // What an ended incarnation reported, it reported before a power cut that ended it.
+            // A report from an earlier incarnation predates any power cut that ended it.
             if (broker != null && broker.brokerEpoch() == report.sender().brokerEpoch()) {
                 machine.disk().failureReported(report.partitions());
             }
@@ -250,7 +251,7 @@ public final class Oracle implements Witness {
         }
     }
 
-    /** Everything, the costly part too. */
+    /** Runs all cluster-wide checks, including the expensive ones. */
     public void checkAll() {
         for (Invariant invariant : invariants) {
             report(invariant, invariant.onCluster(stage));
@@ -367,7 +368,10 @@ public final class Oracle implements Witness {
         }
     }
 
-    /** A read may outlast the round in which its replica raised the high watermark and went offline. All candidates must hold it. */
+    /**
+     * Commits a read that outlasted the iteration in which its replica raised the high watermark and went offline. All
+     * leader candidates must hold those records.
+     */
     private void commitLastRead(SimBroker broker, PartitionKey key, int leaderEpoch) {
         PartitionLog log = broker.machine().disk().log(key);
         if (log != null && stage.keptEndOffset(key, leaderEpoch) == Long.MAX_VALUE) {

@@ -6,8 +6,8 @@ import io.tidemark.engine.replication.ReplicaState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is below any replica's high watermark was committed by a leader and never changes. Here the truth grows: a leader
- * that moves its high watermark commits.
+ * The records below any replica's high watermark were committed by a leader and never change. This invariant also extends
+ * the {@link Truth} whenever a leader advances its high watermark.
  */
 final class ReadStability implements Invariant {
     private static final String STALE_CHECKPOINT = "a follower reopens a log that a deposed leader committed alone";
@@ -34,7 +34,7 @@ final class ReadStability implements Invariant {
         Truth truth = step.truth();
         int oldestEpoch = Math.min(step.lastEpoch(), before == null ? Integer.MAX_VALUE : before.leaderEpoch());
         long kept = step.keptEndOffset(Math.min(oldestEpoch, now.leaderEpoch()));
-        // A checkpoint may be from before the loss; the leader has it cut.
+        // A checkpoint may predate the loss; the leader then makes the follower truncate.
         boolean reopensLoss = before == null && !step.isLeader() && truth.losses() > 0 && now.highWatermark() > kept;
         if (step.isGivenUp() || reopensLoss) {
             String belowLoss = truth.difference(step.log(), known, Math.min(now.highWatermark(), kept));
@@ -55,7 +55,7 @@ final class ReadStability implements Invariant {
             // The checkpoint covers what a leader committed after an unclean election had deposed it.
             return null;
         }
-        // A round may move the high watermark and then end the role.
+        // One iteration may advance the high watermark and then end the leader role.
         boolean led = before != null && before.role() == ReplicaState.Role.LEADER;
         if (!step.isLeader() && !led && (step.mayHaveLost() || !step.ledMeanwhile())) {
             return step.mayHaveLost() || before == null

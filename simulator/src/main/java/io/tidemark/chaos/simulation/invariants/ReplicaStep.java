@@ -11,10 +11,10 @@ import io.tidemark.metadata.image.PartitionKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a round did to one replica.
+ * The change to one replica in one event loop iteration.
  *
- * @param before the replica before; null in its first round
- * @param metadata the partition as the metadata log has it now
+ * @param before the previous state; null in the replica's first iteration
+ * @param metadata the partition's current state in the metadata log
  */
 record ReplicaStep(
         Stage stage,
@@ -34,7 +34,7 @@ record ReplicaStep(
         return now.role() == ReplicaState.Role.LEADER;
     }
 
-    /** Whether it began to lead in this round. */
+    /** Whether the replica became the leader in this iteration. */
     boolean beganToLead() {
         ReplicaState earlier = before;
         return isLeader()
@@ -43,7 +43,7 @@ record ReplicaStep(
                         || earlier.leaderEpoch() != now.leaderEpoch());
     }
 
-    /** Whether it led in an epoch that began after the round before and is over: one round may see several images. */
+    /** Whether it led in an epoch that began and ended since the previous iteration. One iteration may apply several images. */
     boolean ledMeanwhile() {
         int knownEpoch = before == null ? -1 : before.leaderEpoch();
         for (long index = stage.quorum().image().index(); index >= 0; index--) {
@@ -58,7 +58,7 @@ record ReplicaStep(
         return false;
     }
 
-    /** Whether what it did in this round may belong to a line that a recorded unclean election has given up. */
+    /** Whether this step may belong to a log lineage that a recorded unclean election has abandoned. */
     boolean isGivenUp() {
         ReplicaState earlier = before;
         return now.leaderEpoch() < truth.lossEpoch()

@@ -18,11 +18,14 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What a healed cluster comes to: everyone runs, leads or follows, holds the same, nothing waits, and all is read. */
+/**
+ * Checks that a healed cluster has converged. Every broker runs, every replica leads or follows and has the same log, no
+ * write is pending, and the consumers have read everything.
+ */
 public final class Rest {
     private Rest() {}
 
-    /** What is missing; null when nothing is. */
+    /** Describes the first condition that is not met; null if the cluster has converged. */
     public static @Nullable String missing(Stage stage, List<SimProducer> producers, List<SimConsumer> consumers) {
         for (Machine machine : stage.machines()) {
             SimBroker broker = machine.broker();

@@ -20,7 +20,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What a run's partitions and transaction coordinators have committed, for the invariants of transactions. */
+/** A model of the committed state of a run's partitions and transaction coordinators, for the transaction invariants. */
 public final class TransactionModel {
     private final Stage stage;
     private final CommittedDecisions decisions;
