@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What was found when clients and nodes had stopped.
+ * The state on disk after the clients and nodes have stopped.
  *
  * @param topic the topic under load
  * @param logs every replica's log, of it and of other topics, read from its files
  * @param members the replicas required to hold each partition of these topics
  */
 public record AtRest(String topic, List<ReplicaLog> logs, List<Membership> members) {
-    /** Nothing. */
+    /** The empty state. */
     static final AtRest NOTHING = new AtRest("", List.of(), List.of());
 
     /** The logs of the topic under load. */
@@ -20,7 +20,7 @@ public record AtRest(String topic, List<ReplicaLog> logs, List<Membership> membe
         return logs.stream().filter(log -> log.topic().equals(topic)).toList();
     }
 
-    /** The log that a node has of the partition of a membership. */
+    /** Returns a node's log of the membership's partition. */
     public Optional<ReplicaLog> log(Membership membership, int nodeId) {
         return logs.stream()
                 .filter(log -> log.nodeId() == nodeId

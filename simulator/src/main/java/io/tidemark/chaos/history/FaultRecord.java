@@ -2,16 +2,16 @@
 package io.tidemark.chaos.history;
 
 /**
- * A fault that was done to the cluster.
+ * A fault that was injected into the cluster.
  *
  * @param fault name of the nemesis
- * @param targets what it was done to
+ * @param targets a description of its targets
  * @param startNanos when it began, on the history's clock
- * @param endNanos when it was undone
+ * @param endNanos when it was healed
  * @param wholeNanos when all replicas were in sync again; -1 for never
  * @param isProven whether it was seen to take effect
- * @param evidence what was seen
- * @param lostDisks number of disks that may have lost what was not forced to them
+ * @param evidence the evidence that it took effect
+ * @param lostDisks number of disks that may have lost unflushed data
  */
 public record FaultRecord(
         String fault,

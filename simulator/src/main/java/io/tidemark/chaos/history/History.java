@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 
-/** Everything that clients saw in a run, and what a last full read of every partition gave after all was healed. Immutable. */
+/** All client operations of a run, and the final full read of every partition after all faults were healed. Immutable. */
 public final class History {
     private final List<Operation> operations;
     private final List<SendOperation> sends = new ArrayList<>();
@@ -18,7 +18,7 @@ public final class History {
     private final SortedMap<Integer, List<Seen>> finalReads;
 
     /**
-     * Of operations in order of completion.
+     * Creates a history from operations in order of completion.
      *
      * @param finalReads per partition all records from the log start to the end, in order
      */
@@ -72,7 +72,7 @@ public final class History {
         return sends;
     }
 
-    /** All that was polled, also by operations that failed later: the data was really returned. */
+    /** All polls, including those of operations that failed later, since their data was still returned. */
     public List<PollOperation> polls() {
         return polls;
     }
@@ -82,7 +82,7 @@ public final class History {
         return finalReads;
     }
 
-    /** Whether a partition was read back to its end after all was over; without that nothing of it counts as lost. */
+    /** Whether the partition has a final read to its end. Without one, none of its records counts as lost. */
     public boolean isReadBack(int partition) {
         return finalReads.containsKey(partition);
     }

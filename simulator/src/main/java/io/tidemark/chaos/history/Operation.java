@@ -6,11 +6,11 @@ import java.util.List;
 /**
  * An operation with its completion.
  *
- * @param index place of its invocation in the history
+ * @param index position of its invocation in the history
  * @param process the client; one operation at a time, and never another after {@link Outcome#INFO}
- * @param function what it is
- * @param invokedNanos when it was asked, on the history's one monotonic clock
- * @param completedNanos when its outcome was known, or when nobody waited for it any more
+ * @param function the kind of operation
+ * @param invokedNanos when it was invoked, on the history's single monotonic clock
+ * @param completedNanos when its outcome became known, or when the client stopped waiting
  * @param outcome the result that the client saw
  * @param steps its steps, with their results
  */
@@ -23,7 +23,7 @@ public record Operation(
         Outcome outcome,
         List<Step> steps) {
 
-    /** Where it stands in the history, as anomalies name it. */
+    /** Its position in the history, in the form that anomalies use. */
     public String place() {
         return place(index);
     }
@@ -40,29 +40,29 @@ public record Operation(
 
     /** Kinds of operations. */
     public enum Function {
-        /** Takes other partitions to read. */
+        /** Assigns a new set of partitions to read. */
         ASSIGN,
         /** Sends values. */
         SEND,
         /** Polls records. */
         POLL,
-        /** Asks for the end of a partition. */
+        /** Looks up the end offset of a partition. */
         LATEST,
-        /** Asks for the start of a partition. */
+        /** Looks up the start offset of a partition. */
         EARLIEST,
-        /** Asks for the first offset at or after a time. */
+        /** Looks up the first offset at or after a timestamp. */
         TIME,
         /** Deletes records. */
         TRIM,
         /** Writes a register of the metadata. */
         WRITE,
-        /** Reads it. */
+        /** Reads a register of the metadata. */
         READ,
-        /** Joins a group, or learns of its share in a new generation. */
+        /** Joins a group, or receives an assignment in a new generation. */
         JOIN,
         /** Commits offsets of a group. */
         COMMIT,
-        /** Asks for committed offsets of a group. */
+        /** Fetches the committed offsets of a group. */
         COMMITTED
     }
 }

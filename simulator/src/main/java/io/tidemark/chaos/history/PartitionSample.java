@@ -31,12 +31,12 @@ public record PartitionSample(
      * Offsets of a replica.
      *
      * @param logStart first offset
-     * @param highWatermark end of what is committed, as known
+     * @param highWatermark the end of the committed records, in this replica's view
      * @param logEnd offset after the last record
      */
     public record Offsets(long logStart, long highWatermark, long logEnd) {}
 
-    /** Whether the replica says that it leads. */
+    /** Whether the replica reports itself as the leader. */
     public boolean isLeader() {
         return role.equals("LEADER");
     }

@@ -5,9 +5,9 @@ import io.tidemark.client.consumer.ConsumerRecord;
 import java.util.List;
 
 /**
- * What one poll returned of one partition, in order.
+ * The records that one poll returned from one partition, in order.
  *
- * @param index place of the operation's invocation in the history
+ * @param index position of the operation's invocation in the history
  * @param process the client
  * @param partition partition read
  * @param completedNanos when it returned, on the history's one monotonic clock
@@ -15,7 +15,7 @@ import java.util.List;
  */
 public record PollOperation(long index, int process, int partition, long completedNanos, List<Seen> records) {
 
-    /** Where its operation stands in the history, as anomalies name it. */
+    /** Its operation's position in the history, in the form that anomalies use. */
     public String place() {
         return Operation.place(index);
     }

@@ -4,13 +4,13 @@ package io.tidemark.chaos.history;
 import java.util.List;
 
 /**
- * All that is known of a run after it.
+ * All data collected from a finished run.
  *
- * @param history what clients saw
- * @param rest what was found when all had stopped
- * @param samples what nodes reported about themselves, by time
- * @param faults what was done to them
- * @param conditions under what it went
+ * @param history the clients' operations
+ * @param rest the state on disk after everything had stopped
+ * @param samples the states that the nodes reported, in time order
+ * @param faults the injected faults
+ * @param conditions the conditions of the run
  */
 public record RunRecord(
         History history, AtRest rest, List<NodeSample> samples, List<FaultRecord> faults, Conditions conditions) {

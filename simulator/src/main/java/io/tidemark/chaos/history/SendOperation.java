@@ -4,14 +4,14 @@ package io.tidemark.chaos.history;
 /**
  * One attempt to write one value, as its client saw it.
  *
- * @param index place of the operation's invocation in the history
+ * @param index position of the operation's invocation in the history
  * @param process the client
  * @param partition partition written to
  * @param value the value, unique in the whole history
- * @param invokedNanos when it was asked, on the history's one monotonic clock
- * @param completedNanos when its outcome was known, or when nobody waited for it any more
+ * @param invokedNanos when it was invoked, on the history's single monotonic clock
+ * @param completedNanos when its outcome became known, or when the client stopped waiting
  * @param outcome the result that the client saw
- * @param offset offset that the answer named; -1 for none
+ * @param offset the offset in the response; -1 for none
  */
 public record SendOperation(
         long index,
@@ -23,7 +23,7 @@ public record SendOperation(
         Outcome outcome,
         long offset) {
 
-    /** Where its operation stands in the history, as anomalies name it. */
+    /** Its operation's position in the history, in the form that anomalies use. */
     public String place() {
         return Operation.place(index);
     }
@@ -34,7 +34,7 @@ public record SendOperation(
                 + invokedNanos + " to " + completedNanos + " ns, " + outcome + ", offset " + offset;
     }
 
-    /** Whether it is known to be written, and where. */
+    /** Whether the write was acknowledged with a known offset. */
     public boolean isPlaced() {
         return outcome == Outcome.OK && offset >= 0;
     }

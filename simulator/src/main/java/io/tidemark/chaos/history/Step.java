@@ -11,13 +11,13 @@ public sealed interface Step {
      *
      * @param partition partition
      * @param value the value, unique in the history
-     * @param offset offset that the answer named; -1 for none
-     * @param outcome what the client received
+     * @param offset the offset in the response; -1 for none
+     * @param outcome the result that the client saw
      */
     record Sent(int partition, long value, long offset, Outcome outcome) implements Step {}
 
     /**
-     * What was polled of one partition.
+     * The records polled from one partition.
      *
      * @param partition partition
      * @param records offsets and values as returned
@@ -30,11 +30,11 @@ public sealed interface Step {
     }
 
     /**
-     * An offset that was asked for.
+     * An offset lookup.
      *
      * @param partition partition
-     * @param timestampMs the time asked for, milliseconds since 1970-01-01 UTC; -1 for earliest and latest
-     * @param offset the answer; -1 for none
+     * @param timestampMs the requested timestamp, milliseconds since 1970-01-01 UTC; -1 for earliest and latest
+     * @param offset the returned offset; -1 for none
      */
     record Listed(int partition, long timestampMs, long offset) implements Step {}
 
@@ -47,10 +47,10 @@ public sealed interface Step {
     record Assigned(List<Integer> partitions, boolean fromBeginning) implements Step {}
 
     /**
-     * Records that were to be deleted.
+     * A request to delete records.
      *
      * @param partition partition
-     * @param beforeOffset records below it go
+     * @param beforeOffset the offset below which records are deleted
      */
     record Trimmed(int partition, long beforeOffset) implements Step {}
 
@@ -59,26 +59,26 @@ public sealed interface Step {
      *
      * @param name which register
      * @param value the value; {@link #NONE} for none
-     * @param before the value that a write must find, {@link #ANY} for any; a read has none to find
+     * @param before the value that a conditional write expects, or {@link #ANY} for any; a read expects none
      */
     record Register(String name, long value, long before) implements Step {
         /** No value. */
         public static final long NONE = -1;
-        /** Whatever value. */
+        /** Matches any value. */
         public static final long ANY = -2;
 
-        /** Of the register that any write may write. */
+        /** A step on the config register, whose writes are unconditional. */
         public Register(long value) {
             this("config", value, ANY);
         }
     }
 
     /**
-     * A member's share in one generation of its group: what it had before and is not in it, it has given up.
+     * A member's assignment in one generation of its group. The member has released any earlier partition that is not listed.
      *
      * @param group the group
      * @param generation the generation
-     * @param partitions what it owns
+     * @param partitions the partitions that it owns
      */
     record Owned(String group, int generation, List<Integer> partitions) implements Step {}
 

@@ -2,17 +2,17 @@
 package io.tidemark.chaos.history;
 
 /**
- * A batch as it lies in one replica's log.
+ * A batch as stored in one replica's log.
  *
  * @param baseOffset its first offset
  * @param endOffset offset after its last
  * @param leaderEpoch leader epoch in which it was appended
  * @param crc checksum of its contents
- * @param producer who wrote it
+ * @param producer the identity of its producer
  */
 public record StoredBatch(long baseOffset, long endOffset, int leaderEpoch, int crc, Identity producer) {
     /**
-     * Who wrote a batch.
+     * The producer identity of a batch.
      *
      * @param producerId producer id; -1 for none
      * @param producerEpoch its epoch

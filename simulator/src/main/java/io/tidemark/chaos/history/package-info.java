@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the clients and nodes of a run did and saw. The simulator and the chaos runs record it, and the invariants check it. */
+/**
+ * The recorded operations and observations of a run's clients and nodes. The simulator and the chaos runs record them, and
+ * the invariants check them.
+ */
 @NullMarked
 package io.tidemark.chaos.history;
 

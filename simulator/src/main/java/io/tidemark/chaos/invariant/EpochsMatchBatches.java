@@ -7,7 +7,7 @@ import io.tidemark.chaos.history.StoredBatch;
 import java.util.ArrayList;
 import java.util.List;
 
-/** In each log offsets are dense, leader epochs never fall, and the epoch history says where each of them begins. */
+/** In each log, offsets are contiguous, leader epochs never decrease, and the epoch history has each epoch's start offset. */
 public final class EpochsMatchBatches implements RunInvariant {
     /** Stateless. */
     public EpochsMatchBatches() {}

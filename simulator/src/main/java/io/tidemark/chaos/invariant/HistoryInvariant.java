@@ -5,9 +5,9 @@ import io.tidemark.chaos.history.History;
 import io.tidemark.chaos.history.RunRecord;
 import java.util.List;
 
-/** A property that what clients saw of a correct cluster has. */
+/** A property that holds for every client history of a correct cluster. */
 public interface HistoryInvariant extends RunInvariant {
-    /** Each way in which the history breaks the property, one line; empty when it holds. */
+    /** Returns one line per violation in the history; empty if the property holds. */
     List<String> violations(History history);
 
     @Override
@@ -15,7 +15,7 @@ public interface HistoryInvariant extends RunInvariant {
         return violations(run.history());
     }
 
-    /** All of them. */
+    /** Returns all history invariants. */
     static List<HistoryInvariant> all() {
         return List.of(
                 new OffsetsAreStable(),

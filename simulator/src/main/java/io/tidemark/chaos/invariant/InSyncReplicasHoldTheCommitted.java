@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * reported a high watermark, and keeps running in the same leader epoch, later samples of its log reach that offset.
  */
 public final class InSyncReplicasHoldTheCommitted implements RunInvariant {
-    /** Longest time between a sample's moment and the answer that it holds. */
+    /** The maximum delay between a sample's timestamp and the response that it contains. */
     private static final long ANSWER_NANOS = 1_000_000_000L;
 
     private record TimedSample(long timeNanos, PartitionSample sample) {}
@@ -58,7 +58,10 @@ public final class InSyncReplicasHoldTheCommitted implements RunInvariant {
         return follower.offsets().logEnd() < leader.offsets().highWatermark();
     }
 
-    /** What the leader of the follower's own epoch last reported, certainly before the follower was asked. */
+    /**
+     * Returns the last leader sample that certainly precedes the follower's sample. It is null unless that sample is from
+     * the follower's leader epoch and lists the follower in the ISR.
+     */
     private static @Nullable TimedSample latest(
             List<TimedSample> leaders, NodeSample sample, PartitionSample follower) {
         for (int i = leaders.size() - 1; i >= 0; i--) {

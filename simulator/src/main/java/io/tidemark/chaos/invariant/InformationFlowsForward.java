@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * No operation reads what could only have been written after it: writers before readers, each client's operations in their
- * order, and operations that ended before others were asked for, form no cycle (G1c, G1c-process, G1c-realtime). Order of
- * values in the log is left out: operations that write several values may legally interleave there (G0).
+ * No operation reads a value that can only have been written after it. Write-read dependencies, process order and real-time
+ * order together form no cycle (G1c, G1c-process, G1c-realtime). Log order is excluded, because operations that write
+ * several values may legally interleave in the log (G0).
  */
 public final class InformationFlowsForward implements HistoryInvariant {
     private static final int SHOWN = 8;
@@ -42,7 +42,7 @@ public final class InformationFlowsForward implements HistoryInvariant {
         return found;
     }
 
-    /** Acknowledged operations, and those of unknown outcome of which something was read. */
+    /** Returns the acknowledged operations, and those with an unknown outcome whose writes were at least partly read. */
     private static List<Operation> mustHaveCommitted(History history) {
         Set<Long> read = new HashSet<>();
         history.polls().forEach(poll -> poll.records().forEach(seen -> read.add(seen.value())));
@@ -88,7 +88,7 @@ public final class InformationFlowsForward implements HistoryInvariant {
         }
     }
 
-    /** Edges only from operations that no other completed one lies behind: the others follow. */
+    /** Adds real-time edges only from the frontier of completed operations; the others follow by transitivity. */
     private static void addRealTime(OperationGraph graph, List<Operation> operations) {
         List<Integer> byInvocation = numbers(operations);
         byInvocation.sort(Comparator.comparingLong(i -> operations.get(i).invokedNanos()));

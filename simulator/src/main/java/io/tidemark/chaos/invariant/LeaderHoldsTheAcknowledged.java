@@ -16,9 +16,9 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * A leader's log reaches beyond everything that was acknowledged before and was written in its leader epoch or an earlier
- * one. A loss is seen here even if a later leader heals it. A later leader may also commit an old record, which a leader
- * that has yet to learn of that one need not have.
+ * A leader's log contains every previously acknowledged offset that was written in its leader epoch or an earlier one. This
+ * detects a loss even if a later leader repairs it. The exception is an old record that a later leader may have committed:
+ * a stale leader that does not know of its successor yet need not have it.
  */
 public final class LeaderHoldsTheAcknowledged implements RunInvariant {
     /** Stateless. */

@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The end of a partition lies above everything that was acknowledged or read before it was asked for, and neither the end
- * nor the start ever goes back (KIP-207).
+ * A partition's listed end offset is above every record acknowledged or read before the request. Neither the end offset nor
+ * the start offset ever decreases (KIP-207).
  */
 public final class ListedOffsetsAreRecent implements HistoryInvariant {
-    /** Something known from a moment on: the end, or the start, is at least this. */
+    /** A lower bound on the end or start offset, known from the given time on. */
     private record Known(long timeNanos, long atLeast) {}
 
     /** Stateless. */

@@ -4,7 +4,7 @@ package io.tidemark.chaos.invariant;
 import io.tidemark.chaos.history.History;
 import java.util.List;
 
-/** A client never reads again what lies behind it (nonmonotonic-poll). */
+/** A client's poll never returns a record that precedes its position (nonmonotonic-poll). */
 public final class NoStepBackBetweenPolls implements HistoryInvariant {
     /** Stateless. */
     public NoStepBackBetweenPolls() {}

@@ -6,9 +6,9 @@ import io.tidemark.chaos.history.RunRecord;
 import java.util.List;
 
 /**
- * While a partition has fewer replicas in sync than it needs, its leader's high watermark rests (I11): those that left then
- * hold all that is committed. Judged from two samples between which nothing of the partition changed, for each change raises the
- * partition epoch; what happened between others nobody saw.
+ * A leader's high watermark does not advance while the ISR is below the minimum (I11). The replicas that left therefore
+ * hold all committed records. Only pairs of samples with the same partition epoch are compared: every change raises that
+ * epoch, and the states between samples of different epochs were not observed.
  */
 public final class NothingIsCommittedBelowMinimum implements RunInvariant {
     /** Stateless. */

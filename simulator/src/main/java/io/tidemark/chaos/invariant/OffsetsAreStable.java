@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What was acknowledged or read once at an offset is read there always, by everyone (I6; inconsistent-offset). */
+/** Once a value is acknowledged or read at an offset, every read of that offset returns it (I6; inconsistent-offset). */
 public final class OffsetsAreStable implements HistoryInvariant {
     /** Stateless. */
     public OffsetsAreStable() {}

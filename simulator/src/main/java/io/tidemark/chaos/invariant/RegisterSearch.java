@@ -13,8 +13,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches an order of reads and writes of one register that fits what each returned and in which none is moved outside of
- * the time between its call and its return: the algorithm of Wing and Gong with the memory of Lowe.
+ * Searches for a linearization of the reads and writes of one register. The order must match each result and place each
+ * operation between its call and its return. This is the algorithm of Wing and Gong with Lowe's memoization.
  */
 final class RegisterSearch {
     private final List<Call> calls;
@@ -24,11 +24,11 @@ final class RegisterSearch {
     private int farthest = -1;
 
     /**
-     * A read, a write, or a write that does nothing unless it finds a certain value.
+     * A read, a write or a compare-and-set.
      *
-     * @param place where it stands in the history
+     * @param place its position in the history
      * @param completedNanos {@link Long#MAX_VALUE} for a write that may take effect at any time, or never
-     * @param before the value that it found, that of a read is the one that it returned; {@link #ANY} when that does not matter
+     * @param before the value that it requires, which for a read is the value returned; {@link #ANY} for any
      * @param value the value after it
      */
     record Call(String place, long invokedNanos, long completedNanos, long before, long value) {
@@ -47,7 +47,7 @@ final class RegisterSearch {
 
     private record Choice(Node call, long before) {}
 
-    /** A call or a return in a list by time; calls know their return. */
+    /** A call or return event in a time-ordered list. Each call links to its return. */
     private static final class Node {
         private final @Nullable Call call;
         private final boolean isReturn;
@@ -66,7 +66,7 @@ final class RegisterSearch {
         this.calls = calls;
     }
 
-    /** A call that fits in no order, the one that lets the search come no further; null when all fit. */
+    /** Returns the call at which the deepest search got stuck; null if the calls are linearizable. */
     static @Nullable Call misfit(List<Call> calls, long initial) {
         RegisterSearch search = new RegisterSearch(calls);
         search.link();
@@ -83,7 +83,7 @@ final class RegisterSearch {
             nodes.add(begin);
             nodes.add(begin.end);
         }
-        // At the same moment calls come first: then both orders are allowed.
+        // On equal times, calls sort before returns, which allows both orders.
         nodes.sort(Comparator.comparingLong(RegisterSearch::timeNanos).thenComparing(node -> node.isReturn));
         Node last = head;
         for (Node node : nodes) {
@@ -128,7 +128,7 @@ final class RegisterSearch {
                 continue;
             }
             if (call != null && call.mayNeverBe()) {
-                return true; // All that returned is in order; the rest may as well not have happened.
+                return true; // All completed calls are linearized; the rest may never have taken effect.
             }
             if (choices.size() > farthest && call != null) {
                 farthest = choices.size();

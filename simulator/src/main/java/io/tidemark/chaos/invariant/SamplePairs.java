@@ -16,7 +16,7 @@ final class SamplePairs {
 
     private SamplePairs() {}
 
-    /** Pairs for which {@code isBad} holds of the earlier and the later one. */
+    /** Describes each pair of consecutive samples for which {@code isBad} holds, given the earlier and the later one. */
     static List<String> where(RunRecord run, String what, BiPredicate<PartitionSample, PartitionSample> isBad) {
         Map<Replica, PartitionSample> last = new HashMap<>();
         List<String> found = new ArrayList<>();
@@ -24,7 +24,7 @@ final class SamplePairs {
             forgetGone(sample, last);
             for (PartitionSample partition : sample.partitions()) {
                 if (partition.isOffline()) {
-                    continue; // Nobody is left to ask.
+                    continue; // An offline replica has no state to compare.
                 }
                 Replica replica = new Replica(sample.nodeId(), sample.brokerEpoch(), partition.partition());
                 PartitionSample before = last.put(replica, partition);

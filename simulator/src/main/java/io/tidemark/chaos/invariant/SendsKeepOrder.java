@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What a client sends later stands behind what it sent before (nonmonotonic-send). */
+/** A client's later sends follow its earlier sends in the log (nonmonotonic-send). */
 public final class SendsKeepOrder implements HistoryInvariant {
     /** Stateless. */
     public SendsKeepOrder() {}

@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Values that one operation sends to a partition stand there in the order sent (int-nonmonotonic-send). */
+/** The values that one operation sends to a partition appear in the log in send order (int-nonmonotonic-send). */
 public final class SendsKeepOrderInside implements HistoryInvariant {
     /** Stateless. */
     public SendsKeepOrderInside() {}

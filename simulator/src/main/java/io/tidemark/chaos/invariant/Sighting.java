@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A value at an offset as an acknowledgement or a read showed it.
+ * A value observed at an offset, in an acknowledgement or a read.
  *
- * @param operation place of the operation in the history; -1 for the last read taken together, whose polls were seen before
+ * @param operation position of the operation in the history; -1 for the combined final read, whose polls were visited earlier
  */
 record Sighting(int partition, long offset, long value, long operation) {
     private static final long LAST_READ = -1;
 
-    /** Shows all of a history: what was acknowledged, then what was polled, then what was read at the end. */
+    /** Visits every sighting in a history: the acknowledgements, then the polls, then the final reads. */
     static void forEach(History history, Consumer<Sighting> action) {
         for (SendOperation send : history.sends()) {
             if (send.isPlaced()) {
@@ -26,7 +26,7 @@ record Sighting(int partition, long offset, long value, long operation) {
         forEachRead(history, action);
     }
 
-    /** Shows what was read of a history. */
+    /** Visits the sightings of a history's polls and final reads. */
     static void forEachRead(History history, Consumer<Sighting> action) {
         for (PollOperation poll : history.polls()) {
             show(poll.partition(), poll.records(), poll.index(), action);

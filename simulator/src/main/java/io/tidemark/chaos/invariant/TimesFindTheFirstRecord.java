@@ -16,8 +16,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * A time finds the first record at or after it, as a walk over the whole log does. When it finds none, all that was
- * acknowledged before it was asked for is older.
+ * A lookup by timestamp returns the first record at or after that time, as a full log scan would. If it returns none, every
+ * record acknowledged before the request is older.
  */
 public final class TimesFindTheFirstRecord implements RunInvariant {
     /** Stateless. */
@@ -26,7 +26,7 @@ public final class TimesFindTheFirstRecord implements RunInvariant {
     @Override
     public List<String> violations(RunRecord run) {
         Map<Integer, ReplicaLog> logs = new HashMap<>();
-        // Of a log whose beginning was deleted nobody knows what was the first.
+        // The first matching record is unknown for a log whose start was deleted.
         run.replicas().stream()
                 .filter(log -> !run.history().isTrimmed(log.partition()))
                 .forEach(log -> logs.merge(log.partition(), log, TimesFindTheFirstRecord::longer));
@@ -54,12 +54,12 @@ public final class TimesFindTheFirstRecord implements RunInvariant {
         return found;
     }
 
-    /** A replica that is not in sync may lack the end. */
+    /** Picks the longer log, since an out-of-sync replica may lack the tail. */
     private static ReplicaLog longer(ReplicaLog one, ReplicaLog other) {
         return one.endOffset() >= other.endOffset() ? one : other;
     }
 
-    /** For each time that no earlier record reaches, the first record that does. */
+    /** Maps each new maximum timestamp in the log to the offset of the record that first reaches it. */
     private static NavigableMap<Long, Long> firstByTime(ReplicaLog log) {
         NavigableMap<Long, Long> firsts = new TreeMap<>();
         long highest = Long.MIN_VALUE;
@@ -72,7 +72,7 @@ public final class TimesFindTheFirstRecord implements RunInvariant {
         return firsts;
     }
 
-    /** By completion the highest acknowledged offset so far. */
+    /** Maps each completion time to the highest offset acknowledged by then, per partition. */
     private static Map<Integer, NavigableMap<Long, Long>> acknowledged(RunRecord run) {
         Map<Integer, NavigableMap<Long, Long>> byPartition = new HashMap<>();
         run.history().sends().stream().filter(send -> send.isPlaced()).forEach(send -> {

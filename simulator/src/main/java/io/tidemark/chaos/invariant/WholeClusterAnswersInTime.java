@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * While nothing is wrong with the cluster no send and no poll takes long (L4, L10). Of each operation counts what lies in such
- * times, however early it began.
+ * No send or poll is slow while the cluster is healthy (L4, L10). Only the part of an operation that overlaps healthy
+ * periods counts, however early the operation began.
  */
 public final class WholeClusterAnswersInTime implements RunInvariant {
     private static final long LIMIT_NANOS = 8_000_000_000L;

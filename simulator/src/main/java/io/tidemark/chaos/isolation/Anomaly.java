@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.isolation;
 
-/** What a transactional history must not contain. */
+/** The anomalies that a transactional history must not contain. */
 public enum Anomaly {
     /** G1a: a reader saw a value of a transaction that did not commit. */
     ABORTED_READ,

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Who wrote each value, where it is in the end, and how each transaction ended. Transactions are numbered by position. */
+/** The writer and final offset of each value, and the outcome of each transaction. Transactions are numbered by position. */
 final class Outcomes {
     private final TransactionHistory history;
     private final Map<Long, Origin> origins = new HashMap<>();

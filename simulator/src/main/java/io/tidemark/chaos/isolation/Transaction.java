@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param producer the producer instance; its transactions are listed in the order in which it ran them
  * @param outcome {@code OK} for committed, {@code FAIL} for aborted and {@code INFO} for unknown
  * @param writes in the order in which they were sent
- * @param reads what it read before it ended
+ * @param reads its reads before it ended
  * @param progress the group offset that it committed, if any
  */
 public record Transaction(

@@ -4,8 +4,9 @@ package io.tidemark.chaos.mutation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is done to a method. Constants are a {@link Boolean}, {@link Integer} or {@link Long} that fits the type returned,
- * null, {@link #EMPTY_LIST} or {@link #EMPTY_INT}; for a method without a result the constant is null and the body or call is left out.
+ * A bytecode change to a method. A constant is a {@link Boolean}, {@link Integer} or {@link Long} that matches the return
+ * type, null, {@link #EMPTY_LIST} or {@link #EMPTY_INT}. For a void method the constant is null, and the body or call is
+ * removed.
  */
 public sealed interface Change {
     /** Stands for an empty immutable list. */
@@ -23,13 +24,13 @@ public sealed interface Change {
     /** Every call of {@code callee}, a static method of two longs or two ints, gives one of its arguments, 0 or 1. */
     record CallReturnsArgument(String callee, int argument) implements Change {}
 
-    /** The method is as it was; a boolean result that is not the constant is noted under the number, in {@link Reached}. */
+    /** Keeps the method's behavior, and counts results that differ from the constant in {@link Reached}, by number. */
     record Noted(int number, boolean constant) implements Change {}
 
     /** The method and its lambdas use another constant in place of one; both are from -1 to 5, and a boolean is 0 or 1. */
     record ReplacesInt(int original, int replacement) implements Change {}
 
-    /** The method leaves a field of any object as it is. */
+    /** Removes the method's writes to the field, on any object. */
     record KeepsField(String field) implements Change {}
 
     /**

@@ -10,8 +10,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures in which seeds of the common schedule a guard that is a question decides otherwise than its mutant would. In all
- * others the mutant is sound code: it cannot be seen there, and need not be hunted there.
+ * Finds the seeds of the common schedule in which a boolean guard returns a different result than its mutant would. In all
+ * other seeds the mutant behaves like the unmutated code, so they cannot detect it and need not be searched.
  */
 final class GuardProbes {
     private final List<Site> guards = new ArrayList<>();
@@ -61,7 +61,7 @@ final class GuardProbes {
         }
     }
 
-    /** Those of the probes' own loader, not of this class. */
+    /** Reads the counts from the probes' class loader rather than from this class's loader. */
     private long[] counts() {
         try {
             return (long[]) Class.forName(Reached.class.getName(), true, loader)

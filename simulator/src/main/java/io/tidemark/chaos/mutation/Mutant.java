@@ -4,11 +4,11 @@ package io.tidemark.chaos.mutation;
 import java.util.List;
 
 /**
- * A guard switched off.
+ * A build with one guard disabled.
  *
- * @param name how it is asked for, such as {@code g12-watermark-moves-below-the-minimum}
+ * @param name the name that selects it, such as {@code g12-watermark-moves-below-the-minimum}
  * @param guard the guard in docs/internals/guards.md
- * @param sites what is changed; more than one where production guards twice
+ * @param sites the changed methods; more than one if the production code has redundant checks
  */
 public record Mutant(String name, String guard, List<Site> sites) {
     /** Whether a class is changed. */

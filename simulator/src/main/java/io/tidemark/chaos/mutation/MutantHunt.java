@@ -6,8 +6,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for the first seed that a mutant does not survive. The simulation runs in the mutant's class loader, so it is reached
- * by name: {@code SeedCheck}, a function from a seed to what it broke, null for nothing.
+ * Searches for the first seed that kills a mutant. The simulation runs in the mutant's class loader, so it is loaded by
+ * name. Its entry point, {@code SeedCheck}, maps a seed to the violation that it causes, or to null.
  */
 public final class MutantHunt {
     private static final String CHECK = "io.tidemark.chaos.simulation.SeedCheck";
@@ -18,10 +18,10 @@ public final class MutantHunt {
     private final LongFunction<@Nullable String> check;
 
     /**
-     * What came of a hunt.
+     * The result of a seed search.
      *
-     * @param seeds how many seeds were needed, or tried in vain
-     * @param killedBy what was broken; null when the mutant survived
+     * @param seeds the number of seeds run, whether or not the mutant was killed
+     * @param killedBy the violation; null if the mutant survived
      */
     public record Result(
             Mutant mutant, long seeds, @Nullable String killedBy) {}
@@ -55,7 +55,7 @@ public final class MutantHunt {
         }
     }
 
-    /** Runs seeds of the common schedule from the first on until one breaks. */
+    /** Runs consecutive seeds of the common schedule until one causes a violation. */
     public Result run(long first, long count) {
         for (long seed = first; seed < first + count; seed++) {
             String broken = check.apply(seed);
@@ -66,7 +66,7 @@ public final class MutantHunt {
         return new Result(mutant, count, null);
     }
 
-    /** Runs these seeds until one breaks; gives the seed itself where {@link #run} counts. */
+    /** Runs the given seeds until one causes a violation. Unlike {@link #run}, it then reports that seed instead of a count. */
     Result among(List<Long> seeds) {
         for (long seed : seeds) {
             String broken = check.apply(seed);
@@ -77,7 +77,7 @@ public final class MutantHunt {
         return new Result(mutant, seeds.size(), null);
     }
 
-    /** Runs one seed; what it broke, or null. */
+    /** Runs one seed and returns its violation, or null. */
     public @Nullable String seed(long seed) {
         return check.apply(seed);
     }

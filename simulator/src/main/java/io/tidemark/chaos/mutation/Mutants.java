@@ -8,12 +8,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All mutants, one or more for each guard that is code of its own. A mutant is a list of sites, each {@code class, method,
- * change}; {@link Change} says what can be changed. Names begin with the guard, so {@code g12-...} belongs to guard G12 of
- * docs/internals/guards.md.
+ * The mutants, one or more for each guard that has its own code. A mutant is a list of sites, each
+ * {@code class, method, change}; {@link Change} lists the possible changes. Names start with the guard, so {@code g12-...}
+ * belongs to guard G12 of docs/internals/guards.md.
  */
 public final class Mutants {
-    /** End of the names of mutants without assertions. */
+    /** The name suffix of mutants whose assertions are disabled. */
     public static final String UNASSERTED = "+unasserted";
 
     private static final String REPLICATION = "io.tidemark.engine.replication.";
@@ -34,15 +34,15 @@ public final class Mutants {
 
     private Mutants() {}
 
-    /** All of them, in order of their names' guards. */
+    /** Returns the mutants of this class, in the order of their definitions. */
     public static List<Mutant> all() {
         return List.copyOf(ALL);
     }
 
     /**
-     * The mutant of that name, of these or of {@link PlainFaults}; null when there is none. With {@link #UNASSERTED} at its
-     * end the name stands for the mutant whose replicas do not check themselves either, so that only others can see what is
-     * wrong: G22 goes too, by which a replica stops that was asked for what must never be asked.
+     * Returns the named mutant from this class or {@link PlainFaults}; null if there is none. The suffix
+     * {@link #UNASSERTED} also disables the replicas' internal assertions, so that only external checks can detect the bug.
+     * That includes G22, which stops a replica that is told to truncate committed records.
      */
     public static @Nullable Mutant named(String name) {
         String plain = name.endsWith(UNASSERTED) ? name.substring(0, name.length() - UNASSERTED.length()) : name;
@@ -120,7 +120,7 @@ public final class Mutants {
                 "G23",
                 core("PartitionFollower", "isLegalEpoch", yes()),
                 engine("HostReads", "answerCold", calls("noneSince", true)),
-                // Sound by itself: every read is done by another thread, not only those far behind the end.
+                // Harmless by itself: moves every read to another thread, not only those far behind the log end.
                 engine("HostReads", "isCold", new Change.Jump(1, false)));
         add(
                 "g24-last-epoch-is-not-told",

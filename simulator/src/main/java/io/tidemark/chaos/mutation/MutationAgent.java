@@ -7,9 +7,10 @@ import java.security.ProtectionDomain;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a process a mutant: {@code java -javaagent:AGENT.jar=NAME ...}, where NAME is one that {@link Mutants#named}
- * knows and the jar is written by {@link AgentJar#write}. The process says on its standard error what it is, and halts when the name is
- * not known or the classes have changed so that the mutant does not fit: a mutant that is none must not pass for one.
+ * A Java agent that turns a process into a mutant: {@code java -javaagent:AGENT.jar=NAME ...}. NAME must be known to
+ * {@link Mutants#named}, and {@link AgentJar#write} writes the jar. The process prints the mutant's name to standard error.
+ * It halts if the name is unknown or the mutant no longer applies to the classes, so that an unmutated process is never
+ * mistaken for a mutant.
  */
 public final class MutationAgent {
     private static final int UNFIT_STATUS = 86;

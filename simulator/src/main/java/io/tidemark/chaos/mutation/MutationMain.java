@@ -9,15 +9,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hunts every mutant: {@code [--seeds N] [--only SEED,SEED...] [NAME-PREFIX ...]}. Exits 0 when all are killed, 1 when one
- * survives. With {@code --reached} runs sound code instead and says in which seeds each guard matters.
+ * Runs a seed search for every mutant: {@code [--seeds N] [--only SEED,SEED...] [NAME-PREFIX ...]}. Exits with code 0 if
+ * all are killed and 1 if any survives. With {@code --reached} it runs the unmutated code instead and prints the seeds in
+ * which each guard matters.
  */
 public final class MutationMain {
     private static final long SEEDS = 2_000;
 
     private MutationMain() {}
 
-    /** Runs. */
+    /** Runs the command. */
     public static void main(String[] args) {
         List<String> left = new ArrayList<>(Arrays.asList(args));
         String limit = option(left, "--seeds");

@@ -4,11 +4,11 @@ package io.tidemark.chaos.mutation;
 import org.objectweb.asm.Type;
 
 /**
- * A method that a mutant changes; all methods of that name.
+ * A method that a mutant changes, including all its overloads.
  *
- * @param className full name of the class, nested ones with a dollar
+ * @param className fully qualified class name, with a dollar sign for nested classes
  * @param method name of the method
- * @param change what is done to it
+ * @param change the change to apply
  */
 public record Site(String className, String method, Change change) {
     String internalName() {
