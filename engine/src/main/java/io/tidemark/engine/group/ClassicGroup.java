@@ -36,9 +36,12 @@ public record ClassicGroup(
 
     /** A member's assignment; empty during a rebalance. */
     public ByteString assignment(String memberId) {
-        return phase() == ClassicState.Phase.STABLE
-                ? assignments.getOrDefault(memberId, ByteString.EMPTY)
-                : ByteString.EMPTY;
+        return phase() == ClassicState.Phase.STABLE ? lastAssignment(memberId) : ByteString.EMPTY;
+    }
+
+    /** Also during a rebalance, since a conversion to KIP-848 must know who may still be reading a partition. */
+    ByteString lastAssignment(String memberId) {
+        return assignments.getOrDefault(memberId, ByteString.EMPTY);
     }
 
     String leaderId() {

@@ -98,7 +98,7 @@ final class ClassicRebalance {
         GroupDraft draft = writes.draft(groupId);
         erase(draft, holder);
         draft.emit(new ClassicRecord.Joined(groupId, memberId, request.member()));
-        draft.emit(new ClassicRecord.Assignment(groupId, memberId, before.assignment(holder)));
+        draft.emit(new ClassicRecord.Assignment(groupId, memberId, before.lastAssignment(holder)));
         boolean staysStable = before.phase() == Phase.STABLE
                 && draft.group().classic().selectProtocol().equals(group().assignor())
                 && !changesTopics(before, holder, request.member());

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.group;
 
-import com.google.protobuf.ByteString;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +40,7 @@ final class ProtocolMigration {
             String id = entry.getKey();
             ConsumerProtocol.Subscription subscription = ConsumerProtocol.subscription(entry.getValue(), topics);
             SortedSet<PartitionKey> owned =
-                    ConsumerProtocol.plainAssignment(classic.assignments().getOrDefault(id, ByteString.EMPTY), topics);
+                    ConsumerProtocol.plainAssignment(classic.lastAssignment(id), topics);
             if (subscription == null || owned == null) {
                 return;
             }

@@ -81,6 +81,28 @@ class ProtocolMigrationTest {
     }
 
     @Test
+    void aStaticMemberThatRestartsDuringARebalanceKeepsItsPartitionsInTheConversion() {
+        rig.allowMigration();
+        KafkaGroupRequest.Join first = staticJoin("old");
+        Joined old = (Joined) rig.call(first);
+        Joined second = secondMemberBeside(old, first.member());
+        rig.call(new KafkaGroupRequest.Sync(
+                "g",
+                new Identity("old", "", second.generation()),
+                null,
+                null,
+                Map.of("old", ConsumerProtocol.assignment(first.member(), ALL, TOPICS))));
+        // The rebalance lasts, because the second member does not rejoin.
+        CompletableFuture<GroupReply> third = rig.submit(firstJoin("third"));
+        CompletableFuture<GroupReply> restarted = rig.submit(staticJoin("restarted"));
+
+        assertThat(consumer(0).assignment()).isEmpty();
+        assertThat(rig.group().current("restarted").assigned()).isEqualTo(ALL);
+        assertThat(List.of(rig.await(third), rig.await(restarted)))
+                .containsOnly(Membership.failed(GroupError.REBALANCE_IN_PROGRESS));
+    }
+
+    @Test
     void aClassicMemberThatNeverRejoinsIsRemoved() {
         Joined old = classicOwnerOfAll();
         int epoch = consumer(0).memberEpoch();
@@ -120,6 +142,18 @@ class ProtocolMigrationTest {
                 null,
                 Map.of("old", ConsumerProtocol.assignment(join.member(), ALL, TOPICS))));
         return joined;
+    }
+
+    private Joined secondMemberBeside(Joined leader, ClassicMember member) {
+        CompletableFuture<GroupReply> second = rig.submit(firstJoin("second"));
+        rig.call(new KafkaGroupRequest.Join("g", leader.memberId(), "unused", "consumer", member, false, false));
+        return (Joined) rig.await(second);
+    }
+
+    private static KafkaGroupRequest.Join staticJoin(String id) {
+        ClassicMember member = new ClassicMember(
+                "instance", "client", "/host", SESSION_MS, REBALANCE_MS, member(Set.of()).protocols());
+        return new KafkaGroupRequest.Join("g", "", id, "consumer", member, false, false);
     }
 
     private SortedSet<PartitionKey> assignmentOf(Joined joined) {
