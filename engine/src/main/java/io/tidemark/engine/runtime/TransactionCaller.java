@@ -62,7 +62,7 @@ public final class TransactionCaller implements TransactionGrants {
     private final GroupHost groups;
     private final Supplier<ClusterImage> latest;
     private final Runnable createTopic;
-private final Set<Pending> pending = new LinkedHashSet<>();
+    private final Set<Pending> pending = new LinkedHashSet<>();
     private ClusterImage image = ClusterImage.EMPTY;
     private boolean isStopped;
 
@@ -90,9 +90,13 @@ private final Set<Pending> pending = new LinkedHashSet<>();
 
     /** {@code peers} also carries the calls to this broker. */
     TransactionCaller(
-            CoordinatorThread thread, TransactionPeers peers, GroupHost groups, Supplier<ClusterImage> latest, Runnable createTopic) {
-this.createTopic = createTopic;
- this.thread = thread;
+            CoordinatorThread thread,
+            TransactionPeers peers,
+            GroupHost groups,
+            Supplier<ClusterImage> latest,
+            Runnable createTopic) {
+        this.createTopic = createTopic;
+        this.thread = thread;
         this.peers = peers;
         this.groups = groups;
         this.latest = latest;
@@ -108,7 +112,8 @@ this.createTopic = createTopic;
             return;
         }
         if (TransactionTopic.of(latest.get()) == null) {
-            // A producer that has followed a switch has never looked for a coordinator here, and needs one to refuse it.
+            // A producer that has followed a switch has never looked for a coordinator here, and needs one to refuse
+            // it.
             createTopic.run();
         }
         call(

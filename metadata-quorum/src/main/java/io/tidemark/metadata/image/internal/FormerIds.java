@@ -8,6 +8,7 @@ import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.LogFork;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
+import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * although it takes leaders and epochs from the topic of that name. Thread-safe.
  */
 public final class FormerIds {
-    private volatile Index index = new Index(-1, Map.of());
+    private volatile Index index = new Index(-1, Collections.emptyMap());
 
     private record Index(long imageIndex, Map<UUID, UUID> successors) {}
 
