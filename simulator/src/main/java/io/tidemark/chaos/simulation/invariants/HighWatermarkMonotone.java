@@ -6,6 +6,7 @@ import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.PartitionTruncation;
+import io.tidemark.v1.TierStatus;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -63,13 +64,21 @@ final class HighWatermarkMonotone implements Invariant {
 
     /**
      * A follower's log can be reset before its image shows the tier below it, and a leader can recover a row that its quorum had
-     * lost. {@link TierModel} checks the start itself.
+     * lost. The start then falls no lower than that of the row, which {@link TierModel} checks.
      */
     private static boolean hasLearnedOfTier(ReplicaStep step, ReplicaState before) {
         return (before.role() != ReplicaState.Role.LEADER
                         || step.stage().oracle().isBeyondBudget(step.key()))
                 && step.stage().quorum().image().rows(Tiers.TABLE).containsKey(step.key())
-                && before.logStartOffset() <= step.log().logStartOffset();
+                && before.logStartOffset() <= step.log().logStartOffset()
+                && step.now().logStartOffset() >= knownTierStart(step);
+    }
+
+    private static long knownTierStart(ReplicaStep step) {
+        TierStatus tier = step.host().snapshot(0).tier();
+        return tier == null || tier.getRow().getClosed()
+                ? 0
+                : tier.getRow().getContent().getStartOffset();
     }
 
     private static boolean wasFailedBack(ReplicaStep step, int lastEpoch) {
