@@ -100,12 +100,13 @@ final class TierLeader {
         running = null;
     }
 
-    /** Opens a closed row at the local start, or raises the row's start to the one that the core wants. */
+    /**
+     * Opens a closed row, or raises the row's start to the one that the core wants. The local start is left to {@link #onGap},
+     * because the store may have earlier records whose row a recovered quorum has lost.
+     */
     void commitStart(TierRecord row, long nowMs) {
-        long start = row.getClosed()
-                ? Math.max(core.localStartOffset(), core.wantedStartOffset())
-                : core.wantedStartOffset();
-        if (!row.getClosed() && start <= row.getContent().getStartOffset()) {
+        long start = core.wantedStartOffset();
+        if (!row.getClosed() && (start <= row.getContent().getStartOffset() || mayHideRoot(row, start))) {
             return;
         }
         boolean isAwaited = core.wantedStartOffset() > expiredOffset;
@@ -128,6 +129,12 @@ final class TierLeader {
                                 same.afterInputs(answeredMs);
                             }));
         }
+    }
+
+    /** A start that empties the tier takes the next version, which may be that of a lost commit with records above the start. */
+    private boolean mayHideRoot(TierRecord row, long start) {
+        TierContent content = row.getContent();
+        return !content.getRootKey().isEmpty() && start >= content.getEndOffset() && start < core.localStartOffset();
     }
 
     private TierChange.Builder addressed(TierChange.Builder change) {
@@ -292,7 +299,7 @@ final class TierLeader {
             return;
         }
         if (step instanceof TierJob.Failed failed) {
-            onFailed(failed.cause(), nowMs);
+            onFailed(job, failed.cause(), nowMs);
         } else if (step instanceof TierJob.Done done && done.change() == null) {
             onFinished(job, done, job.base.getVersion());
         } else {
@@ -327,7 +334,7 @@ final class TierLeader {
                         }));
     }
 
-    private void onFailed(Exception cause, long nowMs) {
+    private void onFailed(Running job, Exception cause, long nowMs) {
         if (cause instanceof TierException failed && failed.kind() == TierException.Kind.UNAVAILABLE) {
             // The job keeps the objects that it has uploaded.
             onFailure(failed.getMessage(), nowMs);
@@ -336,7 +343,8 @@ final class TierLeader {
         running = null;
         if (cause instanceof TierException lost) {
             needsCheck = true;
-            onFailure(lost.getMessage() + "; restore it, or delete the records up to the tier's end", nowMs);
+            long endOffset = Math.max(job.base.getContent().getEndOffset(), core.localStartOffset());
+            onFailure(lost.getMessage() + "; restore it, or delete the records below offset " + endOffset, nowMs);
         } else if (cause instanceof DamagedLogException damaged) {
             onFailure("the local log is corrupt: " + damaged.getMessage(), nowMs);
             host.damaged(String.valueOf(damaged.getMessage()), nowMs);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param epochs the leader's epochs
  */
 public record NewerRoots(TierRecord row, EpochHistory epochs, long localStartOffset, long logEndOffset) {
-    /** The change that takes up the newest complete root, as far as it agrees with the log; null if there is none. Blocks. */
+    /** The change that takes up the newest complete root, as far as it agrees with the log; null if there is none. A root with the only copy of some records is taken even if it is incomplete. Blocks. */
     public TierChange.@Nullable Builder find(TierStore store, TierTree tree, String prefix) throws TierException {
         List<TierKey> roots = tree.roots(prefix).stream()
                 .filter(key -> key.version() > row.getVersion())
@@ -25,23 +25,41 @@ public record NewerRoots(TierRecord row, EpochHistory epochs, long localStartOff
         }
         KeySet stored = new KeySet();
         store.list(prefix, stored::add);
-        for (TierKey root : roots) {
-            TierContent content = usablePart(tree, root, stored);
-            if (content != null) {
-                return TierChange.newBuilder()
+        TierContent content = null;
+        for (int i = 0; content == null && i < roots.size(); i++) {
+            content = usablePart(tree, roots.get(i), stored);
+        }
+        if ((content == null ? row.getContent() : content).getEndOffset() < localStartOffset) {
+            content = reachingDisk(tree, roots, content);
+        }
+        return content == null
+                ? null
+                : TierChange.newBuilder()
                         .setContent(content)
                         .setRecoveredVersion(roots.get(0).version());
+    }
+
+    /** To pass over such a root would make garbage of all its objects. Readers report those that are missing. */
+    private @Nullable TierContent reachingDisk(TierTree tree, List<TierKey> roots, @Nullable TierContent otherwise)
+            throws TierException {
+        for (TierKey root : roots) {
+            if (root.endOffset() >= localStartOffset) {
+                return agreedPart(tree, root);
             }
         }
-        return null;
+        return otherwise;
+    }
+
+    private TierContent agreedPart(TierTree tree, TierKey root) throws TierException {
+        String key = root.toString();
+        return tree.content(
+                key, TierEpochs.agreedEnd(tree.root(key).getContent(), epochs, localStartOffset, logEndOffset));
     }
 
     private @Nullable TierContent usablePart(TierTree tree, TierKey root, KeySet stored) throws TierException {
         try {
-            String key = root.toString();
-            long endOffset = TierEpochs.agreedEnd(tree.root(key).getContent(), epochs, localStartOffset, logEndOffset);
-            TierContent content = tree.content(key, endOffset);
-            boolean isUsable = endOffset >= row.getContent().getEndOffset()
+            TierContent content = agreedPart(tree, root);
+            boolean isUsable = content.getEndOffset() >= row.getContent().getEndOffset()
                     && tree.forEachObject(
                             tree.extents(content),
                             content.getStartOffset(),

@@ -111,14 +111,15 @@ public record TierPolicy(
      */
     public long start(TierContent tier, List<RetainedSegment> oldest, PartitionLog log, long wallMs, long upperOffset) {
         long localStart = log.logStartOffset();
-        if (localStart > tier.getEndOffset()) {
-            // The row is out of date, so its sizes and times prove nothing.
-            return expired(log, total, wallMs, upperOffset);
-        }
         boolean isAllExpired = total.retentionMs() >= 0 && wallMs - tier.getNewestMs() > total.retentionMs();
+        RetentionPolicy bySize = new RetentionPolicy(total.retentionBytes(), -1);
+        if (localStart > tier.getEndOffset()) {
+            // The row is out of date, so its sizes and times can only show that a record must stay.
+            return expired(log, isAllExpired ? total : bySize, wallMs, upperOffset);
+        }
         long start = isAllExpired ? tier.getEndOffset() : startAmong(tier, oldest, log, wallMs);
         // By age, a segment goes only after all that precedes it.
-        RetentionPolicy onDisk = localStart <= start ? total : new RetentionPolicy(total.retentionBytes(), -1);
+        RetentionPolicy onDisk = localStart <= start ? total : bySize;
         return Math.max(start, expired(log, onDisk, wallMs, upperOffset));
     }
 

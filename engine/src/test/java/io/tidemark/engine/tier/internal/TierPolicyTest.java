@@ -93,6 +93,21 @@ class TierPolicyTest {
                 .isEqualTo(END_OFFSET);
     }
 
+    @Test
+    void anOldSegmentExpiresNoNewerObjectOfARowThatIsOutOfDate() throws IOException {
+        log.trimTo(200);
+        TierContent stale = TierContent.newBuilder()
+                .setEndOffset(100)
+                .setNewestMs(nowMs + 5_000)
+                .build();
+        TierPolicy bySecond = policy(new RetentionPolicy(-1, 1_000));
+
+        assertThat(bySecond.start(stale, List.of(), log, nowMs + 2_000, END_OFFSET))
+                .isZero();
+        assertThat(bySecond.start(stale, List.of(), log, nowMs + 7_000, END_OFFSET))
+                .isEqualTo(END_OFFSET);
+    }
+
     private TierPolicy policy(RetentionPolicy total) {
         return new TierPolicy(total, KEEP, null, true, segmentBytes, 1_000);
     }

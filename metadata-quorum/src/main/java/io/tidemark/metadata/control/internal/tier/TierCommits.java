@@ -127,10 +127,7 @@ public final class TierCommits {
     }
 
     private static TierRecord replaced(TierRecord row, TierChange change) {
-        // A quorum that had lost the opening of the row opened it again at the leader's local start.
-        boolean wasLost =
-                row.getContent().getRootKey().isEmpty() && change.getRecoveredVersion() > row.getVersion() + 1;
-        long startOffset = wasLost ? 0 : row.getContent().getStartOffset();
+        long startOffset = row.getContent().getStartOffset();
         return row.toBuilder()
                 .setVersion(Math.max(row.getVersion() + 1, change.getRecoveredVersion()))
                 .setContent(Tiers.from(change.getContent(), Math.max(startOffset, change.getStartOffset())))
