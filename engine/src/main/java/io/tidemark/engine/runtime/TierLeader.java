@@ -302,6 +302,10 @@ final class TierLeader {
             onFailed(job, failed.cause(), nowMs);
         } else if (step instanceof TierJob.Done done && done.change() == null) {
             onFinished(job, done, job.base.getVersion());
+        } else if (step instanceof TierJob.More && job.isCheck && !host.ports.isLeased(host.key, leaderEpoch, nowMs)) {
+            // What looks like another history may be the commits of a successor.
+            running = null;
+            retryMs = nowMs + RETRY_MS;
         } else {
             job.done = step instanceof TierJob.Done done ? done : null;
             advance(job);

@@ -51,7 +51,7 @@ public record Garbage(TierStore store, TierTree tree, String tierId) {
 
     private boolean deleteOwn(TierRecord row, Predicate<TierKey> isGarbage) throws TierException {
         String prefix = TierKey.prefix(tierId, Tiers.key(row));
-        String owner = owner(prefix);
+        String owner = owner(store, prefix);
         return (owner == null || owner.equals(tierId)) && delete(prefix, isGarbage);
     }
 
@@ -59,7 +59,7 @@ public record Garbage(TierStore store, TierTree tree, String tierId) {
     private void deleteAdopted(TierRecord row, long startOffset) throws TierException {
         long endOffset = Math.min(startOffset, row.getAdoptedEndOffset());
         for (String prefix : row.getAdoptedPrefixesList()) {
-            if (!row.getMounted() && tierId.equals(owner(prefix))) {
+            if (!row.getMounted() && tierId.equals(owner(store, prefix))) {
                 delete(prefix, key -> key.kind() == TierKey.Kind.DATA && key.endOffset() <= endOffset);
             }
         }
@@ -77,7 +77,8 @@ public record Garbage(TierStore store, TierTree tree, String tierId) {
         return found[0];
     }
 
-    private @Nullable String owner(String prefix) throws TierException {
+    /** Who may delete under a prefix; null if that is still the tier that the prefix names. */
+    public static @Nullable String owner(TierStore store, String prefix) throws TierException {
         try {
             return new String(store.get(prefix + TierKey.OWNER), StandardCharsets.UTF_8).strip();
         } catch (TierException failed) {

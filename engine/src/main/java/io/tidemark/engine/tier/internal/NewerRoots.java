@@ -4,6 +4,7 @@ package io.tidemark.engine.tier.internal;
 import io.tidemark.engine.replication.EpochHistory;
 import io.tidemark.v1.TierChange;
 import io.tidemark.v1.TierContent;
+import io.tidemark.v1.TierExtent;
 import io.tidemark.v1.TierRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,29 @@ public record NewerRoots(TierRecord row, EpochHistory epochs, long localStartOff
                 : TierChange.newBuilder()
                         .setContent(content)
                         .setRecoveredVersion(roots.get(0).version());
+    }
+
+    /**
+     * Whether a change from {@link #find} leaves out records of another history. No leader of this one has written a version above the
+     * row's next, so such a root follows a commit that the row lacks.
+     */
+    public boolean isFork(TierChange change) {
+        TierKey root = TierKey.parse(change.getContent().getRootKey());
+        return change.getRecoveredVersion() > row.getVersion() + 1
+                && (root == null || root.endOffset() > change.getContent().getEndOffset());
+    }
+
+    /** Whether the row's own root is still there and reaches the disk. Blocks. */
+    public boolean isRowEnough(TierStore store) throws TierException {
+        try {
+            List<TierExtent> unused = new TierTree(store).extents(row.getContent());
+            return localStartOffset <= row.getContent().getEndOffset();
+        } catch (TierException failed) {
+            if (failed.kind() == TierException.Kind.UNAVAILABLE) {
+                throw failed;
+            }
+            return false;
+        }
     }
 
     /** To pass over such a root would make garbage of all its objects. Readers report those that are missing. */

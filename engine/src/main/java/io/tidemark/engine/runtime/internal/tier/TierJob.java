@@ -33,9 +33,6 @@ public interface TierJob {
 
     /** Looks for a root that the row lacks. */
     static TierJob check(NewerRoots roots, String prefix) {
-        return tier -> {
-            TierChange.Builder change = roots.find(tier.store, tier.tree, prefix);
-            return new Done(change == null ? null : change.build(), null);
-        };
+        return new RootCheck(roots, prefix);
     }
 }
