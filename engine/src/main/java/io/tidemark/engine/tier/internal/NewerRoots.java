@@ -4,6 +4,7 @@ package io.tidemark.engine.tier.internal;
 import io.tidemark.engine.replication.EpochHistory;
 import io.tidemark.v1.TierChange;
 import io.tidemark.v1.TierContent;
+import io.tidemark.v1.TierExtent;
 import io.tidemark.v1.TierRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param epochs the leader's epochs
  */
 public record NewerRoots(TierRecord row, EpochHistory epochs, long localStartOffset, long logEndOffset) {
-    /** The change that takes up the newest complete root, as far as it agrees with the log; null if there is none. Blocks. */
+    /** The change that takes up the newest complete root, as far as it agrees with the log; null if there is none. A root with the only copy of some records is taken even if it is incomplete. Blocks. */
     public TierChange.@Nullable Builder find(TierStore store, TierTree tree, String prefix) throws TierException {
         List<TierKey> roots = tree.roots(prefix).stream()
                 .filter(key -> key.version() > row.getVersion())
@@ -25,23 +26,64 @@ public record NewerRoots(TierRecord row, EpochHistory epochs, long localStartOff
         }
         KeySet stored = new KeySet();
         store.list(prefix, stored::add);
-        for (TierKey root : roots) {
-            TierContent content = usablePart(tree, root, stored);
-            if (content != null) {
-                return TierChange.newBuilder()
+        TierContent content = null;
+        for (int i = 0; content == null && i < roots.size(); i++) {
+            content = usablePart(tree, roots.get(i), stored);
+        }
+        if ((content == null ? row.getContent() : content).getEndOffset() < localStartOffset) {
+            content = reachingDisk(tree, roots, content);
+        }
+        return content == null
+                ? null
+                : TierChange.newBuilder()
                         .setContent(content)
                         .setRecoveredVersion(roots.get(0).version());
+    }
+
+    /**
+     * Whether a change from {@link #find} leaves out records of another history. No leader of this one has written a version above the
+     * row's next, so such a root follows a commit that the row lacks.
+     */
+    public boolean isFork(TierChange change) {
+        TierKey root = TierKey.parse(change.getContent().getRootKey());
+        return change.getRecoveredVersion() > row.getVersion() + 1
+                && (root == null || root.endOffset() > change.getContent().getEndOffset());
+    }
+
+    /** Whether the row's own root is still there and reaches the disk. Blocks. */
+    public boolean isRowEnough(TierStore store) throws TierException {
+        try {
+            List<TierExtent> unused = new TierTree(store).extents(row.getContent());
+            return localStartOffset <= row.getContent().getEndOffset();
+        } catch (TierException failed) {
+            if (failed.kind() == TierException.Kind.UNAVAILABLE) {
+                throw failed;
+            }
+            return false;
+        }
+    }
+
+    /** To pass over such a root would make garbage of all its objects. Readers report those that are missing. */
+    private @Nullable TierContent reachingDisk(TierTree tree, List<TierKey> roots, @Nullable TierContent otherwise)
+            throws TierException {
+        for (TierKey root : roots) {
+            if (root.endOffset() >= localStartOffset) {
+                return agreedPart(tree, root);
             }
         }
-        return null;
+        return otherwise;
+    }
+
+    private TierContent agreedPart(TierTree tree, TierKey root) throws TierException {
+        String key = root.toString();
+        return tree.content(
+                key, TierEpochs.agreedEnd(tree.root(key).getContent(), epochs, localStartOffset, logEndOffset));
     }
 
     private @Nullable TierContent usablePart(TierTree tree, TierKey root, KeySet stored) throws TierException {
         try {
-            String key = root.toString();
-            long endOffset = TierEpochs.agreedEnd(tree.root(key).getContent(), epochs, localStartOffset, logEndOffset);
-            TierContent content = tree.content(key, endOffset);
-            boolean isUsable = endOffset >= row.getContent().getEndOffset()
+            TierContent content = agreedPart(tree, root);
+            boolean isUsable = content.getEndOffset() >= row.getContent().getEndOffset()
                     && tree.forEachObject(
                             tree.extents(content),
                             content.getStartOffset(),
