@@ -39,8 +39,7 @@ final class ProtocolMigration {
         for (var entry : classic.members().entrySet()) {
             String id = entry.getKey();
             ConsumerProtocol.Subscription subscription = ConsumerProtocol.subscription(entry.getValue(), topics);
-            SortedSet<PartitionKey> owned =
-                    ConsumerProtocol.plainAssignment(classic.lastAssignment(id), topics);
+            SortedSet<PartitionKey> owned = ConsumerProtocol.plainAssignment(classic.lastAssignment(id), topics);
             if (subscription == null || owned == null) {
                 return;
             }

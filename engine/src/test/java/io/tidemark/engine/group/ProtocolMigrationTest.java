@@ -152,7 +152,12 @@ class ProtocolMigrationTest {
 
     private static KafkaGroupRequest.Join staticJoin(String id) {
         ClassicMember member = new ClassicMember(
-                "instance", "client", "/host", SESSION_MS, REBALANCE_MS, member(Set.of()).protocols());
+                "instance",
+                "client",
+                "/host",
+                SESSION_MS,
+                REBALANCE_MS,
+                member(Set.of()).protocols());
         return new KafkaGroupRequest.Join("g", "", id, "consumer", member, false, false);
     }
 

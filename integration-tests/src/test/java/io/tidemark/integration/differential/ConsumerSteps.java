@@ -4,6 +4,9 @@ package io.tidemark.integration.differential;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
@@ -25,11 +28,16 @@ import org.jspecify.annotations.Nullable;
  * choice. So each step lets the group settle, and compares what the members own together.
  */
 final class ConsumerSteps {
+    /** A third of a session, which lasts 45 s in both systems. */
+    private static final long SILENCE_NS = TimeUnit.SECONDS.toNanos(15);
+
     private final Client client;
     private final GroupSteps groups;
     private final String group;
     private final List<Member> all =
             List.of(new Member("c0", null), new Member("c1", null), new Member("c2", "static"));
+    private final ScheduledExecutorService background = Executors.newSingleThreadScheduledExecutor();
+    private long settledNs = System.nanoTime();
 
     /** A member. Its epoch is 0 while it is outside the group. */
     private static final class Member {
@@ -48,6 +56,49 @@ final class ConsumerSteps {
         this.client = client;
         this.groups = groups;
         this.group = client.names.of("consumer");
+        var unused = background.scheduleWithFixedDelay(this::keepAlive, 1, 1, TimeUnit.SECONDS);
+    }
+
+    /** Sends heartbeats while the sequence is held up, for example by the other broker's restart, so that no session ends. */
+    private synchronized void keepAlive() {
+        if (background.isShutdown() || System.nanoTime() - settledNs < SILENCE_NS) {
+            return;
+        }
+        try (Connection own = new Connection(client.broker.address(), "test")) {
+            joined().forEach(member -> renew(own, member));
+        } catch (IllegalStateException unanswered) {
+            // The next attempt follows, and the next step reports a broker that stays silent.
+        }
+    }
+
+    /** A broker that is down yields an empty response, which must not pass for the member's departure. */
+    private void renew(Connection over, Member member) {
+        ConsumerGroupHeartbeatResponseData response = client.ask(over, heartbeat(member));
+        if (response.memberEpoch() > 0) {
+            apply(member, response);
+        }
+    }
+
+    /** Starts a session that nothing renews, in a group of its own. */
+    void addSilentMember() {
+        client.ask(heartbeat(new Member("silent", null))
+                .setGroupId(group + "-silent")
+                .setRebalanceTimeoutMs(600_000)
+                .setSubscribedTopicNames(List.of()));
+        client.observe("silent", describe(group + "-silent").members().size());
+    }
+
+    void awaitEndOfSilentMember() {
+        client.await(
+                "the silent member is removed",
+                () -> describe(group + "-silent").members().isEmpty());
+    }
+
+    private DescribedGroup describe(String groupId) {
+        return client.<ConsumerGroupDescribeResponseData>ask(
+                        new ConsumerGroupDescribeRequestData().setGroupIds(List.of(groupId)))
+                .groups()
+                .get(0);
     }
 
     private List<Member> joined() {
@@ -64,7 +115,7 @@ final class ConsumerSteps {
     }
 
     /** A member joins or changes its subscription. */
-    void join(Dice dice) {
+    synchronized void join(Dice dice) {
         Member member = all.get(dice.below(all.size()));
         ConsumerGroupHeartbeatRequestData request = heartbeat(member)
                 .setRebalanceTimeoutMs(dice.mostly(600_000, -1))
@@ -81,7 +132,7 @@ final class ConsumerSteps {
     }
 
     /** A static member may also leave temporarily. It then returns at once, so that its partitions have an owner. */
-    void leave(Dice dice) {
+    synchronized void leave(Dice dice) {
         Member member = all.get(dice.below(all.size()));
         boolean returns = dice.oneIn(member.instanceId == null ? 10 : 2);
         send(member, heartbeat(member).setMemberEpoch(returns ? -2 : -1));
@@ -95,7 +146,7 @@ final class ConsumerSteps {
         settle();
     }
 
-    void probe(Dice dice) {
+    synchronized void probe(Dice dice) {
         settle();
         Member member = all.get(dice.below(all.size()));
         String groupId = client.group("consumer");
@@ -160,12 +211,10 @@ final class ConsumerSteps {
         }
         client.await("every partition of the subscriptions is assigned", () -> {
             joined().forEach(member -> apply(member, client.ask(heartbeat(member))));
-            DescribedGroup described = client.<ConsumerGroupDescribeResponseData>ask(
-                            new ConsumerGroupDescribeRequestData().setGroupIds(List.of(group)))
-                    .groups()
-                    .get(0);
+            DescribedGroup described = describe(group);
             return described.groupState().equals("Stable") && isCurrent(described);
         });
+        settledNs = System.nanoTime();
         client.observe(
                 "owned",
                 joined().stream()
@@ -194,7 +243,8 @@ final class ConsumerSteps {
         return missing.values().stream().allMatch(count -> count == 0);
     }
 
-    void tearDown() {
+    synchronized void tearDown() {
+        background.shutdown();
         joined().forEach(member -> client.ask(heartbeat(member).setMemberEpoch(-1)));
     }
 }

@@ -153,6 +153,19 @@ final class KnownDifferences {
         Stream.of(topic, emptied).forEach(topics::remove);
     }
 
+    /** Retries batches that Kafka has forgotten in a restart, often enough to meet each form of the response. */
+    void retriesAround(Runnable restart) {
+        String topic = topics.addAndAwait("retried", 1, client.tag(Client.UNDONE, Map.of()));
+        for (int sequence = 0; sequence < 3; sequence++) {
+            write(topic, 0, batch(sequence, 0, "v"));
+        }
+        restart.run();
+        for (int i = 0; i < 100; i++) {
+            write(topic, 0, batch(i % 2, 0, "v"));
+        }
+        topics.remove(topic);
+    }
+
     private JoinGroupRequestData join(String group, @Nullable String instanceId, String topic, String... protocols) {
         JoinGroupRequestData request = new JoinGroupRequestData()
                 .setGroupId(group)

@@ -96,6 +96,29 @@ class LiveDifferentialTest {
         assertThat(result.unlisted()).isEmpty();
     }
 
+    /** The sequences run together, so that they share one restart. */
+    @Test
+    void sequencesThatOnceFailedShowNoUnlistedDifference() {
+        List<Difference.Result> results = pair.compareAll(Stream.of(
+                        // A static member restarts during a rebalance, and then the group is converted.
+                        "MIXED_STORY:382258",
+                        // The sequence is held up for longer than a session.
+                        "CONSUMER_JOIN:743902 BEFORE_SILENCE:0 AFTER_SILENCE:0 RESTART:0 CONSUMER_JOIN:833191",
+                        // Old versions acknowledge a retry without the log start.
+                        "RETRIES_AFTER_RESTART:0",
+                        // A topic takes the name of one that was deleted before a restart.
+                        "RECORDS:385297 RESTART:0 RECORDS:924401")
+                .map(LiveDifferentialTest::parse)
+                .toList());
+
+        assertThat(results).flatExtracting(Difference.Result::unlisted).isEmpty();
+        assertThat(results).allSatisfy(result -> assertThat(result.divergedAt()).isNull());
+        assertThat(results.get(2).compared())
+                .filteredOn(exchange -> exchange.fields().containsValue("OUT_OF_ORDER_SEQUENCE_NUMBER"))
+                .extracting(Exchange::label)
+                .contains("Produce v3", "Produce v4", "Produce v5");
+    }
+
     private static List<List<Step>> sequences(long seed, int round) {
         int slowEvery = Integer.getInteger("differential.slowEvery", 20);
         return IntStream.range(0, CONCURRENT_SEQUENCES)

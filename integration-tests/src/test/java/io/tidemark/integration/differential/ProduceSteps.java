@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes records. Three idempotent producers and a plain one share the partitions. */
 final class ProduceSteps {
+    private static final short FIRST_VERSION_WITH_LOG_START = 5;
+
     static final long FIRST_PRODUCER_ID = 1_000_000;
 
     private static final int PRODUCERS = 4;
@@ -116,12 +118,13 @@ final class ProduceSteps {
     void send(String topic, Map<Integer, MemoryRecords> batches, int acks, UnaryOperator<MemoryRecords> distortion) {
         Map<Integer, MemoryRecords> sent = new TreeMap<>();
         Map<Integer, Long> ends = new TreeMap<>();
+        batches.forEach((partition, batch) -> sent.put(partition, distortion.apply(batch)));
+        short version = client.version(ApiKeys.PRODUCE);
         boolean mayDiffer = false;
         for (var entry : batches.entrySet()) {
-            sent.put(entry.getKey(), distortion.apply(entry.getValue()));
             if (entry.getValue().firstBatch().hasProducerId()) {
                 ends.put(entry.getKey(), DataSteps.offset(client, topic, entry.getKey(), LATEST_TIMESTAMP));
-                mayDiffer |= expectDifferences(topic, entry.getKey(), entry.getValue());
+                mayDiffer |= expectDifferences(topic, entry.getKey(), entry.getValue(), version);
             }
         }
         if (mayDiffer && !client.hasTag("after-refusal")) {
@@ -131,10 +134,10 @@ final class ProduceSteps {
         ProduceRequestData request =
                 DataSteps.produceRequest(client, topic, sent).setAcks((short) (acks == 0 && mayDiffer ? 1 : acks));
         if (request.acks() == 0) {
-            sendWithoutResponse(request, topic, batches, ends);
+            sendWithoutResponse(request, version, topic, batches, ends);
             return;
         }
-        client.call(request, client.version(ApiKeys.PRODUCE), ProduceSteps::dropLeaderHint)
+        client.call(request, version, ProduceSteps::dropLeaderHint)
                 .responses()
                 .forEach(results -> results.partitionResponses().forEach(result -> {
                     MemoryRecords batch = batches.get(result.index());
@@ -171,8 +174,12 @@ final class ProduceSteps {
 
     /** The only sign of an error is that the connection closes. That hides the other partitions, so the ends are compared too. */
     private void sendWithoutResponse(
-            ProduceRequestData request, String topic, Map<Integer, MemoryRecords> batches, Map<Integer, Long> ends) {
-        client.send(client.caller(), request, client.version(ApiKeys.PRODUCE));
+            ProduceRequestData request,
+            short version,
+            String topic,
+            Map<Integer, MemoryRecords> batches,
+            Map<Integer, Long> ends) {
+        client.send(client.caller(), request, version);
         client.call(new ListPartitionReassignmentsRequestData().setTopics(List.of()));
         batches.forEach((partition, batch) -> {
             long end = DataSteps.offset(client, topic, partition, LATEST_TIMESTAMP);
@@ -192,7 +199,7 @@ final class ProduceSteps {
     }
 
     /** Declares the known differences that an idempotent batch can meet, and returns whether there are any. */
-    private boolean expectDifferences(String topic, int partition, MemoryRecords batch) {
+    private boolean expectDifferences(String topic, int partition, MemoryRecords batch, short version) {
         History history = history(topic, partition, batch);
         Uuid topicId = client.names.id(topic);
         Map<String, String> place = Map.of("partition", client.place(topic, partition));
@@ -215,20 +222,27 @@ final class ProduceSteps {
                     client.place(topic, partition),
                     original,
                     batch,
-                    DataSteps.offset(client, topic, partition, EARLIEST_TIMESTAMP));
+                    DataSteps.offset(client, topic, partition, EARLIEST_TIMESTAMP),
+                    version);
         }
         return original != null;
     }
 
-    private void expectRepeat(String place, Stored original, MemoryRecords batch, long logStart) {
+    private void expectRepeat(String place, Stored original, MemoryRecords batch, long logStart, short version) {
         RecordBatch first = original.batch.firstBatch();
         boolean isDeleted = original.baseOffset + first.lastOffset() < logStart;
-        SortedMap<String, String> acknowledgement = new TreeMap<>(Map.of("logStartOffset", String.valueOf(logStart)));
+        SortedMap<String, String> acknowledgement = new TreeMap<>();
+        if (version >= FIRST_VERSION_WITH_LOG_START) {
+            acknowledgement.put("logStartOffset", String.valueOf(logStart));
+        }
         if (original.baseOffset > 0) {
             acknowledgement.put("baseOffset", String.valueOf(original.baseOffset));
         }
         if (original.hasAppendTime && !isDeleted) {
             acknowledgement.put("logAppendTimeMs", "now");
+        }
+        if (acknowledgement.isEmpty()) {
+            acknowledgement.put("", "listed"); // As Fields shows a partition that has only default values.
         }
         Map<String, String> values = Map.of(
                 "partition", place,

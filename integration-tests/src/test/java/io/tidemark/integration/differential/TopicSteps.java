@@ -8,6 +8,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsAssignment;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
@@ -18,6 +20,8 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicCon
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData.Cursor;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData.TopicRequest;
@@ -26,6 +30,7 @@ import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /** Creates, grows, describes and deletes topics. */
@@ -60,7 +65,20 @@ final class TopicSteps {
         return names.of(name);
     }
 
+    /**
+     * A restarted Kafka gives a topic the configs of a deleted one with the same name, so they are removed first. See "The configs
+     * of a recreated topic after a restart" among the allowed differences.
+     */
     void remove(String name) {
+        if (client.broker.appliesLate()) {
+            AlterConfigsRequestData noConfigs = new AlterConfigsRequestData();
+            noConfigs
+                    .resources()
+                    .add(new AlterConfigsRequestData.AlterConfigsResource()
+                            .setResourceType(ConfigResource.Type.TOPIC.id())
+                            .setResourceName(name));
+            client.ask(noConfigs);
+        }
         client.ask(new DeleteTopicsRequestData()
                 .setTimeoutMs(TIMEOUT_MS)
                 .setTopics(List.of(new DeleteTopicState().setName(name))));
@@ -173,11 +191,41 @@ final class TopicSteps {
             request.setTopics(Collections.nCopies(copies, topic));
         }
         expectHidden(name);
+        Map<String, String> configs = client.broker.appliesLate() ? ownConfigs(name) : Map.of();
         client.call(request, version);
+        if (!configs.isEmpty()) {
+            removeAgainIfDeleted(name, configs);
+        }
         if (!dice.oneIn(4)) {
             add(name, 2, Map.of());
         }
         awaitChanges();
+    }
+
+    private Map<String, String> ownConfigs(String name) {
+        Map<String, String> configs = new TreeMap<>();
+        client
+                .<DescribeConfigsResponseData>ask(new DescribeConfigsRequestData()
+                        .setResources(List.of(new DescribeConfigsRequestData.DescribeConfigsResource()
+                                .setResourceType(ConfigResource.Type.TOPIC.id())
+                                .setResourceName(name)
+                                .setConfigurationKeys(null))))
+                .results()
+                .stream()
+                .flatMap(result -> result.configs().stream())
+                .filter(config -> config.configSource() == ConfigSource.TOPIC_CONFIG.id())
+                .forEach(config -> configs.put(config.name(), config.value()));
+        return configs;
+    }
+
+    /** A compared deletion may be refused, so {@link #remove} can take the configs out of Kafka's log only afterwards. */
+    private void removeAgainIfDeleted(String name, Map<String, String> configs) {
+        awaitApplied();
+        if (describeAll().stream().noneMatch(topic -> topic.name().equals(name))) {
+            add(name, 1, configs);
+            awaitApplied();
+            remove(name);
+        }
     }
 
     void expectHidden(String name) {
