@@ -6,7 +6,6 @@ import io.tidemark.config.ValueType;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Table;
 import io.tidemark.metadata.image.internal.GroupConfigKey.Bounds;
-import io.tidemark.metadata.image.internal.GroupConfigKey.Type;
 import io.tidemark.metadata.image.internal.GroupConfigKey.Use;
 import io.tidemark.v1.GroupConfigRecord;
 import java.util.List;
@@ -110,24 +109,54 @@ public final class GroupConfigs {
 
     static {
         for (String kind : List.of("consumer", "share", "streams")) {
-            ignored(kind + ".assignment.interval.ms", "1000", ValueType.millis(0, 15_000), Type.INT, Use.IGNORED);
-            ignored(kind + ".assignor.offload.enable", "true", ValueType.BOOLEAN, Type.BOOLEAN, Use.UNLISTED);
+            ignored(
+                    kind + ".assignment.interval.ms",
+                    "1000",
+                    ValueType.millis(0, 15_000),
+                    GroupConfigKey.Type.INT,
+                    Use.IGNORED);
+            ignored(
+                    kind + ".assignor.offload.enable",
+                    "true",
+                    ValueType.BOOLEAN,
+                    GroupConfigKey.Type.BOOLEAN,
+                    Use.UNLISTED);
         }
         ValueType<String> text = ValueType.of("at most " + TEXT_MAX_CHARS + " characters", GroupConfigs::shortText);
         long intMax = Integer.MAX_VALUE;
-        ignored("streams.session.timeout.ms", "45000", ValueType.millis(45_000, 60_000), Type.INT, Use.IGNORED);
-        ignored("streams.heartbeat.interval.ms", "5000", ValueType.millis(5_000, 15_000), Type.INT, Use.IGNORED);
-        ignored("streams.num.standby.replicas", "0", ValueType.number(0, 2), Type.INT, Use.IGNORED);
-        ignored("streams.initial.rebalance.delay.ms", "3000", ValueType.millis(0, intMax), Type.INT, Use.IGNORED);
-        ignored("streams.rack.aware.assignment.tags", "", text, Type.LIST, Use.IGNORED);
-        ignored("streams.assignor.name", "", text, Type.STRING, Use.IGNORED);
-        ignored("streams.task.offset.interval.ms", "60000", ValueType.millis(15_000, intMax), Type.INT, Use.UNLISTED);
-        ignored("streams.num.warmup.replicas", "2", ValueType.number(0, 20), Type.INT, Use.UNLISTED);
+        ignored(
+                "streams.session.timeout.ms",
+                "45000",
+                ValueType.millis(45_000, 60_000),
+                GroupConfigKey.Type.INT,
+                Use.IGNORED);
+        ignored(
+                "streams.heartbeat.interval.ms",
+                "5000",
+                ValueType.millis(5_000, 15_000),
+                GroupConfigKey.Type.INT,
+                Use.IGNORED);
+        ignored("streams.num.standby.replicas", "0", ValueType.number(0, 2), GroupConfigKey.Type.INT, Use.IGNORED);
+        ignored(
+                "streams.initial.rebalance.delay.ms",
+                "3000",
+                ValueType.millis(0, intMax),
+                GroupConfigKey.Type.INT,
+                Use.IGNORED);
+        ignored("streams.rack.aware.assignment.tags", "", text, GroupConfigKey.Type.LIST, Use.IGNORED);
+        ignored("streams.assignor.name", "", text, GroupConfigKey.Type.STRING, Use.IGNORED);
+        ignored(
+                "streams.task.offset.interval.ms",
+                "60000",
+                ValueType.millis(15_000, intMax),
+                GroupConfigKey.Type.INT,
+                Use.UNLISTED);
+        ignored("streams.num.warmup.replicas", "2", ValueType.number(0, 20), GroupConfigKey.Type.INT, Use.UNLISTED);
         ignored(
                 "streams.acceptable.recovery.lag",
                 "10000",
                 ValueType.number(0, Long.MAX_VALUE),
-                Type.LONG,
+                GroupConfigKey.Type.LONG,
                 Use.UNLISTED);
     }
 
@@ -229,7 +258,7 @@ public final class GroupConfigs {
         String rest = name.substring(name.indexOf('.'));
         return add(new GroupConfigKey(
                 new Setting<>(name, Integer.toString(usual), type, documentation),
-                Type.INT,
+                GroupConfigKey.Type.INT,
                 Use.EFFECTIVE,
                 kind + rest,
                 new Bounds(kind + ".min" + rest, min, kind + ".max" + rest, max)));
@@ -238,13 +267,13 @@ public final class GroupConfigs {
     private static GroupConfigKey plain(String name, String usual, ValueType<?> type, String documentation) {
         return add(new GroupConfigKey(
                 new Setting<>(name, usual, type, documentation),
-                type.equals(ValueType.BOOLEAN) ? Type.BOOLEAN : Type.STRING,
+                type.equals(ValueType.BOOLEAN) ? GroupConfigKey.Type.BOOLEAN : GroupConfigKey.Type.STRING,
                 Use.EFFECTIVE,
                 null,
                 null));
     }
 
-    private static void ignored(String name, String usual, ValueType<?> values, Type type, Use use) {
+    private static void ignored(String name, String usual, ValueType<?> values, GroupConfigKey.Type type, Use use) {
         Setting<?> setting = new Setting<>(name, usual, values, "Stored for Kafka's tools; it has no effect.");
         add(new GroupConfigKey(setting, type, use, null, null));
     }
