@@ -80,8 +80,12 @@ final class GroupConfigApis {
                     default -> DescribeConfigsResponse.ConfigSource.DEFAULT_CONFIG;
                 };
         boolean isOwn = level.getSource() == ConfigSource.CONFIG_SOURCE_GROUP;
+        // Kafka has a broker setting for each config that is without effect here.
+        String ofNode = key.use() == GroupConfigKey.Use.EFFECTIVE
+                ? Objects.requireNonNullElse(key.nodeDefault(), key.name())
+                : "group." + key.name();
         return new DescribeConfigsSynonym()
-                .setName(isOwn ? key.name() : Objects.requireNonNullElse(key.nodeDefault(), key.name()))
+                .setName(isOwn ? key.name() : ofNode)
                 .setValue(level.getValue())
                 .setSource(source.id());
     }
