@@ -27,11 +27,17 @@ final class Lineage {
         }
     }
 
-    /** The newest epochs that begin below the offset. Older ones are forgotten. */
+    /**
+     * The newest epochs that begin below the offset. Older ones are forgotten. If the log has deleted all of them, its first epoch
+     * stands in, so that a stale replica's later epoch still shows as a truncation.
+     */
     List<ShareEpochStart> below(long endOffset) {
         int count = (int) epochs.stream()
                 .filter(start -> start.getStartOffset() < endOffset)
                 .count();
+        if (count == 0 && endOffset > 0 && !epochs.isEmpty()) {
+            return List.of(epochs.get(0));
+        }
         epochs.subList(0, Math.max(0, count - STORED_MAX)).clear();
         return List.copyOf(epochs.subList(0, Math.min(count, STORED_MAX)));
     }
