@@ -147,7 +147,7 @@ final class HostedShare {
         SharePartition partition = partition();
         if (partition != null) {
             deadLetters.proceed(partition, keeper.committedRanges(), settings.deadLetters());
-            charge(BASE_BYTES + partition.sizeBytes());
+            charge(BASE_BYTES + keeper.sizeBytes());
         }
         keeper.proceed(settings);
         wakeReaders();

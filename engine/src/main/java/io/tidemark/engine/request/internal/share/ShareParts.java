@@ -64,8 +64,17 @@ public record ShareParts(
     /** Counts memory for a user, or returns why there is none. */
     @Nullable
     String charge(String user, long bytes) {
-        if (bytes <= 0 || memory.admits(user, bytes)) {
+        String shortage = shortage(user, bytes);
+        if (shortage == null) {
             memory.add(user, bytes);
+        }
+        return shortage;
+    }
+
+    /** Why a user's memory may not grow by so much; null if it may. */
+    @Nullable
+    String shortage(String user, long bytes) {
+        if (bytes <= 0 || memory.admits(user, bytes)) {
             return null;
         } else if (memory.admits(FairShare.EXEMPT, bytes)) {
             path.authorizer().refusals().add(LIMIT, user);

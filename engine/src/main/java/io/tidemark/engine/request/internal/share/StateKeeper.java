@@ -45,6 +45,12 @@ final class StateKeeper {
     private static final long CALL_MS = 5_000;
     private static final long PAUSE_MAX_MS = 200;
 
+    /** A range of the committed state, and its successor in the write in flight. */
+    private static final int RANGE_BYTES = 96;
+
+    /** {@link HostedShare#BASE_BYTES} covers so many ranges. */
+    private static final int BASE_RANGES = 16;
+
     private final ShareParts parts;
     private final PeerCalls peers;
     private final ShareId id;
@@ -100,6 +106,12 @@ final class StateKeeper {
         return committed == null || committedVersion < 0
                 ? List.of()
                 : committed.getState().getRangesList();
+    }
+
+    /** The heap of the window and the ranges, beyond {@link HostedShare#BASE_BYTES}. */
+    long sizeBytes() {
+        return (partition == null ? 0 : partition.sizeBytes())
+                + (long) RANGE_BYTES * Math.max(0, committedRanges().size() - BASE_RANGES);
     }
 
     /** Covers every change and check so far. */
@@ -253,7 +265,7 @@ final class StateKeeper {
             if (log.isPresent() && epoch == leaderEpoch) {
                 needsLog = false;
                 if (partition == null) {
-                    partition = new SharePartition(opened.getStartOffset(), opened.getState(), log.get());
+                    load(opened, log.get());
                 } else {
                     partition.onNextEpoch(log.get());
                 }
@@ -267,6 +279,17 @@ final class StateKeeper {
                         id.key(),
                         rejection -> done.accept(Optional.empty()),
                         (host, nowMs) -> done.accept(historyOf(host, epoch)));
+    }
+
+    /** A stored state can need hundreds of times the memory that admitted its share-partition. */
+    private void load(OpenedShareState opened, LogHistory log) {
+        partition = new SharePartition(opened.getStartOffset(), opened.getState(), log);
+        String shortage = parts.shortage(user, sizeBytes());
+        if (shortage != null) {
+            partition = null;
+            committed = null;
+            failure = new Refusal(ERROR_CODE_GROUP_MAX_SIZE_REACHED, shortage);
+        }
     }
 
     private static Optional<LogHistory> historyOf(PartitionHost host, int leaderEpoch) {
