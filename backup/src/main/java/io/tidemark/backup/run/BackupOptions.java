@@ -48,7 +48,7 @@ public final class BackupOptions {
         return copy(copy -> copy.topics = List.copyOf(patterns));
     }
 
-    /** Whether it is intended that the credentials may not read the group offsets. By default it is an omission. */
+    /** Whether it is intended that the credentials may not read group offsets or configs. By default it is an omission. */
     public BackupOptions withHiddenGroups(boolean accepted) {
         return copy(copy -> copy.acceptsHiddenGroups = accepted);
     }

@@ -25,10 +25,13 @@ final class GroupConfigCapture {
         if (!current.getSupported() || current.equals(saved)) {
             return;
         }
-        if (!hasWarned && (current.getMayHideGroups() || current.getHiddenGroupIdsCount() > 0)) {
+        if (!hasWarned
+                && !options.acceptsHiddenGroups
+                && (current.getMayHideGroups() || current.getHiddenGroupIdsCount() > 0)) {
             hasWarned = true;
             options.listener.onOmission(
-                    "The configs of some groups are not backed up. Grant this user DescribeConfigs on all groups.");
+                    "The configs of some groups are not backed up. Grant this user DescribeConfigs on all groups, or"
+                            + " pass --allow-hidden-groups.");
         }
         if (writer.saveGroupConfigs(nowMs, current)) {
             saved = current;

@@ -88,7 +88,9 @@ final class BackupRun implements Callable<Integer> {
     @Option(names = "--no-create", description = "Fail if the location is empty, as an unmounted volume is.")
     private boolean noCreate;
 
-    @Option(names = "--allow-hidden-groups", description = "Accept that ACLs keep the group offsets out of the backup.")
+    @Option(
+            names = "--allow-hidden-groups",
+            description = "Accept that ACLs keep group offsets or configs out of the backup.")
     private boolean allowsHiddenGroups;
 
     @Option(
