@@ -43,7 +43,6 @@ import io.tidemark.v1.FetchedPartition;
 import io.tidemark.v1.Isolation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -100,13 +99,19 @@ final class QueueSimulation {
     }
 
     static Simulation.Outcome run(long seed, boolean swarm, boolean verbose) {
+        return run(seed, swarm, verbose, (stage, journal) -> {});
+    }
+
+    /** {@code beforeJudging} may falsify a group's journal, to test the checks. */
+    static Simulation.Outcome run(
+            long seed, boolean swarm, boolean verbose, BiConsumer<Stage, QueueJournal> beforeJudging) {
         SimulationConfig config = SimulationConfig.of(seed, swarm, true);
         List<QueueSimulation> started = new ArrayList<>();
         Simulation.observe(
                 seed, config, FaultPlan.of(seed, config), verbose, stage -> started.add(new QueueSimulation(stage)));
         World world = started.get(0).world;
         if (world.violation() == null && !started.get(0).stage.oracle().isBeyondBudget()) {
-            started.get(0).finish();
+            started.get(0).finish(beforeJudging);
         }
         return new Simulation.Outcome(
                 seed, world.steps(), world.nowMs(), world.hash(), Violation.in(world), world.coverage(), world.lines());
@@ -135,7 +140,7 @@ final class QueueSimulation {
         });
     }
 
-    private void finish() {
+    private void finish(BiConsumer<Stage, QueueJournal> beforeJudging) {
         long deadlineMs = world.nowMs() + SETTLE_LIMIT_MS;
         for (String left = unfinished(); left != null && world.violation() == null; left = unfinished()) {
             if (world.nowMs() >= deadlineMs) {
@@ -143,19 +148,16 @@ final class QueueSimulation {
             }
             pass(POLL_MS);
         }
+        journals.values().forEach(journal -> beforeJudging.accept(stage, journal));
         Set<String> letters = new HashSet<>();
         partitions(List.of(SimShares.DEAD_LETTERS))
                 .forEach(key -> read(key, true, (batch, record) -> letters.add(letterOf(record))));
         for (PartitionKey key : partitions(topics)) {
-            Set<Long> kept = keptByCompaction(key);
-            long compactedEnd = stage.oracle().truth(key).originals().compactedEndOffset();
-            journals.forEach((group, journal) -> read(key, group.equals(SimShares.CAREFUL), (batch, record) -> {
-                // Each replica compacts for itself, so an earlier leader may have lacked a record that this one still
-                // has.
-                if (record.offset() >= compactedEnd || kept.contains(record.offset())) {
-                    judge(group, new Delivered(key, record.offset(), RecordBatch.leaderEpoch(batch)), letters);
-                }
-            }));
+            journals.forEach((group, journal) -> read(
+                    key,
+                    group.equals(SimShares.CAREFUL),
+                    (batch, record) -> judge(
+                            group, new Delivered(key, record.offset(), RecordBatch.leaderEpoch(batch)), letters)));
             if (stage.isIntact(key)) {
                 judgeOutcomes(key);
             }
@@ -164,18 +166,6 @@ final class QueueSimulation {
         if (!letters.isEmpty()) {
             world.reached("dead letters written");
         }
-    }
-
-    /** The offsets of the latest committed value of each key. */
-    private Set<Long> keptByCompaction(PartitionKey key) {
-        Map<ByteBuffer, Long> latest = new HashMap<>();
-        read(key, true, (batch, record) -> {
-            byte[] name = record.keyCopy();
-            if (name != null) {
-                latest.put(ByteBuffer.wrap(name), record.value() == null ? -1 : record.offset());
-            }
-        });
-        return new HashSet<>(latest.values());
     }
 
     private void pass(long ms) {
@@ -297,14 +287,22 @@ final class QueueSimulation {
                 Objects.requireNonNull(journals.get(group)).stories().get(record);
         TopicImage topic = Objects.requireNonNull(
                 stage.quorum().image().topics().get(record.key().topicId()));
-        if (story == null || !(story.mayBeAccepted() || story.mayBeGivenUp())) {
+        boolean isSkipped = story == null || !(story.mayBeAccepted() || story.mayBeGivenUp());
+        boolean lacksLetter = group.equals(SimShares.CAREFUL)
+                && (story == null || !story.mayBeAccepted())
+                && stage.isIntact(SimShares.DEAD_LETTERS)
+                && !letters.contains(topic.name() + "/" + record.key().partition() + "/" + record.offset());
+        if (!isSkipped && !lacksLetter) {
+            return;
+        }
+        // Each replica compacts for itself, so an earlier leader may have lacked a record that this one still has.
+        if (stage.oracle().truth(record.key()).originals().wasRemoved(record.batchEpoch(), record.offset())) {
+            world.reached("queue passes a record that another replica has compacted");
+        } else if (isSkipped) {
             world.violated(
                     "Q3 no record is skipped",
                     group + " has passed " + record + (story == null ? " undelivered" : " unacknowledged"));
-        } else if (group.equals(SimShares.CAREFUL)
-                && !story.mayBeAccepted()
-                && stage.isIntact(SimShares.DEAD_LETTERS)
-                && !letters.contains(topic.name() + "/" + record.key().partition() + "/" + record.offset())) {
+        } else {
             world.violated("Q5 a record that is given up has a dead letter", record.toString());
         }
     }

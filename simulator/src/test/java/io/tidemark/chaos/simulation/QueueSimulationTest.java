@@ -16,6 +16,20 @@ class QueueSimulationTest {
 
     @Test
     @Tag("full")
+    void aSkippedRecordAmongCompactedOnesIsReported() {
+        Simulation.Outcome outcome = QueueSimulation.run(3, false, false, (stage, journal) -> journal.stories()
+                .keySet()
+                .removeIf(record -> record.offset()
+                        < stage.oracle().truth(record.key()).originals().compactedEndOffset()));
+
+        assertThat(outcome.violation())
+                .isNotNull()
+                .extracting(Violation::invariant)
+                .isEqualTo("Q3 no record is skipped");
+    }
+
+    @Test
+    @Tag("full")
     void theSameSeedGivesTheSameTrace() {
         assertThat(QueueSimulation.run(3, false, true).hash())
                 .isEqualTo(QueueSimulation.run(3, false, false).hash());

@@ -5,15 +5,19 @@ import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.CompactionReport;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.record.ArrivalStamp;
+import io.tidemark.record.BatchRecords;
 import io.tidemark.record.BatchSubset;
 import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
+import io.tidemark.record.RecordView;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntToLongFunction;
 
@@ -29,6 +33,9 @@ public final class OriginalBatches {
     /** How far compaction got, by the leader epoch of the last batch that it used. */
     private final Map<Integer, Long> passes = new TreeMap<>();
 
+    /** Every form that a pass on any replica has given to a batch. */
+    private final Set<ByteBuffer> rewritten = new HashSet<>();
+
     private long compactedEndOffset;
     private long importedMarkEndOffset;
 
@@ -41,9 +48,36 @@ public final class OriginalBatches {
             }
         });
         CompactionReport report = log.compact(policy, nowMs, upperOffset);
+        if (report.bytesBefore() > 0) {
+            log.scan(0, batch -> {
+                if (isRewritten(batch) && !rewritten.contains(batch)) {
+                    rewritten.add(ByteBuffer.allocate(batch.remaining())
+                            .put(batch.duplicate())
+                            .flip());
+                }
+            });
+        }
         compactedEndOffset = Math.max(compactedEndOffset, report.cleanedEndOffset());
         passes.merge(Truth.epochBelow(log, report.cleanedEndOffset()), report.cleanedEndOffset(), Math::max);
         return report;
+    }
+
+    /** Whether compaction has removed this record from any replica. */
+    public boolean wasRemoved(int leaderEpoch, long offset) {
+        return rewritten.stream()
+                .filter(batch -> RecordBatch.leaderEpoch(batch) == leaderEpoch
+                        && RecordBatch.baseOffset(batch) <= offset
+                        && offset < RecordBatch.endOffset(batch))
+                .anyMatch(batch -> !hasRecord(batch, offset));
+    }
+
+    private static boolean hasRecord(ByteBuffer batch, long offset) {
+        for (RecordView record : BatchRecords.of(batch.duplicate())) {
+            if (record.offset() == offset) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The highest offset up to which any replica has compacted; 0 if none has. */
