@@ -9,6 +9,8 @@
   <logger name="io.netty" level="ERROR"/>
   <logger name="io.grpc" level="ERROR"/>
   <logger name="org.apache.kafka" level="ERROR"/>
+  <!-- The commits of the mirror demo's consumer fail while its group moves, as in any rebalance. -->
+  <logger name="org.apache.kafka.clients.consumer.internals.ConsumerCoordinator" level="OFF"/>
   <!-- What the client warns of is the command's to say, in one line at its end. -->
   <logger name="io.tidemark.client" level="ERROR"/>
   <!-- The cloud libraries also log the failures that they throw, including expected ones. -->
