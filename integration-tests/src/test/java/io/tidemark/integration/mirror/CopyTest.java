@@ -83,7 +83,7 @@ class CopyTest {
     }
 
     @Test
-    void aBatchAboveTheTopicsLimitIsCopiedAndItsProducerIdIsFreeAfterAFailover() {
+    void aBatchAboveTheTopicsLimitIsCopiedAndNoOtherBatchPassesForItsRetryAfterAFailover() {
         admin.createTopic("large", 1, 1, Map.of("max.message.bytes", "4000000"));
         write(source, "large", 0, 3_000_000, "large");
         admin.alterConfigs("large", Map.of("max.message.bytes", "1024"), List.of());
@@ -91,7 +91,8 @@ class CopyTest {
             mirror.awaitEnd(1);
             mirror.admin().mirrors().failover("large");
 
-            write(target, "large", 0, 1, "local");
+            expect(ErrorCode.ERROR_CODE_OUT_OF_ORDER_SEQUENCE, target, "large", batch(0, 0, 1, "local"));
+            expect(ErrorCode.ERROR_CODE_UNSPECIFIED, target, "large", batch(1, 0, 1, "local"));
 
             assertThat(mirror.records()).containsExactly("0=large", "1=local");
         }
@@ -141,24 +142,31 @@ class CopyTest {
 
     /** Writes one batch, always under the same producer id. */
     private static void write(EmbeddedCluster cluster, String topic, int sequence, int valueBytes, String... keys) {
+        expect(ErrorCode.ERROR_CODE_UNSPECIFIED, cluster, topic, batch(0, sequence, valueBytes, keys));
+    }
+
+    private static ByteString batch(int epoch, int sequence, int valueBytes, String... keys) {
         BatchBuilder batch = new BatchBuilder(Compression.NONE);
-        batch.producer(PRODUCER_ID, (short) 0, sequence);
+        batch.producer(PRODUCER_ID, (short) epoch, sequence);
         Stream.of(keys)
                 .forEach(key -> batch.append(
                         System.currentTimeMillis(),
                         key.getBytes(StandardCharsets.UTF_8),
                         new byte[valueBytes],
                         List.of()));
+        return ByteString.copyFrom(batch.build(0, -1));
+    }
+
+    private static void expect(ErrorCode outcome, EmbeddedCluster cluster, String topic, ByteString batch) {
         ProduceRequest request = ProduceRequest.newBuilder()
                 .setTopic(topic)
                 .setAcks(Acks.ACKS_ALL)
-                .setBatch(ByteString.copyFrom(batch.build(0, -1)))
+                .setBatch(batch)
                 .build();
         try (Connections connections = new Connections("test")) {
             var stub = ProduceServiceGrpc.newBlockingStub(
                     connections.channel(NodeAddress.parse(cluster.bootstrapServers()), Lane.PRODUCE));
-            CopiedTopic.await(
-                    () -> stub.produce(request), response -> response.getError() == ErrorCode.ERROR_CODE_UNSPECIFIED);
+            CopiedTopic.await(() -> stub.produce(request), response -> response.getError() == outcome);
         }
     }
 }
