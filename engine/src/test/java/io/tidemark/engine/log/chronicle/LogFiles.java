@@ -180,6 +180,13 @@ public final class LogFiles {
         }
     }
 
+    /** Like {@link #startMachineAgain}, for whatever files a power failure has left. */
+    void reboot() throws IOException {
+        if (MarkFile.read(files.mark()) != null) {
+            startMachineAgain();
+        }
+    }
+
     /** Checks that the whole log reads back intact and without gaps, and that it accepts appends. */
     public void assertSound() throws IOException {
         assertReadable();

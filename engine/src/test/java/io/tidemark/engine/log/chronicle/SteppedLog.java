@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.log.chronicle;
+
+import io.tidemark.engine.log.BatchCount;
+import io.tidemark.engine.log.LogConfig;
+import io.tidemark.engine.log.chronicle.internal.files.LogDirectory;
+import io.tidemark.engine.log.chronicle.internal.files.SegmentFiles;
+import io.tidemark.engine.log.chronicle.internal.log.ChronicleLog;
+import io.tidemark.engine.log.chronicle.internal.log.LogPlace;
+import io.tidemark.engine.log.chronicle.internal.log.OpenLogLimit;
+import io.tidemark.engine.log.chronicle.internal.log.StoreParts;
+import io.tidemark.engine.log.chronicle.internal.recovery.Recovery;
+import io.tidemark.engine.log.chronicle.internal.space.PortableSpace;
+import io.tidemark.engine.log.chronicle.internal.space.SpaceReserve;
+import io.tidemark.engine.log.chronicle.internal.space.SpaceSource;
+import io.tidemark.engine.log.chronicle.internal.space.Volume;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Queue;
+
+/** A log without threads, so that its file operations happen in a repeatable order. */
+final class SteppedLog {
+    static final LogConfig CONFIG = new LogConfig(12_000, Long.MAX_VALUE, 16 << 10);
+    static final String NAME = LogDirectory.name("orders", LogFiles.IDENTITY);
+
+    final ChronicleLog log;
+    final Recovery.Outcome outcome;
+    private final Queue<Runnable> background = new ArrayDeque<>();
+
+    SteppedLog(Path root) throws IOException {
+        SpaceSource space = new PortableSpace(() -> Long.MAX_VALUE);
+        Volume volume = Volume.unlimited();
+        SpaceReserve reserve = new SpaceReserve(Path.of(root.toString()), space, volume);
+        StoreParts parts =
+                new StoreParts(space, reserve, volume, background::add, Runnable::run, () -> 1000, BatchCount::new);
+        LogPlace place = new LogPlace(LogFiles.IDENTITY, "orders", new SegmentFiles(root.resolve(NAME)), parts);
+        Recovery recovery = Recovery.run(place);
+        outcome = recovery.outcome();
+        log = new ChronicleLog(place, CONFIG, recovery, new OpenLogLimit(8), () -> {});
+    }
+
+    void keepHouse() {
+        while (!background.isEmpty()) {
+            background.remove().run();
+        }
+    }
+}
