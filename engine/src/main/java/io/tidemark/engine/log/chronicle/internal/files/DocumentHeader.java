@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle.internal.files;
 
+import java.nio.ByteOrder;
+import java.nio.ByteBuffer;
+
 /**
  * The four bytes before each document of a segment file: a length, a bit for the queue's own metadata, and a bit for
  * uncommitted documents. Little endian, aligned to four bytes.
@@ -22,6 +25,15 @@ public final class DocumentHeader {
     /** Whether the queue closed the file here. */
     public static boolean isEndOfFile(int header) {
         return header == (NOT_COMPLETE | META);
+    }
+
+    /** The bytes with which the queue closes a file: the header, and a field name for those who dump it. */
+    public static ByteBuffer endOfFile() {
+        return ByteBuffer.allocate(2 * BYTES)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putInt(NOT_COMPLETE | META)
+                .put(new byte[] {(byte) 0xc3, 'E', 'O', 'F'})
+                .flip();
     }
 
     public static boolean isMeta(int header) {

@@ -78,7 +78,7 @@ public final class LogState {
     }
 
     /** Whether the log is usable and has no known fault that the next recovery would report. */
-    boolean isSound() {
+    public boolean isSound() {
         return !damaged && !faultsRemain && failure == null && !closed;
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle.internal.space;
 
+import io.tidemark.engine.log.chronicle.internal.files.SegmentHead;
 import io.tidemark.engine.log.DiskFullException;
 import io.tidemark.engine.log.chronicle.internal.files.BlockSize;
 import io.tidemark.engine.log.chronicle.internal.files.QueueHeader;
@@ -23,11 +24,15 @@ public final class SpaceGuard {
     private static final long LAST_CHUNK_BYTES = 32 << 20;
     /** The queue's header and the first page of its index. */
     private static final long NEW_FILE_BYTES = 4096 + 16L * QueueHeader.INDEX_COUNT;
-    /** Index pages that the queue may add beside any record, and its end-of-file mark. */
-    private static final long SLACK_BYTES = 64 + 2 * (8L * QueueHeader.INDEX_COUNT + 256);
+    /** A record's header and padding, and the end-of-file mark after it. */
+    private static final long FRAME_BYTES = 64;
+    /** Also the index pages that the queue may add beside any record. */
+    private static final long SLACK_BYTES = FRAME_BYTES + 2 * (8L * QueueHeader.INDEX_COUNT + 256);
 
-    /** A file's initial allocation: the header, the slack and a few KiB of records. */
+    /** The queue's header, the slack and a few KiB of records. */
     private static final long SMALL_FILE_BYTES = 40 << 10;
+    /** A file's first allocations. Only a file that is written without the queue fits in the smaller ones. */
+    private static final long[] SMALL_STEPS_BYTES = {8 << 10, 16 << 10, SMALL_FILE_BYTES};
 
     private static final Path NO_FILE = Path.of("");
 
@@ -66,10 +71,18 @@ public final class SpaceGuard {
      * @throws DiskFullException if there is no space; nothing was written
      */
     public void reserve(Path target, long endPosition, int recordBytes) throws IOException {
+        reserveTo(target, endPosition, (endPosition == 0 ? NEW_FILE_BYTES : endPosition) + recordBytes + SLACK_BYTES);
+    }
+
+    /** As {@link #reserve}, for a record that is written while the queue is closed and so adds no index page. */
+    public void reserveWithoutQueue(Path target, long endPosition, int recordBytes) throws IOException {
+        reserveTo(target, endPosition, (endPosition == 0 ? SegmentHead.BYTES : endPosition) + recordBytes + FRAME_BYTES);
+    }
+
+    private void reserveTo(Path target, long endPosition, long need) throws IOException {
         if (target != file && !target.equals(file)) {
             begin(target, endPosition);
         }
-        long need = endPosition + recordBytes + SLACK_BYTES + (endPosition == 0 ? NEW_FILE_BYTES : 0);
         if (need > askAt) {
             extend(need, endPosition == 0);
         }
@@ -107,8 +120,9 @@ public final class SpaceGuard {
     private void extend(long need, boolean isNew) throws IOException {
         allocatedTo = Math.max(allocatedTo, ahead.take(file));
         chunkBytes = limited(chunkBytes);
-        if (staysSmall(need) && source.allocate(file, 0, SMALL_FILE_BYTES)) {
-            allocatedTo = SMALL_FILE_BYTES;
+        long smallBytes = smallStep(need);
+        if (smallBytes > allocatedTo && source.allocate(file, 0, smallBytes)) {
+            allocatedTo = smallBytes;
             askAt = allocatedTo;
             return;
         }
@@ -128,14 +142,19 @@ public final class SpaceGuard {
         return Math.min(aheadBytes, Math.max(FIRST_CHUNK_BYTES, source.aheadLimitBytes()));
     }
 
-    /** A mapped write needs blocks for its whole page, so the allocation must end where a page does. */
-    private boolean staysSmall(long need) {
-        return allocatedTo < SMALL_FILE_BYTES && need <= SMALL_FILE_BYTES && SMALL_FILE_BYTES % OS.pageSize() == 0;
+    /** 0 if none fits. A mapped write needs blocks for its whole page, so the allocation must end where a page does. */
+    private static long smallStep(long need) {
+        for (long stepBytes : SMALL_STEPS_BYTES) {
+            if (need <= stepBytes && stepBytes % OS.pageSize() == 0) {
+                return stepBytes;
+            }
+        }
+        return 0;
     }
 
     private void grow(long need, boolean isNew) throws IOException {
         // A small file completes its first chunk, which keeps the later chunks aligned.
-        long chunkStart = allocatedTo == SMALL_FILE_BYTES ? 0 : allocatedTo;
+        long chunkStart = allocatedTo <= SMALL_FILE_BYTES ? 0 : allocatedTo;
         long wanted = source.isScarce() ? need : Math.max(need, chunkStart + chunkBytes);
         if (source.allocate(file, allocatedTo, wanted - allocatedTo)) {
             allocatedTo = wanted;

@@ -42,9 +42,6 @@ import org.slf4j.LoggerFactory;
  * the first byte marks the log as failed; the next recovery determines what the file holds.
  */
 public final class LogAppender implements Closeable {
-    /** Distance between checkpoints inside the open segment. */
-    private static final long CHECKPOINT_BYTES = 64L << 20;
-
     private static final Logger LOGGER = LoggerFactory.getLogger(LogAppender.class);
 
     private final LogPlace place;
@@ -56,13 +53,14 @@ public final class LogAppender implements Closeable {
     private final Envelope envelope;
     private final SpaceGuard space;
     private final ReadPages readPages;
+    private final PublishedSegments published;
 
     private @Nullable SegmentWriter writer;
     private @Nullable Segment current;
     private int lastNumber;
     private int preparedAfter = -1;
-    private long checkpointPosition;
     private long blockBytes;
+    private boolean isOpen;
 
     /** @param lastNumber largest segment number ever used */
     public LogAppender(
@@ -84,7 +82,7 @@ public final class LogAppender implements Closeable {
         this.lastNumber = lastNumber;
         SegmentSpan last = state.view().last();
         this.current = last == null || state.rollNext() ? null : last.segment();
-        this.checkpointPosition = current == null ? 0 : current.endPosition();
+        this.published = new PublishedSegments(state, housekeeping, current);
         this.blockBytes = Math.max(BlockSize.initial(config), current == null ? 0 : BlockSize.toContinue(current));
         space.mapsBy(blockBytes);
     }
@@ -94,9 +92,8 @@ public final class LogAppender implements Closeable {
         BatchCheck.requireContinues(batch, previousEndOffset, state.view().logEndOffset(), config.maxBatchBytes());
         growBlocksFor(batch.remaining());
         long nowMs = place.clockMs().getAsLong();
-        beginRecord(batch.remaining(), nowMs);
-        Segment open = current;
-        if (open != null && RollRule.rollsBefore(state.view(), config, open, batch.remaining(), nowMs)) {
+        beginRecord(rollsBefore(batch, nowMs));
+        if (rollsBefore(batch, nowMs)) {
             current = null;
         }
         int leaderEpoch = RecordBatch.leaderEpoch(batch);
@@ -105,10 +102,15 @@ public final class LogAppender implements Closeable {
         long position = write(segment, Envelope.BATCH, previousEndOffset, leaderEpoch, stamp, batch);
         state.epochs().assign(leaderEpoch, RecordBatch.baseOffset(batch));
         segment.addBatch(batch, position, ArrivalStamp.timeMs(stamp));
-        show(segment);
-        checkpointWhenDue(segment);
+        published.show(segment);
+        published.checkpointWhenDue(segment);
         prepareNext(segment);
         readPages.onAppend(nowMs);
+    }
+
+    private boolean rollsBefore(ByteBuffer batch, long nowMs) {
+        Segment open = current;
+        return open != null && RollRule.rollsBefore(state.view(), config, open, batch.remaining(), nowMs);
     }
 
     /** The block size of a queue is fixed, so the queue is reopened for a batch that does not fit. */
@@ -129,7 +131,7 @@ public final class LogAppender implements Closeable {
     /** Starts a segment without a batch. Its first record repeats the current leader epoch. */
     public void roll() throws IOException {
         state.requireUsable();
-        beginRecord();
+        beginRecord(true);
         // After an unclean stop, beginRecord has rolled already.
         if (isRollDue()) {
             current = null;
@@ -147,7 +149,7 @@ public final class LogAppender implements Closeable {
         if (leaderEpoch <= state.epochs().lastEpoch()) {
             return;
         }
-        beginRecord(0, place.clockMs().getAsLong());
+        beginRecord(false);
         writeEpoch(leaderEpoch);
     }
 
@@ -159,7 +161,7 @@ public final class LogAppender implements Closeable {
                 write(segment, Envelope.EPOCH, endOffset, leaderEpoch, ArrivalStamp.of(nowMs, 0), Envelope.NO_BODY);
         state.epochs().assign(leaderEpoch, endOffset);
         segment.addEpoch(leaderEpoch, position + Envelope.BYTES, nowMs);
-        show(segment);
+        published.show(segment);
     }
 
     public long truncateTo(long endOffset, int leaderEpoch) throws IOException {
@@ -206,24 +208,11 @@ public final class LogAppender implements Closeable {
     }
 
     private void cutTo(TruncatedSpans cut, int leaderEpoch, boolean restart) throws IOException {
-        openWriter(true);
+        openIfNeeded(true);
         int lastEpoch = restart ? -1 : state.epochs().lastEpochBelow(cut.endOffset());
         Segment segment = writeMarker(new TailMarker(cut.endOffset(), lastEpoch, restart), leaderEpoch);
         state.epochs().truncateFromEnd(restart ? Long.MIN_VALUE : cut.endOffset());
-        showCut(cut, segment, restart);
-    }
-
-    private void showCut(TruncatedSpans cut, Segment segment, boolean restart) {
-        LogView view = state.view();
-        long endOffset = cut.endOffset();
-        List<SegmentSpan> spans = new ArrayList<>(cut.kept());
-        spans.add(SegmentSpan.open(segment));
-        long startOffset = restart ? endOffset : Math.min(view.logStartOffset(), endOffset);
-        state.cut(new LogView(startOffset, endOffset, spans, view.cuts() + 1));
-        if (!cut.kept().isEmpty()) {
-            housekeeping.seal(cut.kept().get(cut.kept().size() - 1).segment());
-        }
-        housekeeping.delete(cut.gone());
+        published.showCut(cut, segment, restart);
     }
 
     private Segment writeMarker(TailMarker marker, int leaderEpoch) throws IOException {
@@ -271,23 +260,27 @@ public final class LogAppender implements Closeable {
         }
     }
 
-    /** Leaves a closed queue closed if the record can be written without it. */
-    private void beginRecord(int batchBytes, long nowMs) throws IOException {
+    /** @param rolls whether the record is going to start a segment */
+    private void beginRecord(boolean rolls) throws IOException {
+        openIfNeeded(rolls);
+        supersedeTail();
+    }
+
+    /** Leaves a closed queue closed if the next record can be written without it. */
+    private void openIfNeeded(boolean rolls) throws IOException {
         Segment open = current;
-        if (writer != null
-                || open == null
-                || open.number() != lastNumber
-                || state.rollNext()
-                || RollRule.rollsBefore(state.view(), config, open, batchBytes, nowMs)
-                || !ClosedQueue.takes(open)) {
-            beginRecord();
+        if (writer == null
+                && !(rolls || open == null
+                        ? ClosedQueue.startsSegment(state, lastNumber)
+                        : open.number() == lastNumber && ClosedQueue.takes(open))) {
+            openWriter(true);
         }
     }
 
-    /** Opens the writer. After an unclean stop, also rolls a segment whose marker records the log end. */
-    private void beginRecord() throws IOException {
-        openWriter(true);
+    /** If the last segment's tail is not trusted, starts a segment whose marker records the log end. */
+    private void supersedeTail() throws IOException {
         if (state.rollNext()) {
+            openIfNeeded(true);
             state.structure().lock();
             try {
                 rollAndMark();
@@ -302,12 +295,12 @@ public final class LogAppender implements Closeable {
         TruncatedSpans cut = TruncatedSpans.of(view.spans(), view.logEndOffset());
         boolean startsOver = view.spans().isEmpty();
         TailMarker marker = new TailMarker(cut.endOffset(), state.epochs().lastEpoch(), startsOver);
-        showCut(cut, writeMarker(marker, -1), startsOver);
+        published.showCut(cut, writeMarker(marker, -1), startsOver);
     }
 
-    /** Whether the queue is open for writing. */
+    /** Whether a record was written since the files were last closed. */
     public boolean isOpen() {
-        return writer != null;
+        return isOpen;
     }
 
     /** @param mayHide whether to try again with {@link HiddenSegments} */
@@ -364,10 +357,10 @@ public final class LogAppender implements Closeable {
     private long write(Segment segment, byte kind, long previousEndOffset, int leaderEpoch, long stamp, ByteBuffer body)
             throws IOException {
         SegmentWriter to = writer;
-        reserve(segment, Envelope.BYTES + body.remaining());
+        reserve(segment, Envelope.BYTES + body.remaining(), to != null);
         try {
             if (segment.number() > lastNumber) {
-                begin(Objects.requireNonNull(to, "the queue is not open"), segment.number());
+                begin(to, segment.number());
             }
             ByteBuffer head = envelope.sealStamped(kind, previousEndOffset, leaderEpoch, stamp, body);
             long position = to == null
@@ -379,6 +372,7 @@ public final class LogAppender implements Closeable {
             }
             lastNumber = segment.number();
             current = segment;
+            isOpen = true;
             state.changed();
             return position;
         } catch (IOException | RuntimeException | Error e) {
@@ -391,7 +385,7 @@ public final class LogAppender implements Closeable {
         }
     }
 
-    /** The queue stopped halfway, so the next record starts a segment as it does after a crash. */
+    /** The write stopped halfway, so the next record starts a segment as it does after a crash. */
     private void abandon(Segment segment) throws IOException {
         close();
         current = null;
@@ -402,12 +396,16 @@ public final class LogAppender implements Closeable {
         }
     }
 
-    private void reserve(Segment segment, int recordBytes) throws IOException {
+    private void reserve(Segment segment, int recordBytes, boolean isQueueOpen) throws IOException {
         try {
             if (segment.number() > lastNumber) {
                 Shortage.requireDescriptors();
             }
-            space.reserve(segment.file().path(), segment.endPosition(), recordBytes);
+            if (isQueueOpen) {
+                space.reserve(segment.file().path(), segment.endPosition(), recordBytes);
+            } else {
+                space.reserveWithoutQueue(segment.file().path(), segment.endPosition(), recordBytes);
+            }
         } catch (DiskFullException full) {
             housekeeping.catchUp();
             throw full;
@@ -416,34 +414,14 @@ public final class LogAppender implements Closeable {
         }
     }
 
-    private void begin(SegmentWriter to, int number) throws IOException {
+    private void begin(@Nullable SegmentWriter to, int number) throws IOException {
         Files.deleteIfExists(place.files().checkpoint(number));
         Files.deleteIfExists(place.files().foldOf(number));
-        if (housekeeping.takeListingStale()) {
+        if (to == null) {
+            ClosedQueue.endLastSegment(place.files(), state.view());
+        } else if (housekeeping.takeListingStale()) {
             MappedReads.run(to::refresh);
         }
-    }
-
-    /** Publishes a new segment and seals the previous one. */
-    private void show(Segment segment) {
-        SegmentSpan last = state.view().last();
-        if (last == null || last.segment() != segment) {
-            state.structure().lock();
-            try {
-                showNew(segment, last);
-            } finally {
-                state.structure().unlock();
-            }
-        }
-    }
-
-    private void showNew(Segment segment, @Nullable SegmentSpan last) {
-        state.append(state.view().withSegment(segment));
-        if (last != null) {
-            housekeeping.seal(last.segment());
-        }
-        housekeeping.catchUp();
-        checkpointPosition = 0;
     }
 
     /** Applies from the next record on. */
@@ -456,13 +434,6 @@ public final class LogAppender implements Closeable {
         if (nearEnd && preparedAfter != segment.number()) {
             preparedAfter = segment.number();
             space.prepare(place.files().segment(segment.number() + 1), config.segmentBytes());
-        }
-    }
-
-    private void checkpointWhenDue(Segment segment) {
-        if (segment.endPosition() - checkpointPosition >= CHECKPOINT_BYTES) {
-            checkpointPosition = segment.endPosition();
-            housekeeping.checkpoint(segment);
         }
     }
 
@@ -495,5 +466,6 @@ public final class LogAppender implements Closeable {
             state.fail("failed to close the Chronicle queue", unreadable);
         }
         writer = null;
+        isOpen = false;
     }
 }

@@ -68,6 +68,11 @@ final class LongRecords implements Closeable {
     /** Writes a record after the segment's last one, without registering it. Returns the position of its header. */
     static long writeAtEnd(Segment segment, ByteBuffer envelope, ByteBuffer body) throws IOException {
         long headerPosition = DocumentHeader.align(segment.endPosition());
+        writeAt(segment, headerPosition, envelope, body);
+        return headerPosition;
+    }
+
+    static void writeAt(Segment segment, long headerPosition, ByteBuffer envelope, ByteBuffer body) throws IOException {
         int recordBytes = HEAD_BYTES + body.remaining();
         ByteBuffer record = RECORD.get().clear();
         record.putInt(0, Envelope.BYTES + body.remaining());
@@ -79,7 +84,6 @@ final class LongRecords implements Closeable {
             record.limit(HEAD_BYTES);
         }
         segment.file().write(record, headerPosition);
-        return headerPosition;
     }
 
     private SingleChronicleQueueStore storeOf(int segmentNumber) {
