@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.ClusterImage;
+import java.util.stream.Stream;
 import io.tidemark.engine.health.Progress;
 import io.tidemark.engine.log.LogStore;
 import io.tidemark.engine.memory.ThreadCounts;
@@ -49,6 +52,7 @@ public final class PartitionEngine {
     private final HighWatermarkHints hints;
     private final MetadataClient metadata;
     private final EngineMetrics metrics;
+    private final int brokerId;
     private final long retentionCheckMs;
     private final ExecutorService blocking;
     private final @Nullable Helpers helpers;
@@ -88,6 +92,7 @@ public final class PartitionEngine {
             Settings settings, TopicSettings topics, Parts parts, HintFile hintFile, EngineThreads threads) {
         blocking = threads.logs();
         helpers = threads.helpers();
+        brokerId = parts.identity().brokerId();
         metadata = parts.metadata();
         store = parts.store();
         metrics = parts.metrics();
@@ -180,7 +185,21 @@ public final class PartitionEngine {
         List<RecoveredPartition> found = logs.recoverAll(metadata.image(), blocking);
         // A log that could not be opened is counted when it is assigned.
         found.stream().filter(log -> log.damaged() && log.logEndOffset() >= 0).forEach(log -> metrics.damageFound());
-        return found.stream().map(this::checkedAgainstHint).toList();
+        return Stream.concat(found.stream(), vanished())
+                .map(this::checkedAgainstHint)
+                .toList();
+    }
+
+    /** The replicas whose log is gone although it had committed records. It would be created again, empty. */
+    private Stream<RecoveredPartition> vanished() {
+        ClusterImage image = metadata.image();
+        return hints.withRecords().stream()
+                .filter(key -> !logs.has(key) && isAssigned(image.partition(key)))
+                .map(key -> new RecoveredPartition(key, 0, -1, false));
+    }
+
+    private boolean isAssigned(@Nullable PartitionImage partition) {
+        return partition != null && partition.replicas().contains(brokerId);
     }
 
     /** A log that ends below its checkpointed high watermark has lost committed records, however intact it looks. */

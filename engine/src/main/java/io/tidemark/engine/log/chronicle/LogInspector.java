@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
+import io.tidemark.engine.log.chronicle.internal.files.NewLog;
 import io.tidemark.engine.log.LogStore.StoredLog;
 import io.tidemark.engine.log.chronicle.internal.files.LogDirectory;
 import io.tidemark.engine.log.chronicle.internal.files.LogIdentity;
@@ -119,7 +120,7 @@ public final class LogInspector implements AutoCloseable {
             SegmentFiles files,
             @Nullable Manifest manifest) {
         ScannedLog scan() throws IOException {
-            return new LogScan(files, identity, manifest, MarkFile.read(files.mark()), false).run();
+            return LogScan.scan(files, identity, manifest, MarkFile.read(files.mark()), NewLog.find(files), false);
         }
     }
 

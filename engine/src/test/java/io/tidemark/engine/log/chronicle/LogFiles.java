@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
+import io.tidemark.engine.log.BootId;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.engine.log.LogConfig;
@@ -184,6 +185,10 @@ public final class LogFiles {
     void reboot() throws IOException {
         if (MarkFile.read(files.mark()) != null) {
             startMachineAgain();
+        }
+        Path notice = files.directory().resolve(Long.toHexString(BootId.current()) + ".unflushed");
+        if (Files.exists(notice)) {
+            Files.move(notice, notice.resolveSibling("1.unflushed"));
         }
     }
 

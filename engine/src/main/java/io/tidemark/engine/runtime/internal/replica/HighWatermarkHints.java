@@ -96,6 +96,11 @@ public final class HighWatermarkHints {
         return hints.getOrDefault(key, 0L) > offset;
     }
 
+    /** The partitions that had committed records here, in order. */
+    public List<PartitionKey> withRecords() {
+        return hints.keySet().stream().filter(key -> isAbove(key, 0)).sorted().toList();
+    }
+
     private void writeNow() {
         try {
             write();

@@ -33,6 +33,13 @@ public final class CheckedFile {
         }
     }
 
+    /** Writes a file that does not exist yet, without an fsync. A crash may leave it incomplete. */
+    public static void create(Path path, ByteBuffer content) throws IOException {
+        ByteBuffer all = ByteBuffer.allocate(content.remaining() + Integer.BYTES);
+        all.put(content.duplicate()).putInt(checksum(content));
+        Files.write(path, all.array(), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+    }
+
     /** Returns the content; null if the file is truncated or corrupt. */
     public static @Nullable ByteBuffer load(Path path) throws IOException {
         ByteBuffer all = ByteBuffer.wrap(Files.readAllBytes(path));

@@ -38,16 +38,22 @@ public final class DeletedLogs {
 
     /** Renames the directory and schedules its removal. A power loss may bring the log back as a stray. */
     public void add(Path log) throws IOException {
-        Path aside =
-                log.resolveSibling(LogDirectory.deletedName(log.getFileName().toString()));
-        Files.move(log, aside, StandardCopyOption.ATOMIC_MOVE);
-        long number = renamed.incrementAndGet();
-        background.execute(() -> remove(aside, number));
+        addRenamed(Files.move(log, asideOf(log), StandardCopyOption.ATOMIC_MOVE));
     }
 
-    /** Removes a directory that was renamed before the last restart. */
+    /** Whether a log of this name was deleted so recently that its rename may not be on disk. */
+    public static boolean isPending(Path log) {
+        return Files.exists(asideOf(log));
+    }
+
+    private static Path asideOf(Path log) {
+        return log.resolveSibling(LogDirectory.deletedName(log.getFileName().toString()));
+    }
+
+    /** Removes a directory that has been renamed, also by an earlier process. */
     public void addRenamed(Path aside) {
-        background.execute(() -> remove(aside, 0));
+        long number = renamed.incrementAndGet();
+        background.execute(() -> remove(aside, number));
     }
 
     private void remove(Path aside, long number) {

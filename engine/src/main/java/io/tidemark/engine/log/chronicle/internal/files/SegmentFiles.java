@@ -137,7 +137,7 @@ public record SegmentFiles(Path directory) {
         }
     }
 
-    private List<Path> withSuffix(String suffix) throws IOException {
+    List<Path> withSuffix(String suffix) throws IOException {
         List<Path> paths = new ArrayList<>();
         try (var stream =
                 Files.newDirectoryStream(directory, path -> path.toString().endsWith(suffix))) {

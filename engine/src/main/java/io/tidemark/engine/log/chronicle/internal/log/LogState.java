@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle.internal.log;
 
+import java.nio.channels.ClosedByInterruptException;
+import io.tidemark.engine.log.chronicle.internal.files.NewLog;
 import io.tidemark.engine.log.BootId;
 import io.tidemark.engine.log.EpochList;
 import io.tidemark.engine.log.LogFailedException;
@@ -25,6 +27,7 @@ public final class LogState {
 
     private final String name;
     private final MarkFile markFile;
+    private final NewLog newLog;
     private final EpochList epochs;
     private final long bootId = BootId.current();
     private volatile LogView view;
@@ -41,9 +44,10 @@ public final class LogState {
 
     private boolean damageIsNoted;
 
-    public LogState(String name, MarkFile markFile, ScannedLog scanned) {
+    public LogState(String name, MarkFile markFile, NewLog newLog, ScannedLog scanned) {
         this.name = name;
         this.markFile = markFile;
+        this.newLog = newLog;
         this.epochs = scanned.epochs();
         this.view = scanned.view();
         this.flushedEndOffset = scanned.flushedEndOffset();
@@ -114,7 +118,7 @@ public final class LogState {
             damageStays = true;
             damaged = true;
             mark(false);
-            markFile.force();
+            forceMark();
             damageIsNoted = true;
         }
     }
@@ -170,8 +174,30 @@ public final class LogState {
         writeMark(view, last == null ? 0 : last.segment().endPosition(), clean);
     }
 
+    /** Fsyncs the mark, and a new log's other first files, without which no recovery would find it. */
     public void forceMark() throws IOException {
+        forceIfNew();
         markFile.force();
+    }
+
+    /** Does the fsyncs that the log's creation has deferred. Call before anything is reported as durable. */
+    public void forceIfNew() throws IOException {
+        if (!newLog.isPending()) {
+            return;
+        }
+        // A repeated fsync may succeed without writing anything, so no thread may start one after another's failure.
+        synchronized (newLog) {
+            if (failure != null) {
+                requireUsable();
+            }
+            try {
+                newLog.force(markFile);
+            } catch (ClosedByInterruptException interrupted) {
+                throw interrupted;
+            } catch (IOException failed) {
+                throw refuseOrFail("failed to fsync the new log", failed);
+            }
+        }
     }
 
     private void writeMark(LogView marked, long endPosition, boolean clean) throws IOException {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle.internal.recovery;
 
+import java.util.TreeMap;
+import io.tidemark.engine.log.chronicle.internal.files.NewLog;
 import io.tidemark.engine.log.BootId;
 import io.tidemark.engine.log.EpochList;
 import io.tidemark.engine.log.chronicle.internal.files.LogIdentity;
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogScan {
     private static final long NOT_KNOWN = -1;
+    private static final LogMark FIRST_MARK = new LogMark(-1, 0, 0, 0, BootId.UNKNOWN, false, false, false);
 
     private final SegmentFiles files;
     private final LogIdentity identity;
@@ -52,13 +55,31 @@ public final class LogScan {
     private @Nullable SegmentScan tail;
     private int lastNumber;
 
-    /** Ignores checkpoints if the mark is missing or reports corruption, which a checkpoint could hide. */
-    LogScan(SegmentFiles files, LogIdentity identity, @Nullable Manifest manifest, @Nullable LogMark mark) {
-        this(files, identity, manifest, mark, mark != null && !mark.damaged());
+    /**
+     * Scans a log. If a power failure took the mark or the manifest of one that was never fsynced, it is scanned with those that it
+     * was created with, so that everything in it counts as unflushed data.
+     *
+     * @param trusting whether to skip the ranges that checkpoints cover; never if the mark is missing or reports corruption
+     */
+    public static ScannedLog scan(
+            SegmentFiles files,
+            LogIdentity identity,
+            @Nullable Manifest manifest,
+            @Nullable LogMark mark,
+            NewLog newLog,
+            boolean trusting)
+            throws IOException {
+        boolean mayBeTorn = newLog.mayBeTorn();
+        return new LogScan(
+                        files,
+                        identity,
+                        manifest == null && mayBeTorn ? new Manifest(identity, "", new TreeMap<>(), 0) : manifest,
+                        mark == null && mayBeTorn ? FIRST_MARK : mark,
+                        trusting && mark != null && !mark.damaged())
+                .run();
     }
 
-    /** @param trusting whether to skip the ranges that checkpoints cover */
-    public LogScan(
+    private LogScan(
             SegmentFiles files,
             LogIdentity identity,
             @Nullable Manifest manifest,
@@ -75,7 +96,7 @@ public final class LogScan {
         this.promisedOffset = mark == null ? 0 : mark.flushedEndOffset();
     }
 
-    public ScannedLog run() throws IOException {
+    private ScannedLog run() throws IOException {
         try {
             return scanAll();
         } catch (IOException | RuntimeException e) {

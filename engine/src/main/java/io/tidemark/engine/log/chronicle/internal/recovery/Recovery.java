@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle.internal.recovery;
 
+import io.tidemark.engine.log.chronicle.internal.files.DeletedLogs;
+import io.tidemark.engine.log.chronicle.internal.files.NewLog;
 import io.tidemark.disk.DurableFiles;
 import io.tidemark.engine.log.BootId;
 import io.tidemark.engine.log.chronicle.internal.files.LogMark;
@@ -43,35 +45,50 @@ public record Recovery(
 
     public static Recovery run(LogPlace place) throws IOException {
         Path directory = place.files().directory();
-        if (Files.notExists(directory)) {
+        boolean isNew = Files.notExists(directory);
+        if (isNew) {
             place.space().create(directory, () -> Files.createDirectories(directory));
         }
+        // Until its rename is fsynced, a power failure could bring back a deleted log in place of this one.
+        boolean defers = isNew && !DeletedLogs.isPending(directory);
+        NewLog newLog = defers ? NewLog.begin(place.files()) : NewLog.find(place.files());
         MarkFile markFile = MarkFile.open(place.files().mark());
         try {
-            return run(place, markFile);
+            return defers ? create(place, markFile, newLog) : run(place, markFile, newLog);
         } catch (IOException | RuntimeException e) {
             markFile.close();
             throw e;
         }
     }
 
-    private static Recovery run(LogPlace place, MarkFile markFile) throws IOException {
+    /** Writes the first files without an fsync. The log has nothing to lose until it reports a flush. */
+    private static Recovery create(LogPlace place, MarkFile markFile, NewLog newLog) throws IOException {
+        ScannedLog empty = ScannedLog.empty();
+        LogState state = new LogState(place.name(), markFile, newLog, empty);
+        state.mark(false);
+        Manifest manifest = Manifest.of(place.identity(), place.topic(), empty);
+        manifest.create(place.files().manifest());
+        return new Recovery(state, empty.lastNumber(), manifest.entries(), List.of(), new Outcome(true, false, ""));
+    }
+
+    private static Recovery run(LogPlace place, MarkFile markFile, NewLog newLog) throws IOException {
         SegmentFiles files = place.files();
         LogMark mark = markFile.newest();
         Manifest manifest = Manifest.load(files.manifest(), place.identity());
         files.setForeignAside();
-        ScannedLog scanned = new LogScan(files, place.identity(), manifest, mark).run();
+        ScannedLog scanned = LogScan.scan(files, place.identity(), manifest, mark, newLog, true);
         if (scanned.damaged()) {
             // Readers from before the repair may have pinned intact batches behind the corrupt one.
             scanned.view().spans().forEach(span -> span.segment().keepTail());
         }
         boolean hadNothing = mark == null && manifest == null && scanned.lastNumber() < 0;
         boolean clean = hadNothing || scanned.asClosed();
-        LogState state = new LogState(place.name(), markFile, scanned);
+        LogState state = new LogState(place.name(), markFile, newLog, scanned);
         state.rollNext(!clean || (mark != null && mark.rollNext()));
         Manifest found = Manifest.of(place.identity(), place.topic(), scanned);
         boolean manifestHolds = manifest != null && found.lists(manifest);
-        markOpen(state, markFile, manifestHolds && resumes(mark, scanned));
+        boolean resumes = manifestHolds && resumes(mark, scanned);
+        markOpen(state, markFile, resumes);
         if (manifest == null) {
             // Before the manifest, so that an open which a shortage interrupts does it again.
             DurableFiles.forceDirectory(parent(files.directory()));
@@ -80,6 +97,9 @@ public record Recovery(
             // A missing segment that stayed listed would be reported again after the next change.
             found.save(files.manifest());
             manifest = found;
+        }
+        if (!resumes || newLog.mayBeTorn()) {
+            newLog.force(markFile);
         }
 
         setAside(scanned.leftovers());
@@ -115,11 +135,11 @@ public record Recovery(
      */
     private static void markOpen(LogState state, MarkFile markFile, boolean resumes) throws IOException {
         if (resumes && markFile.foundClean()) {
-            state.forceMark();
+            markFile.force();
         }
         state.mark(false);
         if (!resumes) {
-            state.forceMark();
+            markFile.force();
         }
     }
 

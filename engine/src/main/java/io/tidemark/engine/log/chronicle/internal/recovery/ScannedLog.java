@@ -30,6 +30,20 @@ public record ScannedLog(
         List<String> faults,
         Leftovers leftovers) {
 
+    /** A log without files. */
+    static ScannedLog empty() {
+        return new ScannedLog(
+                new LogView(0, 0, List.of(), 0),
+                new EpochList(),
+                -1,
+                0,
+                0,
+                false,
+                false,
+                List.of(),
+                new Leftovers(List.of(), List.of(), List.of()));
+    }
+
     /** Closes the segment files. */
     public void retire() throws IOException {
         for (SegmentSpan span : view.spans()) {

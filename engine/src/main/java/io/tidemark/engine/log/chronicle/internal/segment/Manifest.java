@@ -68,6 +68,15 @@ public record Manifest(
     }
 
     public void save(Path path) throws IOException {
+        CheckedFile.save(path, encode());
+    }
+
+    /** Writes a new log's manifest, without an fsync. */
+    public void create(Path path) throws IOException {
+        CheckedFile.create(path, encode());
+    }
+
+    private ByteBuffer encode() {
         byte[] name = topic.getBytes(StandardCharsets.UTF_8);
         boolean cleaned = cleanedEndOffset > 0 || entries.values().stream().anyMatch(entry -> entry.generation() > 0);
         ByteBuffer out = ByteBuffer.allocate(FIXED_BYTES + name.length + ENTRY_BYTES * entries.size());
@@ -84,7 +93,7 @@ public record Manifest(
         if (cleaned) {
             out.putLong(cleanedEndOffset);
         }
-        CheckedFile.save(path, out.flip());
+        return out.flip();
     }
 
     /** Loads the manifest; null if it is missing, corrupt or belongs to another log. */

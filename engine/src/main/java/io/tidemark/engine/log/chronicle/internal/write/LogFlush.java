@@ -25,6 +25,7 @@ public final class LogFlush {
         LogView view = state.view();
         long endOffset = view.logEndOffset();
         try {
+            state.forceIfNew();
             for (SegmentSpan span : view.spans()) {
                 if (!span.segment().isForced()) {
                     span.segment().force();
