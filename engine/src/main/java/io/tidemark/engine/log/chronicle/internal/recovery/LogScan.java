@@ -52,6 +52,7 @@ public final class LogScan {
     private long cleanedEndOffset;
     private boolean hole;
     private boolean tailInDoubt;
+    private boolean tailIsCompleted;
     private @Nullable SegmentScan tail;
     private int lastNumber;
 
@@ -181,6 +182,8 @@ public final class LogScan {
         if (fault.isEmpty() && tail.hasRecordsBeyond()) {
             fault = "unexpected records after the end at offset " + segment.endOffset();
         }
+        tailIsCompleted =
+                segment.generation() == 0 && segment.number() == lastNumber && tail.endsWithCompletedAppend();
         segment.file().release();
         tailInDoubt = !fault.isEmpty();
         if (tailInDoubt) {
@@ -298,6 +301,7 @@ public final class LogScan {
                 Math.min(promisedOffset, logEndOffset),
                 Math.min(cleanedEndOffset, logEndOffset),
                 asClosed,
+                spans.isEmpty() ? lastNumber < 0 : tailIsCompleted,
                 isDamaged(asClosed),
                 faults,
                 new ScannedLog.Leftovers(superseded, unreachable, dropped));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle.internal.recovery;
 
+import io.tidemark.engine.log.chronicle.internal.segment.SegmentSpan;
 import io.tidemark.engine.log.chronicle.internal.files.DeletedLogs;
 import io.tidemark.engine.log.chronicle.internal.files.NewLog;
 import io.tidemark.disk.DurableFiles;
@@ -84,10 +85,11 @@ public record Recovery(
         boolean hadNothing = mark == null && manifest == null && scanned.lastNumber() < 0;
         boolean clean = hadNothing || scanned.asClosed();
         LogState state = new LogState(place.name(), markFile, newLog, scanned);
-        state.rollNext(!clean || (mark != null && mark.rollNext()));
         Manifest found = Manifest.of(place.identity(), place.topic(), scanned);
         boolean manifestHolds = manifest != null && found.lists(manifest);
         boolean resumes = manifestHolds && resumes(mark, scanned);
+        boolean isTailTrusted = clean || (resumes && scanned.betweenAppends());
+        state.rollNext(!isTailTrusted || isRollOwed(mark, scanned));
         markOpen(state, markFile, resumes);
         if (manifest == null) {
             // Before the manifest, so that an open which a shortage interrupts does it again.
@@ -112,6 +114,12 @@ public record Recovery(
                 manifest.entries(),
                 scanned.leftovers().superseded(),
                 outcome);
+    }
+
+    /** The mark keeps its flag until it is next written, but any later segment is the one that the flag asked for. */
+    private static boolean isRollOwed(@Nullable LogMark mark, ScannedLog scanned) {
+        SegmentSpan last = scanned.view().last();
+        return mark != null && mark.rollNext() && (last == null || last.segment().number() <= mark.segmentNumber());
     }
 
     /** Whether only the process died, and recovery has nothing to repair or remove. */

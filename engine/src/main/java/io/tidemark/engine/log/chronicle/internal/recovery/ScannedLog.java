@@ -16,6 +16,7 @@ import java.util.List;
  * @param flushedEndOffset end of the fsynced records
  * @param cleanedEndOffset end of what was compacted
  * @param asClosed whether the log is exactly as it was closed
+ * @param betweenAppends whether no append has left a trace after the last record
  * @param damaged whether it is corrupt or has lost fsynced records
  * @param faults inconsistencies found, one line each
  */
@@ -26,6 +27,7 @@ public record ScannedLog(
         long flushedEndOffset,
         long cleanedEndOffset,
         boolean asClosed,
+        boolean betweenAppends,
         boolean damaged,
         List<String> faults,
         Leftovers leftovers) {
@@ -39,6 +41,7 @@ public record ScannedLog(
                 0,
                 0,
                 false,
+                true,
                 false,
                 List.of(),
                 new Leftovers(List.of(), List.of(), List.of()));

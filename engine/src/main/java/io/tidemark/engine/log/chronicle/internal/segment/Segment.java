@@ -207,6 +207,11 @@ public final class Segment {
         return linked;
     }
 
+    /** End of what was fsynced; after recovery, of what the checkpoint covers. */
+    public long forcedPosition() {
+        return forcedPosition;
+    }
+
     public boolean isForced() {
         return forcedPosition >= endPosition;
     }

@@ -33,6 +33,7 @@ public final class SegmentScan {
     private @Nullable Segment segment;
     private String fault = "";
     private long position;
+    private boolean isBlankBeyond;
 
     /** @param known the segment's checkpoint */
     public SegmentScan(int number, SegmentFile file, LogIdentity identity, @Nullable Segment known) throws IOException {
@@ -180,7 +181,9 @@ public final class SegmentScan {
     /** Whether an intact record exists after the scan's end, which means that the scan stopped at corruption. */
     public boolean hasRecordsBeyond() throws IOException {
         long end = searchEnd();
-        for (long at = in.skipZeros(position + INT_BYTES, end);
+        long first = in.skipZeros(position + INT_BYTES, end);
+        isBlankBeyond = first >= end;
+        for (long at = first;
                 at < end && in.holds(at, Envelope.BYTES);
                 at = in.skipZeros(at + INT_BYTES, end)) {
             int header = in.header(at);
@@ -192,6 +195,19 @@ public final class SegmentScan {
             }
         }
         return false;
+    }
+
+    /**
+     * Whether the file is as a completed append leaves it: the queue's header names the last record, and only zeros follow.
+     * Otherwise a shorter record could end inside the remains of a longer one. False unless {@link #hasRecordsBeyond} has run.
+     */
+    public boolean endsWithCompletedAppend() throws IOException {
+        Segment found = segment;
+        return found != null
+                && isBlankBeyond
+                && position == DocumentHeader.align(found.endPosition())
+                && in.header(position) == 0
+                && QueueHeader.endsWith(file, found.recordCount() - 1);
     }
 
     /**

@@ -132,7 +132,7 @@ public final class LogAppender implements Closeable {
     public void roll() throws IOException {
         state.requireUsable();
         beginRecord(true);
-        // After an unclean stop, beginRecord has rolled already.
+        // After an untrusted tail, beginRecord has rolled already.
         if (isRollDue()) {
             current = null;
             writeEpoch(state.epochs().lastEpoch());
@@ -385,7 +385,7 @@ public final class LogAppender implements Closeable {
         }
     }
 
-    /** The write stopped halfway, so the next record starts a segment as it does after a crash. */
+    /** The write stopped halfway, so the next record starts a segment as it does after a power failure. */
     private void abandon(Segment segment) throws IOException {
         close();
         current = null;

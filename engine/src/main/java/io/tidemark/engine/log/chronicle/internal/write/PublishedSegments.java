@@ -23,7 +23,8 @@ final class PublishedSegments {
     PublishedSegments(LogState state, Housekeeping housekeeping, @Nullable Segment current) {
         this.state = state;
         this.housekeeping = housekeeping;
-        this.checkpointPosition = current == null ? 0 : current.endPosition();
+        // Not its end, or a process that is killed often would never write a checkpoint.
+        this.checkpointPosition = current == null ? 0 : current.forcedPosition();
     }
 
     /** Publishes the segment if it is new, and seals the previous one. */
