@@ -52,6 +52,7 @@ class ClosedQueueTest {
         try (ChronicleLogStore store = ChronicleLogStore.open(root, PosixSpace.open(root), () -> 1000, null)) {
             PartitionLog log = store.open("orders", LogFiles.IDENTITY.topicId(), 5, ONE_SEGMENT)
                     .log();
+            LogFiles.openQueue(log);
             for (int offset = 0; offset < batches; offset++) {
                 int epoch = offset / 300;
                 log.appendEpoch(epoch);
@@ -68,6 +69,7 @@ class ClosedQueueTest {
     @Test
     void theQueueStaysClosedAfterARestOrARestart() throws IOException {
         LogFiles log = new LogFiles(directory, ONE_SEGMENT);
+        LogFiles.openQueue(log.log());
         log.fill(1);
         log.log().rest();
         Files.delete(log.files().queueMetadata());

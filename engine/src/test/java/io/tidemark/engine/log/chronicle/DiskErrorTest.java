@@ -259,30 +259,40 @@ class DiskErrorTest {
     @EnumSource
     @Tag("full")
     void losesNothingAcknowledgedWhereverTheDiskFails(Step step) throws IOException {
+        failEachUse(step, false);
+        Set<String> failed = failEachUse(step, true);
+        assertThat(failed.contains(WRITE_OF_A_SEGMENT))
+                .as("a write at a position was among what failed: %s", failed)
+                .isEqualTo(WRITE_AT_A_POSITION.contains(step));
+    }
+
+    private Set<String> failEachUse(Step step, boolean opensQueue) throws IOException {
         Set<String> failed = new TreeSet<>();
-        SortedSet<String> uses = run(step, "", failed);
+        SortedSet<String> uses = run(step, opensQueue, "", failed);
         assertThat(uses).isNotEmpty();
         if (step == Step.APPEND_LARGE_WITHIN_SEGMENT) {
             // The rest is as in the step before.
             uses.removeIf(use -> !use.endsWith(SEGMENT));
         }
         for (String use : uses) {
-            run(step, use, failed);
+            run(step, opensQueue, use, failed);
         }
-        assertThat(failed.contains(WRITE_OF_A_SEGMENT))
-                .as("a write at a position was among what failed: %s", failed)
-                .isEqualTo(WRITE_AT_A_POSITION.contains(step));
+        return failed;
     }
 
     /**
      * @param failed is given the use, if it failed
      * @return the uses of files there were
      */
-    private SortedSet<String> run(Step step, String failing, Set<String> failed) throws IOException {
+    private SortedSet<String> run(Step step, boolean opensQueue, String failing, Set<String> failed)
+            throws IOException {
         Path directory = Files.createDirectory(root.resolve("run-" + runs++));
         Disk disk = new Disk();
         ChronicleLogStore store = store(directory, disk);
         PartitionLog log = open(store).log();
+        if (opensQueue) {
+            LogFiles.openQueue(log);
+        }
         for (int i = 0; i < BATCHES; i++) {
             append(log, 1500);
         }

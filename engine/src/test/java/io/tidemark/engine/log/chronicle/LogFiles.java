@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
-import io.tidemark.engine.log.BootId;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.engine.log.BootId;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.LogStore.OpenedLog;
 import io.tidemark.engine.log.PartitionLog;
@@ -17,6 +17,8 @@ import io.tidemark.engine.log.chronicle.internal.files.SegmentFiles;
 import io.tidemark.record.Crc;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
@@ -97,6 +99,19 @@ public final class LogFiles {
         for (int i = 0; i < batches; i++) {
             long end = log().logEndOffset();
             log().append(TestBatches.batch(end, 1, 0, 1000, 1000), end);
+        }
+    }
+
+    /** Opens the queue of an open log, as its 1,024th record would. It stays open until the log closes its files. */
+    public static void openQueue(PartitionLog log) {
+        try {
+            Field field = log.getClass().getDeclaredField("appender");
+            field.setAccessible(true);
+            Method open = field.getType().getDeclaredMethod("openWriter", boolean.class);
+            open.setAccessible(true);
+            open.invoke(field.get(log), true);
+        } catch (ReflectiveOperationException failed) {
+            throw new IllegalStateException(failed);
         }
     }
 

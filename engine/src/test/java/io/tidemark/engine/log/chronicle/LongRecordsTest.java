@@ -109,6 +109,7 @@ class LongRecordsTest {
         ChronicleLogStore store =
                 ChronicleLogStore.open(disk.of(root), PosixSpace.open(root), () -> 1000, BatchCount::new);
         PartitionLog log = open(store).log();
+        LogFiles.openQueue(log);
         appendLong(log, BEFORE);
         writes.set(0);
         boolean failed = !appends(log, TestBatches.batch(BEFORE, 1, 0, 1000, valueBytes));

@@ -65,6 +65,7 @@ class OutOfMappingsTest {
         Path directory = Path.of(arguments[0]);
         for (String next : List.of("append", "crash")) {
             LogFiles files = new LogFiles(Files.createDirectory(directory.resolve(next)), LogConfig.DEFAULT);
+            LogFiles.openQueue(files.log());
             append(files, VALUE_BYTES);
             fillBlockWithoutAddressSpace(files, directory.resolve("filler"));
             assertIntact(files, next);
@@ -77,6 +78,7 @@ class OutOfMappingsTest {
     void aRecordWhoseCommitFailsIsRefusedAndLeavesNoTrace(String next, int records, @TempDir Path directory)
             throws Exception {
         LogFiles files = new LogFiles(directory, LogConfig.DEFAULT);
+        LogFiles.openQueue(files.log());
         files.fill(records);
         Object queue = files.log();
         for (String name : List.of("appender", "writer", "queue")) {

@@ -22,6 +22,7 @@ class PendingFaultTest {
     void anOperationOnAnUnreadablePageFailsAndLeavesNoErrorBehind(String operation, @TempDir Path directory)
             throws IOException {
         LogFiles files = new LogFiles(directory);
+        LogFiles.openQueue(files.log());
         files.fill(30);
         files.log().flush();
         // Maps the files, and has the reading code compiled.

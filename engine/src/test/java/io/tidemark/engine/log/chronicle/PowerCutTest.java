@@ -51,6 +51,9 @@ class PowerCutTest {
         LogFiles files = new LogFiles(directory, SMALL);
         for (int cut = 0; cut < CUTS; cut++) {
             String which = "cut " + cut + " of seed " + seed;
+            if (random.nextBoolean()) {
+                LogFiles.openQueue(files.log());
+            }
             write(files, random, 0);
             long flushedEnd = files.log().flush();
             Map<Path, byte[]> flushed = contents(files);

@@ -31,6 +31,8 @@ class RestartCostTest {
     void fill() throws IOException {
         assumeTrue(BootId.current() != BootId.UNKNOWN);
         files = new LogFiles(directory);
+        // Takes the fsyncs of a new log, without a flushed record.
+        files.log().flush();
         files.fill(10);
     }
 

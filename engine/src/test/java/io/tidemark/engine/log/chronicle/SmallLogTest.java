@@ -55,7 +55,7 @@ class SmallLogTest {
                     store.open("orders", new UUID(3, 4), 5, LogConfig.DEFAULT).log();
             log.appendEpoch(0);
             log.append(TestBatches.batch(0, 1, 0, 1000, 1024), 0);
-            assertThat(ends).containsEntry(files.segment(0), 40L << 10);
+            assertThat(ends).containsEntry(files.segment(0), 8L << 10);
             for (int offset = 1; offset < 30; offset++) {
                 log.append(TestBatches.batch(offset, 1, 0, 1000, 2000), offset);
                 assertThat(ends.get(files.segment(0))).isGreaterThan(usedBytes(files.segment(0)));
@@ -71,6 +71,7 @@ class SmallLogTest {
             PartitionLog log =
                     store.open("orders", new UUID(3, 4), 5, LogFiles.CONFIG).log();
             for (int round = 0; round < 100; round++) {
+                LogFiles.openQueue(log);
                 for (int valueBytes : new int[] {100, 9000, 9000, 9000}) {
                     long end = log.logEndOffset();
                     log.append(TestBatches.batch(end, 1, 0, 1000, valueBytes), end);

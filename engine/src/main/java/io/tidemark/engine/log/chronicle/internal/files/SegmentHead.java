@@ -34,8 +34,8 @@ public final class SegmentHead {
             + "ca64617461466f726d6174a101000000";
 
     // Each page: its document header and name, its capacity, the entries in use, and its first entry.
-    private static final String INDEX_OF_INDEXES = "24080040b90b696e64657832696e6465788e01000000008d"
-            + "00010000000000000100000000000000f008000000000000";
+    private static final String INDEX_OF_INDEXES =
+            "24080040b90b696e64657832696e6465788e01000000008d" + "00010000000000000100000000000000f008000000000000";
     private static final String INDEX =
             "1c080040b905696e6465788f8f8f8f8d" + "000100000000000001000000000000001011000000000000";
 

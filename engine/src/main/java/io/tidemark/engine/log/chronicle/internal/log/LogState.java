@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle.internal.log;
 
-import java.nio.channels.ClosedByInterruptException;
-import io.tidemark.engine.log.chronicle.internal.files.NewLog;
 import io.tidemark.engine.log.BootId;
 import io.tidemark.engine.log.EpochList;
 import io.tidemark.engine.log.LogFailedException;
 import io.tidemark.engine.log.chronicle.internal.files.LogMark;
 import io.tidemark.engine.log.chronicle.internal.files.MarkFile;
+import io.tidemark.engine.log.chronicle.internal.files.NewLog;
 import io.tidemark.engine.log.chronicle.internal.recovery.ScannedLog;
 import io.tidemark.engine.log.chronicle.internal.segment.LogView;
 import io.tidemark.engine.log.chronicle.internal.segment.SegmentSpan;
 import io.tidemark.engine.log.internal.Shortage;
 import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

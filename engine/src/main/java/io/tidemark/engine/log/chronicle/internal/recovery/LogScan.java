@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle.internal.recovery;
 
-import java.util.TreeMap;
-import io.tidemark.engine.log.chronicle.internal.files.NewLog;
 import io.tidemark.engine.log.BootId;
 import io.tidemark.engine.log.EpochList;
 import io.tidemark.engine.log.chronicle.internal.files.LogIdentity;
 import io.tidemark.engine.log.chronicle.internal.files.LogMark;
+import io.tidemark.engine.log.chronicle.internal.files.NewLog;
 import io.tidemark.engine.log.chronicle.internal.files.SegmentFile;
 import io.tidemark.engine.log.chronicle.internal.files.SegmentFiles;
 import io.tidemark.engine.log.chronicle.internal.files.TailMarker;
@@ -22,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -182,8 +182,7 @@ public final class LogScan {
         if (fault.isEmpty() && tail.hasRecordsBeyond()) {
             fault = "unexpected records after the end at offset " + segment.endOffset();
         }
-        tailIsCompleted =
-                segment.generation() == 0 && segment.number() == lastNumber && tail.endsWithCompletedAppend();
+        tailIsCompleted = segment.generation() == 0 && segment.number() == lastNumber && tail.endsWithCompletedAppend();
         segment.file().release();
         tailInDoubt = !fault.isEmpty();
         if (tailInDoubt) {

@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle.internal.recovery;
 
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentSpan;
-import io.tidemark.engine.log.chronicle.internal.files.DeletedLogs;
-import io.tidemark.engine.log.chronicle.internal.files.NewLog;
 import io.tidemark.disk.DurableFiles;
 import io.tidemark.engine.log.BootId;
+import io.tidemark.engine.log.chronicle.internal.files.DeletedLogs;
 import io.tidemark.engine.log.chronicle.internal.files.LogMark;
 import io.tidemark.engine.log.chronicle.internal.files.MarkFile;
+import io.tidemark.engine.log.chronicle.internal.files.NewLog;
 import io.tidemark.engine.log.chronicle.internal.files.SegmentFiles;
 import io.tidemark.engine.log.chronicle.internal.log.LogPlace;
 import io.tidemark.engine.log.chronicle.internal.log.LogState;
 import io.tidemark.engine.log.chronicle.internal.segment.LogView;
 import io.tidemark.engine.log.chronicle.internal.segment.Manifest;
 import io.tidemark.engine.log.chronicle.internal.segment.Segment;
+import io.tidemark.engine.log.chronicle.internal.segment.SegmentSpan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -119,7 +119,9 @@ public record Recovery(
     /** The mark keeps its flag until it is next written, but any later segment is the one that the flag asked for. */
     private static boolean isRollOwed(@Nullable LogMark mark, ScannedLog scanned) {
         SegmentSpan last = scanned.view().last();
-        return mark != null && mark.rollNext() && (last == null || last.segment().number() <= mark.segmentNumber());
+        return mark != null
+                && mark.rollNext()
+                && (last == null || last.segment().number() <= mark.segmentNumber());
     }
 
     /** Whether only the process died, and recovery has nothing to repair or remove. */

@@ -183,9 +183,7 @@ public final class SegmentScan {
         long end = searchEnd();
         long first = in.skipZeros(position + INT_BYTES, end);
         isBlankBeyond = first >= end;
-        for (long at = first;
-                at < end && in.holds(at, Envelope.BYTES);
-                at = in.skipZeros(at + INT_BYTES, end)) {
+        for (long at = first; at < end && in.holds(at, Envelope.BYTES); at = in.skipZeros(at + INT_BYTES, end)) {
             int header = in.header(at);
             if (header != 0
                     && DocumentHeader.isCommitted(header)

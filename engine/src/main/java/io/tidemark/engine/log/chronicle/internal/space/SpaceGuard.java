@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle.internal.space;
 
-import io.tidemark.engine.log.chronicle.internal.files.SegmentHead;
 import io.tidemark.engine.log.DiskFullException;
 import io.tidemark.engine.log.chronicle.internal.files.BlockSize;
 import io.tidemark.engine.log.chronicle.internal.files.QueueHeader;
+import io.tidemark.engine.log.chronicle.internal.files.SegmentHead;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,7 +76,8 @@ public final class SpaceGuard {
 
     /** As {@link #reserve}, for a record that is written while the queue is closed and so adds no index page. */
     public void reserveWithoutQueue(Path target, long endPosition, int recordBytes) throws IOException {
-        reserveTo(target, endPosition, (endPosition == 0 ? SegmentHead.BYTES : endPosition) + recordBytes + FRAME_BYTES);
+        reserveTo(
+                target, endPosition, (endPosition == 0 ? SegmentHead.BYTES : endPosition) + recordBytes + FRAME_BYTES);
     }
 
     private void reserveTo(Path target, long endPosition, long need) throws IOException {

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle.internal.write;
 
-import java.nio.file.Files;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentSpan;
-import io.tidemark.engine.log.chronicle.internal.segment.LogView;
-import io.tidemark.engine.log.chronicle.internal.log.LogState;
-import io.tidemark.engine.log.chronicle.internal.files.SegmentHead;
-import io.tidemark.engine.log.chronicle.internal.files.SegmentFiles;
 import io.tidemark.engine.log.chronicle.internal.files.DocumentHeader;
 import io.tidemark.engine.log.chronicle.internal.files.QueueHeader;
+import io.tidemark.engine.log.chronicle.internal.files.SegmentFiles;
+import io.tidemark.engine.log.chronicle.internal.files.SegmentHead;
+import io.tidemark.engine.log.chronicle.internal.log.LogState;
+import io.tidemark.engine.log.chronicle.internal.segment.LogView;
 import io.tidemark.engine.log.chronicle.internal.segment.Segment;
+import io.tidemark.engine.log.chronicle.internal.segment.SegmentSpan;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 
 /**
  * Appends to a log whose queue is closed, and leaves the files as the queue would. Opening a queue costs as much as

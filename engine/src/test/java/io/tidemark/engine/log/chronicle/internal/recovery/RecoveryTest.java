@@ -306,10 +306,12 @@ class RecoveryTest {
 
     @Test
     void rebuildsTheQueuesMetadata() throws IOException {
+        LogFiles.openQueue(files.log());
         files.fill(5);
         files.crash();
         files.flip(files.files().queueMetadata(), 3, 0xff);
         files.recover();
+        LogFiles.openQueue(files.log());
         assertWhole(5);
     }
 
