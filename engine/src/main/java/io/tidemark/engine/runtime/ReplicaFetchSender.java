@@ -16,6 +16,11 @@ public interface ReplicaFetchSender {
         /** Sends fetches in one message. A fetch of a partition replaces the one before it. */
         void send(List<PartitionFetch> fetches);
 
+        /** The same for fetches that the leader may park for {@code waits} times as long as usual. */
+        default void send(List<PartitionFetch> fetches, int waits) {
+            send(fetches);
+        }
+
         /** Closes the stream. Later listener calls can be ignored. */
         void close();
     }

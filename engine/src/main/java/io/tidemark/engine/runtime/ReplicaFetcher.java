@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import java.util.TreeMap;
+import java.util.Objects;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.FetchReply;
 import io.tidemark.engine.runtime.internal.fetch.AddedReplicasThrottle;
@@ -41,6 +43,8 @@ final class ReplicaFetcher {
     /** When each throttled fetch is checked again. */
     private final Map<PartitionKey, Long> lookAtMs = new HashMap<>();
 
+    private final IdleFetches idle = new IdleFetches();
+
     private @Nullable Connection connection;
     private boolean reachable = true;
 
@@ -62,6 +66,15 @@ final class ReplicaFetcher {
         unsent.remove(key);
         lookAtMs.remove(key);
         open.remove(key);
+        forgetIdleness(key);
+    }
+
+    /** A follower repeats a failed fetch, and the new one replaces the one that is parked. */
+    private void forgetIdleness(PartitionKey key) {
+        PartitionKey pacer = idle.forget(key, open::containsKey);
+        if (pacer != null) {
+            deliverFailure(pacer, Objects.requireNonNull(open.remove(pacer)));
+        }
     }
 
     /** Sends the queued fetches. Throttled ones stay queued and are checked again later. */
@@ -70,7 +83,7 @@ final class ReplicaFetcher {
             return;
         }
         long nowMs = clock.monotonicMs();
-        List<PartitionFetch> fetches = new ArrayList<>();
+        Map<Integer, List<PartitionFetch>> fetches = new TreeMap<>();
         Iterator<Map.Entry<PartitionKey, Effect.SendFetch>> gathered =
                 unsent.entrySet().iterator();
         while (gathered.hasNext()) {
@@ -79,10 +92,11 @@ final class ReplicaFetcher {
             long waitMs = throttle.waitMs(key, nowMs);
             if (waitMs > 0) {
                 lookAgain(key, nowMs + Math.min(waitMs, HELD_LOOK_MS), nowMs);
+                forgetIdleness(key);
                 continue;
             }
             lookAtMs.remove(key);
-            fetches.add(new PartitionFetch(key, next.getValue()));
+            fetches.computeIfAbsent(idle.onSend(key, next.getValue()), waits -> new ArrayList<>()).add(new PartitionFetch(key, next.getValue()));
             open.put(key, next.getValue().fetchId());
             gathered.remove();
         }
@@ -93,7 +107,7 @@ final class ReplicaFetcher {
         if (stream == null) {
             failOpen();
         } else {
-            stream.send(fetches);
+            fetches.forEach((waits, message) -> stream.send(message, waits));
         }
     }
 
@@ -112,6 +126,7 @@ final class ReplicaFetcher {
         unsent.clear();
         lookAtMs.clear();
         open.clear();
+        idle.clear();
         if (current != null && current.stream != null) {
             current.stream.close();
         }
@@ -133,6 +148,7 @@ final class ReplicaFetcher {
     private void failOpen() {
         open.forEach(this::deliverFailure);
         open.clear();
+        idle.clear();
     }
 
     private void deliverFailure(PartitionKey key, long fetchId) {
@@ -145,6 +161,10 @@ final class ReplicaFetcher {
             return;
         }
         open.remove(key);
+        idle.onReply(key, reply);
+        if (reply.error() != null) {
+            forgetIdleness(key);
+        }
         throttle.onTaken(key, reply.batches().remaining(), clock.monotonicMs());
         if (!reachable) {
             reachable = true;

@@ -70,12 +70,15 @@ final class ReplicaFetchConnection
     }
 
     @Override
-    public void send(List<PartitionFetch> fetches) {
+    public void send(List<PartitionFetch> fetches) { send(fetches, 1); }
+
+@Override
+public void send(List<PartitionFetch> fetches, int waits) {
         ReplicaFetchRequest.Builder request = ReplicaFetchRequest.newBuilder()
                 .setReplicaId(identity.brokerId())
                 .setBrokerEpoch(identity.brokerEpoch())
                 .setReplicaSecret(WireIds.toWire(identity.replicaSecret()))
-                .setMaxWaitMs(settings.maxWaitMs());
+                .setMaxWaitMs(settings.maxWaitMs() * waits);
         fetches.forEach(fetch -> request.addPartitions(ReplicaWire.toWire(fetch, settings.maxBytes())));
         ClientCallStreamObserver<ReplicaFetchRequest> stream = out;
         if (stream == null) {

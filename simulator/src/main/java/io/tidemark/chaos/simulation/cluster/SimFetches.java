@@ -35,13 +35,13 @@ final class SimFetches implements ReplicaFetchSender {
     }
 
     /** One message. */
-    private record Request(int replicaId, long brokerEpoch, UUID secret, List<PartitionFetch> fetches) {
+    private record Request(int replicaId, long brokerEpoch, UUID secret, List<PartitionFetch> fetches, int waits) {
         ReplicaFetchRequest toWire() {
             ReplicaFetchRequest.Builder request = ReplicaFetchRequest.newBuilder()
                     .setReplicaId(replicaId)
                     .setBrokerEpoch(brokerEpoch)
                     .setReplicaSecret(WireIds.toWire(secret))
-                    .setMaxWaitMs(WAIT_MS);
+                    .setMaxWaitMs(WAIT_MS * waits);
             fetches.forEach(fetch -> request.addPartitions(ReplicaWire.toWire(fetch, SimBroker.FETCH_BYTES)));
             return request.build();
         }
@@ -54,9 +54,12 @@ final class SimFetches implements ReplicaFetchSender {
         Door door = new Door(connection, listener);
         return new Stream() {
             @Override
-            public void send(List<PartitionFetch> fetches) {
+            public void send(List<PartitionFetch> fetches) { send(fetches, 1); }
+
+@Override
+public void send(List<PartitionFetch> fetches, int waits) {
                 Request request = new Request(
-                        identity.brokerId(), identity.brokerEpoch(), identity.replicaSecret(), List.copyOf(fetches));
+                        identity.brokerId(), identity.brokerEpoch(), identity.replicaSecret(), List.copyOf(fetches), waits);
                 broker.world().reached("effect SendFetch");
                 connection.toServer(target -> door.onRequest((SimBroker) target, request));
                 if (network.duplicates()) {
@@ -129,7 +132,7 @@ final class SimFetches implements ReplicaFetchSender {
         SimConnection gone = new SimConnection(network, named.node(), broker.node());
         gone.close();
         Request request = new Request(
-                named.node(), named.brokerEpoch(), network.prng().uuid(), List.of(new PartitionFetch(key, fetch)));
+                named.node(), named.brokerEpoch(), network.prng().uuid(), List.of(new PartitionFetch(key, fetch)), 1);
         new Door(gone, new Deaf()).onRequest(broker, request);
     }
 
