@@ -85,10 +85,12 @@ public final class BrokerOutage {
             ReplicaFetchSender.Stream stream = silent ? null : sender.open(leader, endpoint, listener);
             return new ReplicaFetchSender.Stream() {
                 @Override
-                public void send(List<PartitionFetch> fetches) { send(fetches, 1); }
+                public void send(List<PartitionFetch> fetches) {
+                    send(fetches, 1);
+                }
 
-@Override
-public void send(List<PartitionFetch> fetches, int waits) {
+                @Override
+                public void send(List<PartitionFetch> fetches, int waits) {
                     if (stream != null && !silent) {
                         stream.send(fetches, waits);
                     } else {

@@ -56,8 +56,9 @@ final class IdleFetches {
     void onReply(PartitionKey key, FetchReply reply) {
         Sent last = sent.get(key);
         if (last != null) {
-            last.foundNothing =
-                    reply.error() == null && reply.diverging() == null && !reply.batches().hasRemaining();
+            last.foundNothing = reply.error() == null
+                    && reply.diverging() == null
+                    && !reply.batches().hasRemaining();
         }
     }
 

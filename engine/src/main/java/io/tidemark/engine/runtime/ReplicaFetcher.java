@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
-import java.util.TreeMap;
-import java.util.Objects;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.FetchReply;
 import io.tidemark.engine.runtime.internal.fetch.AddedReplicasThrottle;
@@ -17,6 +15,8 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -96,7 +96,8 @@ final class ReplicaFetcher {
                 continue;
             }
             lookAtMs.remove(key);
-            fetches.computeIfAbsent(idle.onSend(key, next.getValue()), waits -> new ArrayList<>()).add(new PartitionFetch(key, next.getValue()));
+            fetches.computeIfAbsent(idle.onSend(key, next.getValue()), waits -> new ArrayList<>())
+                    .add(new PartitionFetch(key, next.getValue()));
             open.put(key, next.getValue().fetchId());
             gathered.remove();
         }

@@ -70,10 +70,12 @@ final class ReplicaFetchConnection
     }
 
     @Override
-    public void send(List<PartitionFetch> fetches) { send(fetches, 1); }
+    public void send(List<PartitionFetch> fetches) {
+        send(fetches, 1);
+    }
 
-@Override
-public void send(List<PartitionFetch> fetches, int waits) {
+    @Override
+    public void send(List<PartitionFetch> fetches, int waits) {
         ReplicaFetchRequest.Builder request = ReplicaFetchRequest.newBuilder()
                 .setReplicaId(identity.brokerId())
                 .setBrokerEpoch(identity.brokerEpoch())

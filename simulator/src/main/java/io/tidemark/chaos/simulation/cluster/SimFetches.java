@@ -54,12 +54,18 @@ final class SimFetches implements ReplicaFetchSender {
         Door door = new Door(connection, listener);
         return new Stream() {
             @Override
-            public void send(List<PartitionFetch> fetches) { send(fetches, 1); }
+            public void send(List<PartitionFetch> fetches) {
+                send(fetches, 1);
+            }
 
-@Override
-public void send(List<PartitionFetch> fetches, int waits) {
+            @Override
+            public void send(List<PartitionFetch> fetches, int waits) {
                 Request request = new Request(
-                        identity.brokerId(), identity.brokerEpoch(), identity.replicaSecret(), List.copyOf(fetches), waits);
+                        identity.brokerId(),
+                        identity.brokerEpoch(),
+                        identity.replicaSecret(),
+                        List.copyOf(fetches),
+                        waits);
                 broker.world().reached("effect SendFetch");
                 connection.toServer(target -> door.onRequest((SimBroker) target, request));
                 if (network.duplicates()) {
