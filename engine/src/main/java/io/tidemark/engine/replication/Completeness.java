@@ -34,6 +34,10 @@ final class Completeness {
         return confirmedMs;
     }
 
+    boolean isActive(long nowMs) {
+        return nowMs <= wantedUntilMs || proposedMs > confirmedMs;
+    }
+
     void wantUntil(long deadlineMs) {
         wantedUntilMs = Math.max(wantedUntilMs, deadlineMs);
     }

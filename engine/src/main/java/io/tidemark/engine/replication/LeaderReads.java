@@ -147,6 +147,12 @@ final class LeaderReads {
         pending.takeConsumers(fetch -> fetch.maxBytes() == 0, fetch -> serve(fetch, out));
     }
 
+    /** Whether a parked fetch waits for a tick other than the one at its deadline. */
+    boolean needsTicks() {
+        return pending.hasConsumer(FetchInput.Consumer::wantsCompleteness)
+                || pending.hasFollower(this::knowsLessCommitted);
+    }
+
     void onTick(long nowMs, Effects out) {
         if (pending.hasConsumer(fetch -> fetch.wantsCompleteness() && endsSoon(fetch, nowMs))) {
             completeness.wantUntil(nowMs);

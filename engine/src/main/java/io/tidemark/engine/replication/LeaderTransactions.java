@@ -308,6 +308,10 @@ final class LeaderTransactions {
         writes.onAppendRefused(out);
     }
 
+    boolean isSkipping() {
+        return !skipping.isEmpty();
+    }
+
     void onTick(long nowMs, Effects out) {
         if (!skipping.isEmpty()) {
             skipping.values().removeIf(sinceMs -> nowMs - sinceMs > leadership.config.leaseMs() + RETRY_WITHIN_MS);

@@ -188,6 +188,28 @@ final class PartitionLeader {
         advance(nowMs, out);
     }
 
+    /** Whether {@link #onTick} has nothing to watch: no request waits, and every replica is in sync and holds the whole log. */
+    boolean isQuiet(long nowMs) {
+        return pendingProduces() == 0
+                && !transactions.isSkipping()
+                && !reads.needsTicks()
+                && !completeness.isActive(nowMs)
+                && !leadership.isr.isProposalOpen()
+                && !leadership.assignment().recovering()
+                && log.isSettled()
+                && !log.isFlushing()
+                && log.lastStableOffset() == log.logEndOffset()
+                && leadership.isr.committed().size()
+                        == leadership.followers.all().size() + 1
+                && leadership.followers.all().stream().allMatch(this::holdsAll);
+    }
+
+    private boolean holdsAll(ReplicaProgress progress) {
+        return leadership.isr.isCommitted(progress.replica)
+                && progress.isFetching()
+                && progress.countedEndOffset(log.flushBeforeCount()) >= log.logEndOffset();
+    }
+
     void resign(ReplicaError error, Effects out) {
         writes.resign(error, out);
         transactions.resign(error, out);

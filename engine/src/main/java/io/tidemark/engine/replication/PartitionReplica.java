@@ -311,6 +311,11 @@ public final class PartitionReplica {
         });
     }
 
+    /** Whether, until the next input, ticks serve only fetch deadlines, {@link #retryAtMs} and producer expiry. */
+    public boolean isQuiet(long nowMs) {
+        return leader == null || leader.isQuiet(nowMs);
+    }
+
     /** When a failed fetch is retried; {@link Long#MAX_VALUE} if none is. Other deadlines tolerate a late tick. */
     public long retryAtMs() {
         return follower == null ? Long.MAX_VALUE : follower.retryAtMs();

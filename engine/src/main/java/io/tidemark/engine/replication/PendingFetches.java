@@ -35,6 +35,10 @@ final class PendingFetches {
         return !consumers.isEmpty() && consumers.values().stream().anyMatch(condition);
     }
 
+    boolean hasFollower(Predicate<FetchInput.Follower> condition) {
+        return followers.values().stream().anyMatch(condition);
+    }
+
     void takeFollowers(Predicate<FetchInput.Follower> condition, Consumer<FetchInput.Follower> receiver) {
         take(followers.values().iterator(), condition, receiver);
     }

@@ -85,6 +85,10 @@ final class ReplicaLog {
         return tier;
     }
 
+    boolean isFlushing() {
+        return flushing;
+    }
+
     boolean isTruncating() {
         return truncating;
     }

@@ -232,6 +232,14 @@ final class HostLog {
         };
     }
 
+    /** Whether {@link #retryRefused} has anything to do. A deferred epoch waits for its first batch instead. */
+    boolean hasRefused() {
+        return isFlushWaiting
+                || waitingCut != null
+                || isTrimWaiting()
+                || (waitingEpoch != NO_EPOCH && !log.prefersDeferredEpoch());
+    }
+
     /** Retries what a shortage has refused, or a waiting epoch; null if there is nothing or it still has to wait. */
     @Nullable
     ReplicaInput retryRefused() {

@@ -54,6 +54,9 @@ public final class PartitionHost extends HostEffects {
 
     private @Nullable String offlineReason;
 
+    /** Whether the shard has it among the hosts that get periodic ticks. */
+    boolean isTicking;
+
     /** Null unless the topic is tiered. */
     @Nullable
     HostTier tier;
@@ -205,6 +208,7 @@ public final class PartitionHost extends HostEffects {
             return;
         }
         draining = true;
+        shard.keepTicking(this);
         try {
             drain(nowMs);
             afterInputs(nowMs);
@@ -262,6 +266,12 @@ public final class PartitionHost extends HostEffects {
         if (tier != null) {
             tier.tick(nowMs);
         }
+    }
+
+    /** Whether the host needs no periodic tick until its next input. Call it after a tick. */
+    boolean isQuiet(long nowMs) {
+        boolean expiresSoon = replica.producerCount() > 0 && replica.producerExpiryMs() < 10 * PartitionShard.SWEEP_MS;
+        return offlineReason != null || (tier == null && !expiresSoon && !log.hasRefused() && replica.isQuiet(nowMs));
     }
 
     /** Applies retention: a leader raises the log start, followers adopt it. A {@link HostTier} does so by itself. */

@@ -36,6 +36,9 @@ public final class PartitionShard {
     /** Longest time between ticks, in milliseconds, for work that needs no exact timing. */
     static final long REST_MS = 250;
 
+    /** Time between the ticks of a quiet partition, which only expire producers. */
+    static final long SWEEP_MS = 30_000;
+
     /** Some clients give up on a fetch a third of its wait after the deadline, so short waits get finer ticks. */
     private static final long SHORT_WAIT_MS = 200;
 
@@ -59,9 +62,13 @@ public final class PartitionShard {
     /** By due time. Only these hosts are ticked then, so a deadline costs the same however many partitions there are. */
     private final TreeMap<Long, Set<PartitionHost>> askedTicks = new TreeMap<>();
 
+    /** The hosts that get periodic ticks: those that had an input and have not been quiet since. */
+    private final Set<PartitionHost> ticking = new LinkedHashSet<>();
+
     private Account recentBytes = new Account(Long.MAX_VALUE);
     private final StepCounter progress = new StepCounter(this::isIdle);
     private long nextTickMs;
+    private long nextSweepMs = Long.MIN_VALUE;
     private boolean isBehind;
     private volatile @Nullable CombiningThread thread;
     private volatile TransactionGrants grants = TransactionGrants.NONE;
@@ -97,6 +104,7 @@ public final class PartitionShard {
         mailbox.putInner(nowMs -> {
             PartitionHost host = hosts.get(key);
             if (host != null) {
+                keepTicking(host);
                 input.apply(host, nowMs);
             }
         });
@@ -139,6 +147,14 @@ public final class PartitionShard {
 
     long monotonicMs() {
         return clock.monotonicMs();
+    }
+
+    /** Gives a host periodic ticks until it is quiet. Owner only. */
+    void keepTicking(PartitionHost host) {
+        if (!host.isTicking) {
+            host.isTicking = true;
+            ticking.add(host);
+        }
     }
 
     /** Ticks a host at that time or soon after, in addition to the periodic ticks. Owner only. */
@@ -203,6 +219,7 @@ public final class PartitionShard {
             if (host != null) {
                 askedTicks.values().forEach(due -> due.remove(host));
                 host.release();
+                ticking.remove(host);
             }
             removed.complete(Optional.ofNullable(host));
         });
@@ -267,9 +284,22 @@ public final class PartitionShard {
             nextTickMs = nowMs + REST_MS;
             recentBytes.reset(0);
             producerQuota.recountIfDue(nowMs);
-            hosts.values().forEach(host -> host.tick(nowMs));
+            if (nowMs >= nextSweepMs) {
+                nextSweepMs = nowMs + SWEEP_MS;
+                hosts.values().forEach(this::keepTicking);
+            }
+            asking.forEach(due -> due.forEach(this::keepTicking));
+            List.copyOf(ticking).forEach(host -> tickUntilQuiet(host, nowMs));
         } else {
             asking.forEach(due -> due.forEach(host -> host.tick(nowMs)));
+        }
+    }
+
+    private void tickUntilQuiet(PartitionHost host, long nowMs) {
+        host.tick(nowMs);
+        if (host.isQuiet(nowMs)) {
+            host.isTicking = false;
+            ticking.remove(host);
         }
     }
 
