@@ -26,6 +26,7 @@ final class PartitionFollower {
 
     private long lastOpenFetch = NONE;
     private long openFetchOffset;
+    private long sentFlushedOffset;
     private long retryAtMs = NONE;
     /** The high watermark and log start of the last response that agreed with this log. */
     private long leaderHighWatermark;
@@ -147,8 +148,9 @@ final class PartitionFollower {
         }
     }
 
+    /** An fsync that ended after the outstanding fetch was sent may count now. */
     void onDurabilityChanged(Effects out) {
-        log.requestFlush(out);
+        onFlushed(log.flushedEndOffset() > sentFlushedOffset, out);
     }
 
     /** Replaces the outstanding fetch to report the new flushed offset, if the leader counts only flushed records. */
@@ -407,6 +409,7 @@ final class PartitionFollower {
             lastOpenFetch = firstOpenFetch;
         }
         openFetchOffset = log.logEndOffset();
+        sentFlushedOffset = log.flushedEndOffset();
         retryAtMs = NONE;
         out.emit(new Effect.SendFetch(
                 lastOpenFetch,

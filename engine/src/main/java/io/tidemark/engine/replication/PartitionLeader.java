@@ -132,6 +132,9 @@ final class PartitionLeader {
     }
 
     void onDurabilityChanged(long nowMs, Effects out) {
+        for (ReplicaProgress progress : leadership.followers.all()) {
+            progress.onDurabilityChanged(log, nowMs);
+        }
         log.requestFlush(out);
         advance(nowMs, out);
     }

@@ -112,6 +112,11 @@ final class ReplicaProgress {
         }
     }
 
+    /** A follower that held the whole log by the previous rule was caught up until now, however long ago it fetched. */
+    void onDurabilityChanged(ReplicaLog log, long nowMs) {
+        onLeaderAppended(log.logEndOffset(), !log.flushBeforeCount(), nowMs);
+    }
+
     /** Whether it has fetched in this leader epoch and in its current incarnation. */
     boolean isFetching() {
         return endOffset != UNKNOWN;
