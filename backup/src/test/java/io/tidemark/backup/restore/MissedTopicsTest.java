@@ -102,6 +102,8 @@ class MissedTopicsTest extends TransactionalSource {
         jobs.delete();
         source.backUp();
         source.shiftClock(60_000);
+        long whileDeletedMs = source.backUp();
+        source.shiftClock(60_000);
         jobs.add();
         lifetimes.clear().mergeFrom(saved);
         long timeMs = jobs.write(0, 1);
@@ -115,6 +117,7 @@ class MissedTopicsTest extends TransactionalSource {
                 .singleElement()
                 .asString()
                 .contains("Topic jobs existed");
+        assertThat(omissions(LATEST.withTime(whileDeletedMs))).isEmpty();
         assertThat(omissions(LATEST)).isEmpty();
     }
 

@@ -65,7 +65,9 @@ public final class MissedTopics {
                 found.add(new MissedTopic(Cause.NEW, id, topic.getNamesList(), times));
             } else if (deletedMs > prunedMs) {
                 Cause cause = topic.getNamesList().stream().anyMatch(filter) ? Cause.DELETED : Cause.UNSELECTED;
-                Window times = new Window(Math.max(sinceMs(catalog), topic.getCreatedMs()), deletedMs);
+                // The last listing may have lagged behind a new topic, but not behind one that a rollback brought back.
+                long fromMs = catalog.topic(id).isPresent() ? firstMs : sinceMs(catalog);
+                Window times = new Window(Math.max(fromMs, topic.getCreatedMs()), deletedMs);
                 found.add(new MissedTopic(cause, id, topic.getNamesList(), times));
             }
         }
