@@ -56,6 +56,7 @@ public final class AccessSync {
     /** The local form of the source's ACLs, by user. */
     private final Map<String, List<Acl>> sourceAcls = new TreeMap<>();
 
+    private final Set<Acl> sourceForEveryone = new HashSet<>();
     private final Set<String> followed = new TreeSet<>();
 
     /** The users with a password or grants of the target's own, unless the operator has let the link adopt them. */
@@ -66,7 +67,7 @@ public final class AccessSync {
     private final List<Acl> obsoleteAcls = new ArrayList<>();
     private final List<UserRecord> changedUsers = new ArrayList<>();
     private final List<QuotaChange> changedQuotas = new ArrayList<>();
-    private final Map<String, List<String>> omitted = new LinkedHashMap<>();
+    private final Map<String, Set<String>> omitted = new LinkedHashMap<>();
 
     /**
      * Compares a source with the target's image. Throws {@link LinkException} if there is too much to copy.
@@ -136,7 +137,8 @@ public final class AccessSync {
         names.addAll(localAcls.keySet());
         NameFilter filter = new NameFilter(access.getUsersList());
         List<Acl> forEveryone = sourceAcls.computeIfAbsent(Acls.WILDCARD, user -> new ArrayList<>());
-        forEveryone.removeIf(this::hasLocally);
+        sourceForEveryone.addAll(forEveryone);
+        forEveryone.removeIf(isMirrored.or(this::hasLocally));
         int repeated = 0;
         for (String user : names) {
             ByteString key = Carried.key(user);
@@ -286,6 +288,35 @@ public final class AccessSync {
                         && !wantedAcls.contains(acl)
                         && before.contains(Carried.key(acl)))
                 .forEach(obsoleteAcls::add);
+        if (link.getReversesVersion() > 0) {
+            revokeOriginals();
+        }
+    }
+
+    private void revokeOriginals() {
+        var originals = new OriginalAcls(link, localAcls(), before, wantedAcls);
+        for (Acl acl : localAcls()) {
+            String owner = Administrators.userOf(acl);
+            boolean isForEveryone = owner.equals(Acls.WILDCARD);
+            if (isForEveryone
+                    ? sourceForEveryone.contains(acl)
+                    : !followed.contains(owner) || wantedAcls.contains(acl)) {
+                continue;
+            }
+            for (String user : isForEveryone ? followed : Set.of(owner)) {
+                List<ByteString> revoked = originals.revokedCopies(acl, user);
+                if (!revoked.isEmpty() && originals.mayRemove(acl)) {
+                    obsoleteAcls.add(acl);
+                } else if (!revoked.isEmpty()) {
+                    // The keys keep the revocation known until the operator has dealt with the original.
+                    after.addAll(revoked);
+                    after.add(Carried.key(user));
+                    omit(
+                            "the source has revoked copies of these ACLs, which also apply beyond this mirror; remove or narrow them here",
+                            Acls.describe(acl));
+                }
+            }
+        }
     }
 
     private Collection<Acl> localAcls() {
@@ -308,7 +339,7 @@ public final class AccessSync {
     }
 
     private void omit(String reason, String name) {
-        omitted.computeIfAbsent(reason, absent -> new ArrayList<>()).add(name);
+        omitted.computeIfAbsent(reason, absent -> new LinkedHashSet<>()).add(name);
     }
 
     /** The keys that the link must store before any change, so that a copy is never mistaken for the target's own. */

@@ -49,6 +49,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -305,6 +306,80 @@ class AccessSyncTest {
     }
 
     @Test
+    void anAclForEveryUserOnAMirroredTopicSettlesInOnePass() {
+        link.getSpecBuilder().setSyncAcls(true);
+        acls.addAll(List.of(grant("*", "orders"), grant("a", "other")));
+        sync();
+        assertThat(localAcls()).containsExactlyInAnyOrderElementsOf(acls);
+    }
+
+    @Test
+    void aFailbackRevokesTheOriginalOfARenamedAcl() {
+        link.getSpecBuilder().setPrefix("east.");
+        Acl kept = grant("a", "stock");
+        acls.addAll(List.of(grant("a", "orders"), deny(prefixed(grant("a", "pay"))), grant("b", "*"), kept));
+        reverseAfter(standby -> standby.retainAll(List.of(grant("a", "east.stock"))));
+        assertThat(localAcls()).containsExactly(kept);
+        assertThat(omissions).isEmpty();
+    }
+
+    @Test
+    void aFailbackRevokesTheOriginalOfANarrowedGrantAndKeepsItsOtherCopies() {
+        link.getSpecBuilder().getAccessBuilder().addAclPrefixes("shop.").addAclPrefixes("web.");
+        acls.addAll(List.of(grant("a", "*"), grant("a", "payroll"), grant("b", "*")));
+        reverseAfter(standby -> standby.remove(prefixed(grant("a", "shop."))));
+        assertThat(localAcls())
+                .contains(prefixed(grant("a", "web.")), grant("a", "payroll"), grant("b", "*"))
+                .doesNotContain(grant("a", "*"), prefixed(grant("a", "shop.")));
+
+        acls.remove(prefixed(grant("b", "web.")));
+        sync();
+        assertThat(localAcls()).as("after the failback").doesNotContain(grant("b", "*"));
+    }
+
+    @Test
+    void aFailbackNamesAnOriginalWhoseRemovalWouldReachBeyondTheLink() {
+        link.getSpecBuilder().getAccessBuilder().addAclPrefixes("shop.");
+        Acl forEveryone = grant("*", "shop.orders");
+        Acl wideDenial = deny(prefixed(grant("a", "sh")));
+        acls.addAll(List.of(forEveryone, wideDenial, grant("b", "shop.stock")));
+        reverseAfter(standby -> standby.removeIf(acl -> acl.getPrincipal().equals("User:a")));
+        sync();
+        assertThat(localAcls()).contains(forEveryone, wideDenial);
+        assertThat(omissions.get(0).getMessage()).contains(Acls.describe(forEveryone), Acls.describe(wideDenial));
+
+        apply(new SecurityCommands.AlterAcls(List.of(), List.of(forEveryone, wideDenial)));
+        sync();
+        assertThat(omissions).isEmpty();
+        assertThat(localAcls()).contains(grant("b", "shop.orders"));
+    }
+
+    @Test
+    void aLinkThatIsNotReversedKeepsTheTargetsWiderGrant() {
+        link.getSpecBuilder().getAccessBuilder().addAclPrefixes("shop.").addAdoptedUsers("a");
+        store(grant("a", "*"));
+        acls.add(grant("a", "*"));
+        sync();
+        acls.clear();
+        sync();
+        assertThat(localAcls()).containsExactly(grant("a", "*"));
+    }
+
+    /** Copies the ACLs, changes them on the standby, and exchanges the roles of the two clusters. */
+    private void reverseAfter(Consumer<List<Acl>> change) {
+        sync();
+        List<Acl> copies = localAcls();
+        apply(new SecurityCommands.AlterAcls(List.of(), copies));
+        acls.forEach(this::store);
+        acls.clear();
+        acls.addAll(copies);
+        change.accept(acls);
+        link.setSourcePrefix(link.getSpec().getPrefix()).setReversesVersion(1);
+        link.getSpecBuilder().clearPrefix();
+        sync();
+    }
+
+    @Test
     void tooMuchToCopyIsRefused() {
         IntStream.range(0, 150)
                 .forEach(number -> acls.addAll(List.of(grant("*", "t" + number), grant("u" + number, "own"))));
@@ -336,7 +411,7 @@ class AccessSyncTest {
                 link.build(),
                 new SourceAccess(exports ? users : null, quotas, acls, returning),
                 Set.of("root"),
-                acl -> false);
+                acl -> link.getSpec().getSyncAcls() && acl.getResourceName().equals("orders"));
     }
 
     private List<AclSync.Step> steps(AccessSync sync) {
