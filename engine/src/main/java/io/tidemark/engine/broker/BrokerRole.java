@@ -311,7 +311,7 @@ final class BrokerRole {
                 new LifecycleThread.Parts(
                         identity, parts.metadata(), engine, parts.clock(), parts.fatal(), this::onRegistered));
         life = started;
-        started.start(health.checks(), outage);
+        started.start(health.checks(), outage, config.voters());
         groups.start();
         transactions.host().start();
     }

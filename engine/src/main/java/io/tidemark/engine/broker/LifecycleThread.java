@@ -11,10 +11,12 @@ import io.tidemark.engine.runtime.PartitionEngine;
 import io.tidemark.metadata.client.Heartbeat;
 import io.tidemark.metadata.client.ImageListener;
 import io.tidemark.metadata.client.MetadataClient;
+import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.command.ClusterCommand.RegisterBroker;
 import io.tidemark.metadata.control.HealthReport;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -45,6 +47,7 @@ public final class LifecycleThread implements LifecycleActions, ImageListener, A
     private final Runnable registered;
     private volatile @Nullable HealthChecks health;
     private volatile @Nullable BrokerOutage outage;
+    private volatile List<VoterAddress> voters = List.of();
     private volatile BrokerLifecycle.Phase phase = BrokerLifecycle.Phase.REGISTERING;
 
     /**
@@ -98,7 +101,8 @@ public final class LifecycleThread implements LifecycleActions, ImageListener, A
     }
 
     /** Starts with health checks, and drives the outages of drills on this thread. */
-    void start(HealthChecks checks, BrokerOutage drills) {
+    void start(HealthChecks checks, BrokerOutage drills, List<VoterAddress> quorum) {
+        voters = quorum;
         outage = drills;
         start(checks);
     }
@@ -124,7 +128,12 @@ public final class LifecycleThread implements LifecycleActions, ImageListener, A
         }
         lifecycle.onTick(nowMs);
         if (phase != BrokerLifecycle.Phase.REGISTERING && phase != BrokerLifecycle.Phase.CATCHING_UP) {
-            engine.directory().checkIsolation(identity.brokerId(), peer -> checks != null && checks.hasExited(peer));
+            engine.directory()
+                    .checkIsolation(
+                            identity.brokerId(),
+                            voters,
+                            peer -> checks != null && checks.hasExited(peer),
+                            peer -> checks != null && checks.responds(peer));
         }
     }
 

@@ -100,6 +100,11 @@ public final class HealthChecks {
         return peerProbe.hasExited(peer);
     }
 
+    /** See {@link PeerProbe#responds}. */
+    public boolean responds(BrokerImage peer) {
+        return peerProbe.responds(peer);
+    }
+
     /** The results as of the last tick. */
     public HealthReport report() {
         return report;

@@ -14,4 +14,9 @@ public interface PeerProbe {
     default boolean hasExited(BrokerImage peer) {
         return false;
     }
+
+    /** Whether the peer has just responded to one of the probes that {@link #hasExited} sends. Does not block. */
+    default boolean responds(BrokerImage peer) {
+        return false;
+    }
 }

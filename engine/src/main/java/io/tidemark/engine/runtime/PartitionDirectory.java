@@ -9,11 +9,13 @@ import io.tidemark.engine.replication.PartitionAssignment;
 import io.tidemark.engine.replication.PartitionReplica;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.replication.ReplicationConfig;
+import io.tidemark.engine.runtime.internal.replica.Isolation;
 import io.tidemark.engine.runtime.internal.replica.RemovedReplicas;
 import io.tidemark.engine.runtime.internal.replica.Withdrawal;
 import io.tidemark.engine.runtime.internal.shard.KeyedTasks;
 import io.tidemark.engine.runtime.internal.tier.TierService;
 import io.tidemark.engine.tier.internal.TierPolicy;
+import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
@@ -273,9 +275,15 @@ public final class PartitionDirectory {
      * Decides from which partitions a broker without a lease withdraws. Called on one thread, several times a second.
      *
      * @param hasExited whether a peer's process is known to have ended; it must not block
+     * @param responds whether a peer has just responded to a probe; it must not block
      */
-    public void checkIsolation(int brokerId, Predicate<BrokerImage> hasExited) {
-        if (!ports.isolation().update(ports.image().get(), brokerId, isLeaseValid(), hasExited, clock.monotonicMs())) {
+    public void checkIsolation(
+            int brokerId,
+            List<VoterAddress> voters,
+            Predicate<BrokerImage> hasExited,
+            Predicate<BrokerImage> responds) {
+        var peers = new Isolation.Peers(voters, hasExited, responds);
+        if (!ports.isolation().update(ports.image().get(), brokerId, isLeaseValid(), peers, clock.monotonicMs())) {
             return;
         }
         Withdrawal now = ports.isolation().withdrawal();

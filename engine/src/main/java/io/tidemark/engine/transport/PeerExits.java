@@ -24,9 +24,17 @@ final class PeerExits {
     private final Map<Integer, Evidence> evidence = new ConcurrentHashMap<>();
 
     private final Map<Integer, Long> probedNanos = new ConcurrentHashMap<>();
+    private final Map<Integer, Long> respondedNanos = new ConcurrentHashMap<>();
 
-    void onResponse(int brokerId) {
+    void onResponse(int brokerId, long nowNanos) {
         evidence.remove(brokerId);
+        respondedNanos.put(brokerId, nowNanos);
+    }
+
+    /** Whether the peer has responded within the time of the last three probes. */
+    boolean responds(int brokerId, long nowNanos) {
+        Long last = respondedNanos.get(brokerId);
+        return last != null && nowNanos - last < 3 * PROBE_INTERVAL_NANOS;
     }
 
     void onFailure(int brokerId, Status status) {

@@ -70,6 +70,11 @@ public final class PeerProbeClient implements PeerProbe, AutoCloseable {
         return exits.hasExited(peer.brokerId());
     }
 
+    @Override
+    public boolean responds(BrokerImage peer) {
+        return exits.responds(peer.brokerId(), System.nanoTime());
+    }
+
     private CompletableFuture<Boolean> send(BrokerImage peer) {
         ManagedChannel channel = channelTo(peer);
         CompletableFuture<Boolean> result = new CompletableFuture<>();
@@ -125,7 +130,7 @@ public final class PeerProbeClient implements PeerProbe, AutoCloseable {
             implements StreamObserver<HealthCheckResponse> {
         @Override
         public void onNext(HealthCheckResponse response) {
-            exits.onResponse(brokerId);
+            exits.onResponse(brokerId, System.nanoTime());
             result.complete(true);
         }
 
@@ -134,7 +139,7 @@ public final class PeerProbeClient implements PeerProbe, AutoCloseable {
             // A peer that sheds load has responded.
             boolean responded = Status.fromThrowable(failure).getCode() == Status.Code.RESOURCE_EXHAUSTED;
             if (responded) {
-                exits.onResponse(brokerId);
+                exits.onResponse(brokerId, System.nanoTime());
             } else {
                 exits.onFailure(brokerId, Status.fromThrowable(failure));
                 // The next probe connects again at once: this connection may be dead without ever being reset.

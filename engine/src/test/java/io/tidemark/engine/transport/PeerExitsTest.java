@@ -21,7 +21,7 @@ class PeerExitsTest {
         exits.onFailure(2, REFUSED);
         assertThat(exits.hasExited(2)).isTrue();
 
-        exits.onResponse(2);
+        exits.onResponse(2, 0);
         assertThat(exits.hasExited(2)).isFalse();
     }
 

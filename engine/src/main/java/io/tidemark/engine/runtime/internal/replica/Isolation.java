@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime.internal.replica;
 
+import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +39,15 @@ public final class Isolation {
     private Withdrawal.@Nullable Silence decidedSilence;
     private volatile Withdrawal withdrawal = Withdrawal.NONE;
 
+    /**
+     * What the broker knows of the other nodes, apart from replication.
+     *
+     * @param voters the voters of the quorum; empty if they are unknown
+     * @param hasExited whether a node's process is known to have ended, so that it can neither vote nor have been elected
+     * @param responds whether a node has just responded to a probe
+     */
+    public record Peers(List<VoterAddress> voters, Predicate<BrokerImage> hasExited, Predicate<BrokerImage> responds) {}
+
     /** A follower has sent a fetch. */
     public void onFetchFrom(int follower, long nowMs) {
         note(fetchedMs, follower, nowMs);
@@ -58,15 +70,10 @@ public final class Isolation {
         return withdrawal;
     }
 
-    /**
-     * Decides again, and returns whether the withdrawal has changed.
-     *
-     * @param hasExited whether a peer's process is known to have ended, so that it cannot have been elected
-     */
-    public boolean update(
-            ClusterImage image, int brokerId, boolean hasLease, Predicate<BrokerImage> hasExited, long nowMs) {
+    /** Decides again, and returns whether the withdrawal has changed. */
+    public boolean update(ClusterImage image, int brokerId, boolean hasLease, Peers peers, long nowMs) {
         leaseLostMs = hasLease ? LEASED : Math.min(leaseLostMs, nowMs);
-        Withdrawal.Silence silence = hasLease ? null : silence(image, brokerId, hasExited, nowMs);
+        Withdrawal.Silence silence = hasLease ? null : silence(image, brokerId, peers, nowMs);
         if (silence != null && silence.equals(decidedSilence) && image.index() == decidedIndex) {
             return false;
         }
@@ -77,9 +84,8 @@ public final class Isolation {
         return !withdrawal.equals(before);
     }
 
-    /** Null during the grace period. */
-    private Withdrawal.@Nullable Silence silence(
-            ClusterImage image, int brokerId, Predicate<BrokerImage> hasExited, long nowMs) {
+    /** Null during the grace period, and while nobody can have been elected unnoticed. */
+    private Withdrawal.@Nullable Silence silence(ClusterImage image, int brokerId, Peers peers, long nowMs) {
         Set<Integer> followers = new TreeSet<>();
         Set<Integer> leaders = new TreeSet<>();
         boolean hearsAny = false;
@@ -90,7 +96,7 @@ public final class Isolation {
             boolean fetches = isRecent(fetchedMs.get(peer.brokerId()), nowMs);
             boolean serves = isRecent(servedMs.get(peer.brokerId()), nowMs);
             hearsAny |= fetches || serves;
-            if ((fetches && serves) || hasExited.test(peer)) {
+            if ((fetches && serves) || peers.hasExited().test(peer)) {
                 continue;
             }
             if (!fetches) {
@@ -100,9 +106,34 @@ public final class Isolation {
                 leaders.add(peer.brokerId());
             }
         }
-        return nowMs - leaseLostMs < (hearsAny ? GRACE_MS : ALONE_GRACE_MS)
+        return !mayHaveQuorumElsewhere(image, brokerId, peers, nowMs)
+                        || nowMs - leaseLostMs < (hearsAny ? GRACE_MS : ALONE_GRACE_MS)
                 ? null
                 : new Withdrawal.Silence(followers, leaders);
+    }
+
+    /**
+     * Whether a majority of the voters may be electing leaders without this broker. A voter that is a broker would stop fetching
+     * from it after that. Any other voter that it can reach would send it the new metadata.
+     */
+    private boolean mayHaveQuorumElsewhere(ClusterImage image, int brokerId, Peers peers, long nowMs) {
+        long unheard = peers.voters().stream()
+                .filter(voter -> voter.nodeId() != brokerId && !isRecent(fetchedMs.get(voter.nodeId()), nowMs))
+                .filter(voter -> {
+                    BrokerImage broker = image.brokers().get(voter.nodeId());
+                    return broker == null
+                            ? !peers.hasExited().test(asPeer(voter))
+                                    && !peers.responds().test(asPeer(voter))
+                            : !peers.hasExited().test(broker);
+                })
+                .count();
+        return peers.voters().isEmpty() || unheard > peers.voters().size() / 2;
+    }
+
+    /** A probe needs only the id and the address. */
+    private static BrokerImage asPeer(VoterAddress voter) {
+        UUID none = new UUID(0, 0);
+        return new BrokerImage(voter.nodeId(), -1, none, voter.grpc(), "", none, true, false, false, none, 0);
     }
 
     private static boolean isRecent(@Nullable Long timeMs, long nowMs) {

@@ -3,6 +3,7 @@ package io.tidemark.engine.runtime.internal.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.ClusterCommand.RegisterBroker;
 import io.tidemark.metadata.command.CommandContext;
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.Test;
 class IsolationTest {
     private final Isolation isolation = new Isolation();
     private final Set<Integer> exited = new TreeSet<>();
+    private final Set<Integer> responding = new TreeSet<>();
+    private List<VoterAddress> voters = List.of();
     private ClusterImage image = ClusterImage.EMPTY;
     private long nowMs;
 
@@ -70,7 +73,15 @@ class IsolationTest {
     private Withdrawal after(long durationMs, boolean hasLease, int... heard) {
         for (long endMs = nowMs + durationMs; nowMs <= endMs; nowMs += 100) {
             hear(heard);
-            isolation.update(image, 1, hasLease, peer -> exited.contains(peer.brokerId()), nowMs);
+            isolation.update(
+                    image,
+                    1,
+                    hasLease,
+                    new Isolation.Peers(
+                            voters,
+                            peer -> exited.contains(peer.brokerId()),
+                            peer -> responding.contains(peer.brokerId())),
+                    nowMs);
         }
         return isolation.withdrawal();
     }
@@ -115,6 +126,29 @@ class IsolationTest {
         exited.addAll(List.of(2, 3));
 
         assertThat(after(60_000, false).isEmpty()).isTrue();
+    }
+
+    @Test
+    void itServesWhileTheSilentVotersAreNoMajority() {
+        voters = VoterAddress.parse("1@host1:9093:9092,2@host2:9093:9092,3@host3:9093:9092");
+        partition(1, 2, 3);
+        partition(3, 1, 2);
+        assertThat(after(60_000, false, 2).isEmpty())
+                .as("one voter still fetches")
+                .isTrue();
+        assertThat(after(60_000, false).isEmpty()).as("both are silent").isFalse();
+        exited.add(2);
+        assertThat(after(60_000, false).isEmpty()).as("one has exited").isTrue();
+    }
+
+    @Test
+    void votersThatAreNoBrokersCountUnlessTheyRespondOrHaveExited() {
+        voters = VoterAddress.parse("7@host7:9093:9092,8@host8:9093:9092,9@host9:9093:9092");
+        partition(1, 2, 3);
+        exited.add(7);
+        assertThat(after(60_000, false, 2).isEmpty()).isFalse();
+        responding.add(8);
+        assertThat(after(60_000, false, 2).isEmpty()).isTrue();
     }
 
     @Test
