@@ -5,6 +5,7 @@ import io.tidemark.record.StampedBatch;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * A request of a restore or a mirror. It completes with {@link Effect.CompleteProduce}, whose base offset is the
@@ -28,7 +29,7 @@ public sealed interface ImportInput {
      * @param logStartOffset the log start to reach after the commit; at most the end of the batches
      * @param completeUntilMs the source's later batches all have later arrival times; 0 if unknown
      * @param reorderUntilMs until then the request waits for the log to reach the expected end
-     * @param keepsProducers whether idempotent batches create producer state, so that a promoted log recognizes their retries
+     * @param keptProducers the ids whose idempotent batches create producer state, so that a promoted log recognizes their retries
      */
     record Append(
             long replyToken,
@@ -40,7 +41,7 @@ public sealed interface ImportInput {
             long completeUntilMs,
             long reorderUntilMs,
             long deadlineMs,
-            boolean keepsProducers)
+            Set<Long> keptProducers)
             implements ImportInput {
 
         /** An import that creates no producer state. */
@@ -64,7 +65,7 @@ public sealed interface ImportInput {
                     completeUntilMs,
                     reorderUntilMs,
                     deadlineMs,
-                    false);
+                    Set.of());
         }
     }
 

@@ -130,7 +130,8 @@ final class LeaderImports {
                 // The source's epochs mean nothing in this log's history (guard G23).
                 RecordBatch.setLeaderEpoch(source.batch(), leadership.leaderEpoch);
                 long stamp = log.arrivals().stampImported(source);
-                boolean isKept = input.keepsProducers() && mayBeRetried(source.batch());
+                boolean isKept = mayBeRetried(source.batch())
+                        && input.keptProducers().contains(RecordBatch.producerId(source.batch()));
                 log.append(source.batch(), isKept ? stamp & ~ArrivalStamp.IMPORTED : stamp, nowMs, out);
             }
             waiting.add(new Waiting(input, log.nextOffset()));

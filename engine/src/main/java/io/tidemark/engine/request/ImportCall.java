@@ -8,12 +8,14 @@ import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.runtime.HostInput;
 import io.tidemark.engine.runtime.PartitionHost;
 import io.tidemark.engine.runtime.ProduceReply;
+import io.tidemark.engine.runtime.ProducerQuota;
 import io.tidemark.engine.runtime.Rejection;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.record.CorruptBatchException;
+import io.tidemark.record.RecordBatch;
 import io.tidemark.record.StampedBatch;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ImportRequest;
@@ -22,9 +24,11 @@ import io.tidemark.v1.TopicState;
 import io.tidemark.wire.BatchErrors;
 import io.tidemark.wire.FieldBytes;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -116,8 +120,8 @@ final class ImportCall implements ProduceReply {
             submit((host, nowMs) -> {
                 Refusal denied = deletion.authorize(host);
                 if (denied == null) {
-                    boolean keepsProducers = keepsProducers(host, run, nowMs);
-                    host.importBatches(this, token -> toInput(token, request, run, keepsProducers, nowMs), nowMs);
+                    Set<Long> kept = keptProducers(host, run, nowMs);
+                    host.importBatches(this, token -> toInput(token, request, run, kept, nowMs), nowMs);
                 } else {
                     refuse(denied);
                 }
@@ -131,25 +135,34 @@ final class ImportCall implements ProduceReply {
         }
     }
 
-    /** The producers of a mirror's source may continue here. Those of a backup do not. */
-    private boolean keepsProducers(PartitionHost host, List<StampedBatch> run, long nowMs) {
+    /** The producers of a mirror's source may continue here. Those of a backup do not. One that has state needs no more room. */
+    private Set<Long> keptProducers(PartitionHost host, List<StampedBatch> run, long nowMs) {
         ClusterImage image = path.image().get();
         TopicImage topic = image.topics().get(key.topicId());
-        return topic != null
-                && topic.state() == TopicState.TOPIC_STATE_MIRROR
-                && image.featureLevel() >= FeatureLevel.FOLLOWING_CLIENTS
-                && path.directory()
-                        .shardFor(key)
-                        .producerQuota()
-                        .admitsCopies(
-                                host,
-                                run.stream().map(StampedBatch::batch),
-                                path.memory().limits(),
-                                nowMs);
+        if (topic == null
+                || topic.state() != TopicState.TOPIC_STATE_MIRROR
+                || image.featureLevel() < FeatureLevel.FOLLOWING_CLIENTS) {
+            return Set.of();
+        }
+        ProducerQuota quota = path.directory().shardFor(key).producerQuota();
+        Set<Long> kept = new HashSet<>();
+        int added = 0;
+        for (StampedBatch copied : run) {
+            long producerId = RecordBatch.producerId(copied.batch());
+            if (RecordBatch.baseSequence(copied.batch()) < 0 || kept.contains(producerId)) {
+                continue;
+            }
+            boolean isNew = host.replica().startsProducer(copied.batch());
+            if (!isNew || quota.admitsCopy(host, added, path.memory().limits(), nowMs)) {
+                kept.add(producerId);
+                added += isNew ? 1 : 0;
+            }
+        }
+        return kept;
     }
 
     private static ImportInput toInput(
-            long token, ImportRequest request, List<StampedBatch> run, boolean keepsProducers, long nowMs) {
+            long token, ImportRequest request, List<StampedBatch> run, Set<Long> keptProducers, long nowMs) {
         int timeoutMs = request.getTimeoutMs() == 0 ? ProduceRequests.DEFAULT_TIMEOUT_MS : request.getTimeoutMs();
         return new ImportInput.Append(
                 token,
@@ -161,7 +174,7 @@ final class ImportCall implements ProduceReply {
                 request.getCompleteUntilMs(),
                 request.getPipelined() ? nowMs + Math.min(REORDER_MS, timeoutMs) : nowMs,
                 nowMs + timeoutMs,
-                keepsProducers);
+                keptProducers);
     }
 
     private void submit(HostInput input) {

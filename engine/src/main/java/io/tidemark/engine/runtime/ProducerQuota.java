@@ -5,14 +5,14 @@ import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.internal.Account;
 import io.tidemark.engine.memory.internal.Budget;
 import io.tidemark.engine.memory.internal.Ledger;
-import io.tidemark.record.RecordBatch;
+import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.security.FairShare;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Bounds the producer state of one shard by refusing new producers. Evicting old ones instead could turn a retry into a
@@ -23,8 +23,12 @@ import java.util.stream.Stream;
 public final class ProducerQuota {
     private static final long RECOUNT_MS = 1_000;
 
+    /** An hour, which is far above the default delivery timeouts of clients. */
+    private static final long RETRIES_MS = 3_600_000;
+
     private final Collection<PartitionHost> hosts;
     private final Map<PartitionHost, String> users = new HashMap<>();
+    private final Map<PartitionKey, Long> droppedCopyMs = new ConcurrentHashMap<>();
     private int shardCount = 1;
     private long recountAtMs = Long.MIN_VALUE;
     private Account producers = accountOf(1);
@@ -81,22 +85,25 @@ public final class ProducerQuota {
     }
 
     /**
-     * Returns false if there is no room for the producers of copied batches. Like markers, they get only the first half of the quota.
-     * One partition gets a quarter, because with half it would admit no new producer after its promotion.
+     * Returns false if there is no room for one more producer of copied batches. Like markers, they get only the first half of the
+     * quota. One partition gets a quarter, because with half it would admit no new producer after its promotion.
+     *
+     * @param admitted how many producers the same import already adds
      */
-    public boolean admitsCopies(PartitionHost host, Stream<ByteBuffer> batches, MemoryLimits limits, long nowMs) {
-        long added = batches.filter(host.replica()::startsProducer)
-                .mapToLong(RecordBatch::producerId)
-                .distinct()
-                .count();
+    public boolean admitsCopy(PartitionHost host, int admitted, MemoryLimits limits, long nowMs) {
         recountIfDue(nowMs);
-        boolean fits = producers.used() + added <= ceiling(limits) / 2
-                && host.replica().producerCount() + added <= ceiling(limits) / 4;
-        if (added > 0 && !fits) {
+        if (producers.used() >= ceiling(limits) / 2
+                || host.replica().producerCount() + admitted >= ceiling(limits) / 4) {
+            droppedCopyMs.put(host.key(), nowMs);
             return false;
         }
-        producers.add(FairShare.EXEMPT, added);
+        producers.add(FairShare.EXEMPT, 1);
         return true;
+    }
+
+    /** Whether {@link #admitsCopy} has refused a producer of the partition that may still retry. Any thread may call it. */
+    public boolean hasDroppedCopies(PartitionKey key) {
+        return droppedCopyMs.containsKey(key);
     }
 
     private long ceiling(MemoryLimits limits) {
@@ -119,6 +126,7 @@ public final class ProducerQuota {
     void recountIfDue(long nowMs) {
         if (nowMs >= recountAtMs) {
             recountAtMs = nowMs + RECOUNT_MS;
+            droppedCopyMs.values().removeIf(droppedMs -> nowMs - droppedMs >= RETRIES_MS);
             producers.reset(hosts.stream()
                     .mapToLong(each -> each.replica().producerCount())
                     .sum());

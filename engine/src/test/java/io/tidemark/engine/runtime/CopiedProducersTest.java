@@ -8,6 +8,7 @@ import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.request.ImportRequests;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.metadata.image.MirrorLinks;
+import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;
@@ -74,6 +75,24 @@ class CopiedProducersTest {
         }
     }
 
+    @Test
+    void newProducersThatFindNoRoomAreReportedAndDisplaceNone() {
+        var key = new PartitionKey(SteppedBroker.TOPIC_ID, 0);
+        ProducerQuota quota = broker.path().directory().shardFor(key).producerQuota();
+        copyNewProducers(1_000);
+        assertThat(quota.hasDroppedCopies(key)).isFalse();
+        while (endOffset < TOO_MANY) {
+            copyNewProducers(1_000);
+        }
+        assertThat(quota.hasDroppedCopies(key)).isTrue();
+        copy(List.of(batch(endOffset, TOO_MANY, 0, "copied"), batch(endOffset + 1, 0, 1, "second")));
+        promote();
+
+        ProduceResponse retry = write(0, 1, "second");
+        assertThat(retry.getError()).isEqualTo(ErrorCode.ERROR_CODE_UNSPECIFIED);
+        assertThat(retry.getBaseOffset()).isEqualTo(TOO_MANY + 1);
+    }
+
     private void enter(int leaderEpoch, TopicStatus.Builder status) {
         broker.apply(TestCluster.image(
                 20 + leaderEpoch,
@@ -95,6 +114,10 @@ class CopiedProducersTest {
         for (long offset = endOffset; offset < endOffset + count; offset++) {
             batches.add(batch(offset, offset, 0, "copied"));
         }
+        copy(batches);
+    }
+
+    private void copy(List<ByteString> batches) {
         ImportRequest request = ImportRequest.newBuilder()
                 .setTopicId(Uuids.toBytes(SteppedBroker.TOPIC_ID))
                 .setOwner(OWNER)
@@ -105,7 +128,7 @@ class CopiedProducersTest {
         new ImportRequests(broker.path()).importBatches(RequestContext.LOCAL, request, responses::add);
         broker.run();
         assertThat(responses.get(0).getError()).isEqualTo(ErrorCode.ERROR_CODE_UNSPECIFIED);
-        endOffset += count;
+        endOffset += batches.size();
     }
 
     private ProduceResponse write(long producerId, int sequence, String value) {

@@ -185,7 +185,7 @@ final class LinkDescriptions {
                     boolean misdated = status.transactions() == CopyStatus.Transactions.MISDATED;
                     result.add(stored(image, topic, status.partition().partition())
                             .setState(stateOf(status.state()))
-                            .setMessage(status.message())
+                            .setMessage(messageOf(status))
                             .setEndOffset(status.committedOffset())
                             .setSourceEndOffset(status.sourceEndOffset())
                             .setLagRecords(status.lagRecords())
@@ -200,6 +200,22 @@ final class LinkDescriptions {
             }
             return result;
         });
+    }
+
+    /** The risk outlasts the loss of the source, so it is added to any other message. */
+    private String messageOf(CopyStatus status) {
+        PartitionKey key = status.partition();
+        if (!target.broker()
+                .dataPath()
+                .directory()
+                .shardFor(key)
+                .producerQuota()
+                .hasDroppedCopies(key)) {
+            return status.message();
+        }
+        return (status.message().isEmpty() ? "" : status.message() + "; ")
+                + "a batch that is retried after a switch may be stored twice, because this cluster has no room for all copied"
+                + " producers; stop the producers before a switchover, or raise the heap of this cluster's brokers";
     }
 
     private static MirrorPartitionState stateOf(CopyState state) {
