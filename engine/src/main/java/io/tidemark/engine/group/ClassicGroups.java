@@ -146,7 +146,11 @@ final class ClassicGroups {
         if (isFirstAttempt && request.confirmsMemberId() && !member.isStatic()) {
             rebalance.offerId(token, memberId, member.sessionTimeoutMs());
         } else {
-            rebalance.join(token, memberId, request, settings.classic().initialRebalanceDelayMs());
+            // The members of a group that comes from another cluster were running, and would pause for the whole delay.
+            boolean hasMoved =
+                    !group.hasMembers() && group.offsets().values().stream().anyMatch(CommittedOffset::isMirrored);
+            rebalance.join(
+                    token, memberId, request, hasMoved ? 0 : settings.classic().initialRebalanceDelayMs());
         }
         return null;
     }

@@ -151,7 +151,8 @@ public final class GroupCoordinator {
     }
 
     /** A client asks something; answered by {@link Answer} with the token, once. */
-    public void onRequest(long token, GroupRequest request, GroupTime time, Consumer<GroupEffect> out) {
+    public void onRequest(long token, GroupRequest sent, GroupTime time, Consumer<GroupEffect> out) {
+        GroupRequest request = ForkedCommits.lowered(sent, writes.decided().group(sent.groupId()), topics);
         classic.dropStaleIds(request.groupId());
         if (!isLoaded) {
             fail(token, GroupError.COORDINATOR_LOADING, out);
@@ -200,8 +201,7 @@ public final class GroupCoordinator {
         }
         sessions.heard(draft.group(), request.memberId(), time.nowMs());
         int waitMs = Math.min(request.waitMs(), settings.heartbeatIntervalMs());
-        boolean isNews = isNews(request, assigned);
-        if (isNews || waitMs <= 0) {
+        if (isNews(request, assigned) || waitMs <= 0) {
             writes.answerHeartbeat(request.groupId(), new Answer(token, assigned), out);
         } else {
             waiting.add(new Waiting(token, request, time.nowMs() + waitMs));

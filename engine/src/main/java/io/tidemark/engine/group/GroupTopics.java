@@ -2,6 +2,8 @@
 package io.tidemark.engine.group;
 
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.v1.LogFork;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -17,6 +19,7 @@ import java.util.UUID;
  * @param forks the fork offsets of promoted partitions, which no mirrored offset may exceed
  * @param truncations the partitions that a failback has truncated
  * @param moved names of the topics whose clients are redirected to another cluster
+ * @param promotions by topic id, the promotions of its log in any cluster; only for the topics that have some
  */
 public record GroupTopics(
         SortedMap<String, GroupTopic> byName,
@@ -24,7 +27,8 @@ public record GroupTopics(
         SortedSet<UUID> held,
         SortedMap<PartitionKey, Long> forks,
         SortedMap<PartitionKey, Truncation> truncations,
-        SortedSet<String> moved) {
+        SortedSet<String> moved,
+        SortedMap<UUID, List<LogFork>> promotions) {
 
     /** Topics of which none has moved. */
     public GroupTopics(
@@ -33,7 +37,7 @@ public record GroupTopics(
             SortedSet<UUID> held,
             SortedMap<PartitionKey, Long> forks,
             SortedMap<PartitionKey, Truncation> truncations) {
-        this(byName, known, held, forks, truncations, new TreeSet<>());
+        this(byName, known, held, forks, truncations, new TreeSet<>(), new TreeMap<>());
     }
 
     /** A commit above the offset that is no later than the time refers to records that are gone. */

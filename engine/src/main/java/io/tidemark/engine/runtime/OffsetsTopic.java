@@ -12,6 +12,7 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.SiteMoves;
+import io.tidemark.v1.LogFork;
 import io.tidemark.wire.ReservedNames;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -88,13 +89,18 @@ public final class OffsetsTopic {
         MirrorLinks.truncations(image)
                 .forEach((key, each) ->
                         truncations.put(key, new GroupTopics.Truncation(each.getOffset(), each.getTimeMs())));
+        SortedMap<UUID, List<LogFork>> promotions = new TreeMap<>();
+        image.topics().values().stream()
+                .filter(topic -> topic.status().getForksCount() > 0)
+                .forEach(topic -> promotions.put(topic.topicId(), topic.status().getForksList()));
         return new GroupTopics(
                 byName,
                 new TreeSet<>(image.topics().keySet()),
                 MirrorLinks.interruptedTopics(image),
                 MirrorLinks.promotedForks(image),
                 truncations,
-                SiteMoves.movedTopics(image));
+                SiteMoves.movedTopics(image),
+                promotions);
     }
 
     private static List<SortedSet<String>> racks(ClusterImage image, TopicImage topic) {

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.v1.LogFork;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The partition was promoted at offset 500 in epoch 1000, and again at offset 600 in epoch 2000. */
+class ForkedCommitsTest {
+    private static final PartitionKey KEY = new PartitionKey(new UUID(1, 1), 0);
+    private static final GroupTopics TOPICS = new GroupTopics(
+            new TreeMap<>(),
+            new TreeSet<>(Set.of(KEY.topicId())),
+            new TreeSet<>(),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            new TreeSet<>(),
+            new TreeMap<>(Map.of(KEY.topicId(), List.of(fork(1_000, 500), fork(2_000, 600)))));
+
+    private Group group = Group.nothing("g");
+
+    private static LogFork fork(int leaderEpoch, long offset) {
+        return LogFork.newBuilder()
+                .setLeaderEpoch(leaderEpoch)
+                .addOffsets(offset)
+                .build();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"512,0,500", "700,3,500", "499,3,499", "512,1000,512", "610,1001,600", "700,2000,700", "700,-1,700"})
+    void aPositionEndsAtTheFirstForkAfterItsEpoch(long offset, int leaderEpoch, long expected) {
+        commit(490, CommittedOffset.MIRRORED, 0);
+        assertThat(commit(offset, leaderEpoch, 0)).isEqualTo(expected);
+    }
+
+    @Test
+    void aClientThatAlwaysCommitsEpoch0IsHeldUpOnlyForItsRetries() {
+        commit(490, CommittedOffset.MIRRORED, 0);
+        assertThat(commit(510, 0, 1_000_000)).isEqualTo(500);
+        assertThat(commit(520, 0, 1_000_000 + ForkedCommits.REPEATS_MS - 1)).isEqualTo(500);
+        assertThat(commit(530, 0, 1_000_000 + ForkedCommits.REPEATS_MS)).isEqualTo(530);
+        assertThat(commit(540, 0, 1_000_000 + ForkedCommits.REPEATS_MS)).isEqualTo(540);
+    }
+
+    @Test
+    void aGroupThatBeginsAfterTheForkIsNeverSentBackToIt() {
+        assertThat(commit(900, 0, 0)).isEqualTo(900);
+        assertThat(commit(901, 0, 0)).isEqualTo(901);
+    }
+
+    private long commit(long offset, int leaderEpoch, long wallMs) {
+        var sent = new KafkaGroupRequest.CommitOffsets(
+                "g",
+                new KafkaGroupRequest.Identity("", "", -1),
+                new TreeMap<>(Map.of(KEY, new CommittedOffset(offset, leaderEpoch, "", wallMs))));
+        var lowered = (KafkaGroupRequest.CommitOffsets) ForkedCommits.lowered(sent, group, TOPICS);
+        CommittedOffset stored = Objects.requireNonNull(lowered.offsets().get(KEY));
+        group = group.with(new GroupRecord.Offset("g", KEY, stored));
+        return stored.offset();
+    }
+}
