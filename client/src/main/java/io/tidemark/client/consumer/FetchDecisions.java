@@ -131,7 +131,7 @@ final class FetchDecisions {
         } else if (sharedEnd == LogForks.PENDING) {
             leaders.requestUpdate(partition.topic());
         } else if (state.position() <= sharedEnd) {
-            state.seek(state.position());
+            continueAt(state, state.position());
         } else if (reset == OffsetReset.NONE) {
             state.dropBuffered();
             state.fail(new TidemarkException(
@@ -145,7 +145,18 @@ final class FetchDecisions {
                     partition,
                     sharedEnd,
                     state.position());
-            state.seek(sharedEnd);
+            continueAt(state, sharedEnd);
+        }
+    }
+
+    /** The consumer may miss further switches before it fetches, so it keeps the topic and the epoch that the offset refers to. */
+    private void continueAt(FetchState state, long offset) {
+        state.seek(offset);
+        TopicView topic = leaders.topic(state.partition.topic());
+        LeaderView leader = leaders.leader(state.partition);
+        if (topic != null && leader != null) {
+            state.onTopicId(topic.topicId());
+            state.onPositionConfirmed(leader.leaderEpoch());
         }
     }
 
@@ -178,6 +189,7 @@ final class FetchDecisions {
                 if (answer.hasPreferredReplica()) {
                     onNearReplica(asked, answer.getPreferredReplica(), nowMs);
                 } else {
+                    state.onPositionConfirmed(asked.leaderEpoch());
                     onData(state, answer);
                 }
             }

@@ -174,7 +174,12 @@ final class FetchState {
         return fetchOffset;
     }
 
-    /** Leader epoch of the last batch that was fetched since the last seek; -1 if none was. */
+    /** The position is valid in the log of this leader epoch. That stands in for the epoch of a batch until one is fetched. */
+    void onPositionConfirmed(int leaderEpoch) {
+        lastFetchedEpoch = lastFetchedEpoch < 0 ? leaderEpoch : lastFetchedEpoch;
+    }
+
+    /** Leader epoch of the last batch that was fetched since the last seek, or in which the position was confirmed; otherwise -1. */
     int lastFetchedEpoch() {
         return lastFetchedEpoch;
     }

@@ -24,6 +24,8 @@ import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,6 +39,7 @@ import org.slf4j.LoggerFactory;
 final class GroupMembership implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupMembership.class);
     private static final int PAUSE_MS = 50;
+    private static final int MOVE_CHECK_MS = 250;
     private static final int LEAVE_TIMEOUT_MS = 3_000;
     private static final int DEFAULT_INTERVAL_MS = 1_000;
 
@@ -321,7 +324,7 @@ final class GroupMembership implements AutoCloseable {
             }
         }
         try {
-            ConsumerHeartbeatResponse answer = call.get();
+            ConsumerHeartbeatResponse answer = await(call, changes);
             synchronized (this) {
                 return lifeAsked == life ? answer : null;
             }
@@ -336,6 +339,20 @@ final class GroupMembership implements AutoCloseable {
         } finally {
             synchronized (this) {
                 underWay = null;
+            }
+        }
+    }
+
+    /** Cancels a heartbeat that waits in a cluster which the client has left. It would delay the next join by its whole interval. */
+    private ConsumerHeartbeatResponse await(CompletableFuture<ConsumerHeartbeatResponse> call, int changesBefore)
+            throws ExecutionException, InterruptedException {
+        while (true) {
+            try {
+                return call.get(MOVE_CHECK_MS, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException waiting) {
+                if (changesBefore != calls.clusterChanges()) {
+                    call.cancel(false);
+                }
             }
         }
     }

@@ -68,6 +68,19 @@ class ForkedTopicTest {
         assertThat(state.position()).isEqualTo(990);
     }
 
+    @Test
+    void itFindsTheNextForkWithoutHavingFetchedSinceTheLast() {
+        readInEast(3, 100);
+        site.promote(EAST, 100);
+        site.leaderEpoch = GENERATION;
+        meetWest();
+
+        site.promote(WEST, 90);
+        site.topicId = EAST;
+        decisions.leaderOf(state, 0);
+        assertThat(state.position()).isEqualTo(90);
+    }
+
     private void readInEast(int leaderEpoch, long position) {
         site.leaderEpoch = leaderEpoch;
         state.seek(position);

@@ -25,6 +25,7 @@ import io.tidemark.v1.Isolation;
 import io.tidemark.v1.PartitionTruncation;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TransferInfo;
+import io.tidemark.wire.internal.LogForks;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
@@ -116,10 +117,15 @@ final class PartitionRead {
             return null;
         }
         PartitionTruncation truncation = topic.status().getTruncations(wanted.getPartition());
-        return fetchOffset() > truncation.getOffset() && wanted.getLastFetchedEpoch() < truncation.getLeaderEpoch()
+        // Only the last truncation is recorded, and the consumer may have missed earlier ones.
+        long forkOffset =
+                LogForks.sharedEnd(topic.status().getForksList(), wanted.getPartition(), wanted.getLastFetchedEpoch());
+        long keptEnd =
+                forkOffset == LogForks.PENDING ? truncation.getOffset() : Math.min(forkOffset, truncation.getOffset());
+        return fetchOffset() > keptEnd && wanted.getLastFetchedEpoch() < truncation.getLeaderEpoch()
                 ? new Refusal(
                         ErrorCode.ERROR_CODE_INVALID_REQUEST,
-                        "a failback has replaced the records that were read from offset " + truncation.getOffset()
+                        "a failback has replaced the records that were read from offset " + keptEnd
                                 + " on; seek to that offset to read the new ones")
                 : null;
     }
