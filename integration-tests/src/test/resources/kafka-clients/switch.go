@@ -46,7 +46,7 @@ func produce(topic string, stopping <-chan struct{}) {
 			client.Flush(context.Background())
 			fmt.Println("sent", number)
 			return
-		case <-time.After(20 * time.Millisecond):
+		case <-time.After(100 * time.Millisecond):
 		}
 		record := &kgo.Record{Topic: topic, Partition: int32(number % 3), Value: []byte(strconv.Itoa(number))}
 		client.Produce(context.Background(), record, func(record *kgo.Record, err error) {
@@ -63,6 +63,9 @@ func consume(topic, reader string) {
 	options := []kgo.Opt{kgo.ConsumeTopics(topic)}
 	if reader != "assigned" {
 		options = append(options, kgo.ConsumerGroup(topic+"-"+reader))
+	}
+	if reader == "consumer" {
+		options = append(options, kgo.WithContext(context.WithValue(context.Background(), "opt_in_kafka_next_gen_balancer_beta", true)))
 	}
 	client := connect(options...)
 	for {

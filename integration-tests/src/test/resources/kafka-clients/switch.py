@@ -29,7 +29,7 @@ def on_delivery(error, message):
 def produce():
     producer = Producer({**common, "enable.idempotence": True})
     number = 0
-    while not stopping.wait(0.02):
+    while not stopping.wait(0.1):
         producer.produce(topic, str(number), partition=number % 3, on_delivery=on_delivery)
         producer.poll(0)
         number += 1

@@ -112,6 +112,10 @@ class SiteSwitchTest {
             assertThat(fetch(target, sourceId, promotedEpoch)).isEqualTo(Errors.NONE);
             eventually(() -> assertThat(heartbeat(target, "arrived", "lost", 4).errorCode())
                     .isEqualTo(Errors.UNKNOWN_MEMBER_ID.code()));
+            assertThat(heartbeat(target, "arrived", "lost", 0).assignment().topicPartitions())
+                    .as("for franz-go, which resolves only the id that it saw first")
+                    .extracting(assigned -> assigned.topicId())
+                    .containsExactly(KafkaIds.toKafka(topic(westAdmin, "lost").getTopicId()), sourceId);
 
             eventually(() -> westAdmin.mirrors().failback("lost"));
             eventually(() -> eastAdmin.mirrors().switchover("lost"));

@@ -82,6 +82,18 @@ class FollowingClientsTest {
                 Map.of(
                         "offsets.topic.num.partitions",
                         "3",
+                        // The default of a node, which the testkit turns off.
+                        "group.initial.rebalance.delay.ms",
+                        "3000",
+                        // Six nodes share this process. No step waits for these timeouts.
+                        "broker.session.timeout.ms",
+                        "10000",
+                        "broker.stall.timeout.ms",
+                        "0",
+                        "quorum.election.timeout.min.ms",
+                        "3000",
+                        "quorum.election.timeout.max.ms",
+                        "4500",
                         "super.users",
                         "User:admin;User:" + USER,
                         "mirror.credentials.dir",
@@ -123,8 +135,7 @@ class FollowingClientsTest {
         awaitProgress("start");
 
         awaitCopying(west);
-        west.mirrors.switchover(LINK);
-        awaitArrival("switchover", west, east);
+        switchOver("switchover");
         name.moveTo(west.cluster.address(NODES));
 
         // The pause leaves records that the consumers have read and the standby lacks.
@@ -146,11 +157,36 @@ class FollowingClientsTest {
                 .getTailsList();
         awaitCopying(west);
         awaitProgress("failback");
-        west.mirrors.switchover(LINK);
-        awaitArrival("switchover back", west, east);
+        switchOver("switchover back");
 
         applications.forEach(RunningApplication::stopProducing);
         applications.forEach(application -> account(application, tails));
+    }
+
+    private void switchOver(String step) {
+        awaitCommits();
+        applications.forEach(RunningApplication::takePausesMs);
+        long startNanos = System.nanoTime();
+        LOG.warn("Starting the {}", step);
+        west.mirrors.switchover(LINK);
+        LOG.warn(
+                "The {} took {} ms",
+                step,
+                Duration.ofNanos(System.nanoTime() - startNanos).toMillis());
+        awaitArrival(step, west, east);
+    }
+
+    /** Waits until the standby has offsets of every group, as it has of any that has run for a few seconds. */
+    private void awaitCommits() {
+        for (RunningApplication application : applications) {
+            application.readers.stream()
+                    .filter(reader -> !reader.equals("assigned"))
+                    .forEach(reader -> await(() -> assertThat(west.groups
+                                    .describeGroup(application.topic + "-" + reader)
+                                    .getOffsetsList())
+                            .as("offsets of %s-%s", application.topic, reader)
+                            .isNotEmpty()));
+        }
     }
 
     private void startApplications() throws IOException {
@@ -159,7 +195,7 @@ class FollowingClientsTest {
         add("librdkafka", "classic", "consumer", "assigned");
         add("librdkafka-older", "classic", "assigned");
         if (!FRANZ_GO.isEmpty()) {
-            add("franz-go", "classic", "assigned");
+            add("franz-go", "classic", "consumer", "assigned");
         }
         west.mirrors.create(MirrorSpec.newBuilder()
                 .setName(LINK)
@@ -267,7 +303,7 @@ class FollowingClientsTest {
     private void awaitProgress(String step) {
         Map<RunningApplication, Integer> marks = applications.stream()
                 .collect(Collectors.toMap(
-                        each -> each, each -> each.acknowledged().length() + 50));
+                        each -> each, each -> each.acknowledged().length() + 10));
         for (RunningApplication application : applications) {
             await(() -> assertThat(application.behind(marks.get(application)))
                     .as(

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /** A {@link RunningApplication} with Kafka's Java client or Tidemark's, at their default settings. */
 final class JavaApplications {
     private static final Duration POLL = Duration.ofMillis(500);
-    private static final long PACE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long PACE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private JavaApplications() {}
 

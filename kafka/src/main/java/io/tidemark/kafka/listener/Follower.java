@@ -22,6 +22,10 @@ final class Follower implements KafkaCall.ConnectionState {
     /** Whether the client has been made to forget its group coordinator. */
     boolean hasResetCoordinator;
 
+    /** Whether the connection's member subscribes to topics by name, and to none that a failback has set aside. */
+    boolean readsNoDivergedTopic;
+
+    private boolean isFranzGo;
     private boolean isJava;
     private boolean isLibrdkafka;
 
@@ -34,6 +38,7 @@ final class Follower implements KafkaCall.ConnectionState {
     /** Records the name in an ApiVersions request (KIP-511). */
     void onSoftware(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
+        isFranzGo = lower.equals("kgo");
         isJava = lower.equals("apache-kafka-java");
         isLibrdkafka = lower.contains("rdkafka") || lower.startsWith("confluent-kafka");
     }
@@ -49,6 +54,11 @@ final class Follower implements KafkaCall.ConnectionState {
     /** Whether it is librdkafka. That keeps a coordinator's old address for as long as the coordinator has the same node id. */
     boolean isLibrdkafka() {
         return isLibrdkafka;
+    }
+
+    /** Whether it is franz-go. That knows a topic only by the first id that it has seen for the name. */
+    boolean isFranzGo() {
+        return isFranzGo;
     }
 
     @Override

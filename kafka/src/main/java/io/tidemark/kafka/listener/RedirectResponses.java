@@ -6,6 +6,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.internal.SiteMoves;
 import io.tidemark.v1.MirrorRedirect;
 import io.tidemark.v1.RedirectBroker;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -90,6 +91,24 @@ final class RedirectResponses {
             }
         }
         return response.setNodeEndpoints(new ProduceResponseData.NodeEndpointCollection());
+    }
+
+    /** Gives every node the address of one of the site's brokers. In epoch 0, the hint changes no partition's leader id. */
+    static ProduceResponseData hint(ProduceResponseData refusal, Set<Integer> nodeIds, Site site) {
+        for (int id : nodeIds) {
+            RedirectBroker broker = site.inPlaceOf(id);
+            refusal.nodeEndpoints()
+                    .add(new ProduceResponseData.NodeEndpoint()
+                            .setNodeId(id)
+                            .setHost(broker.getHost())
+                            .setPort(broker.getPort()));
+        }
+        int anyId = nodeIds.iterator().next();
+        refusal.responses().forEach(topic -> topic.partitionResponses().stream()
+                .filter(partition -> partition.errorCode() == Errors.NOT_LEADER_OR_FOLLOWER.code())
+                .forEach(partition ->
+                        partition.currentLeader().setLeaderId(anyId).setLeaderEpoch(0)));
+        return refusal;
     }
 
     static FetchResponseData refuse(FetchRequestData request) {

@@ -17,6 +17,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -46,6 +47,9 @@ import org.jspecify.annotations.Nullable;
  * only lead them back to their bootstrap servers, and franz-go ignores it by default. Thread-safe.
  */
 final class Redirection {
+    /** The first version of Produce with leader hints (KIP-951). */
+    private static final int HINTS_VERSION = 10;
+
     private final Supplier<ClusterImage> images;
     private final Authorizer authorizer;
     private final RefusedClients refused = new RefusedClients();
@@ -86,11 +90,21 @@ final class Redirection {
         ClusterImage image = images.get();
         if (api.key() == ApiKeys.FIND_COORDINATOR) {
             Arrivals.onFindCoordinator(call, image);
+        } else if (request instanceof ProduceRequestData produce && DrainWait.begins(call, produce, image)) {
+            return DrainWait.await(call, produce, images).thenCompose(ended -> handle(api, call, request));
         }
         if (!SiteMoves.hasAny(image) || SiteMoves.isPinned(call.context().clientId())) {
-            return api.handler().handle(call, request);
+            return pass(api, call, request, image);
         }
         return new Request(api, call, request, new Destinations(call, image, authorizer)).serve();
+    }
+
+    private CompletableFuture<? extends ApiMessage> pass(
+            KafkaApi api, KafkaCall call, ApiMessage request, ClusterImage image) {
+        return request instanceof ConsumerGroupHeartbeatRequestData heartbeat
+                        && Follower.of(call).isFranzGo()
+                ? FormerAssignments.heartbeat(api, call, heartbeat, image, formerIds.byFormerId(image))
+                : api.handler().handle(call, request);
     }
 
     /** One request while a redirect is in force. */
@@ -155,7 +169,7 @@ final class Redirection {
         }
 
         private CompletableFuture<? extends ApiMessage> pass() {
-            return api.handler().handle(call, body);
+            return Redirection.this.pass(api, call, body, destinations.image());
         }
 
         private CompletableFuture<? extends ApiMessage> refuseOrPass(@Nullable Site site, Errors error) {
@@ -228,7 +242,16 @@ final class Redirection {
                 return pass();
             }
             onRefusal();
-            return pass().thenApply(response -> RedirectResponses.refuse((ProduceResponseData) response, site));
+            // franz-go's producer asks for metadata only every five seconds, but follows a hint at once. A hint moves
+            // all its topics.
+            boolean hints = client.isFranzGo() && call.version() >= HINTS_VERSION && destinations.ofAll() != null;
+            return pass().thenApply(response -> {
+                ProduceResponseData refusal = RedirectResponses.refuse((ProduceResponseData) response, site);
+                return hints
+                        ? RedirectResponses.hint(
+                                refusal, destinations.image().brokers().keySet(), site)
+                        : refusal;
+            });
         }
 
         private CompletableFuture<? extends ApiMessage> fetch(FetchRequestData request) {

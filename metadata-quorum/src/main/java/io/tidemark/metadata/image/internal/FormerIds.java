@@ -29,13 +29,18 @@ public final class FormerIds {
         if (leaderEpoch < 0 || (own != null && isMeant(own, partition, leaderEpoch))) {
             return null;
         }
+        UUID successor = byFormerId(image).get(topicId);
+        return successor == null ? null : image.topics().get(successor);
+    }
+
+    /** The id of the topic that continues each former one. A former id may still be that of a topic, even of its successor. */
+    public Map<UUID, UUID> byFormerId(ClusterImage image) {
         Index current = index;
         if (current.imageIndex() != image.index()) {
-            current = new Index(image.index(), successors(image));
+            current = new Index(image.index(), Collections.unmodifiableMap(successors(image)));
             index = current;
         }
-        UUID successor = current.successors().get(topicId);
-        return successor == null ? null : image.topics().get(successor);
+        return current.successors();
     }
 
     /** A failback sets the old topic aside, where it can still be read. Its readers have one of its epochs, which begin above 0. */
