@@ -84,6 +84,16 @@ public final class Links {
         }
     }
 
+    /** Whether the link could be made to redirect its clients. */
+    static boolean mayRedirect(MirrorLink link) {
+        try {
+            requireFollowable(link.getSpec());
+            return link.getSourcePrefix().isEmpty();
+        } catch (LinkException unfit) {
+            return false;
+        }
+    }
+
     private static void requireFollowable(MirrorSpec spec) {
         require(
                 controlsSource(MirrorLink.newBuilder().setSpec(spec).build()),

@@ -121,13 +121,25 @@ public final class SwitchDecision {
             plan.addSteps("Reverse the link, so that " + source() + " mirrors this cluster.");
             warnOfOtherTopics(image);
         }
-        plan.addWarnings("Stop the source's consumers first; offsets that they commit later are not copied.");
+        warnOfClients(image);
         if (link.getSpec().getThrottleBytesPerS() > 0) {
             plan.addWarnings("The throttle stays in force, and nobody can write until the backlog is copied.");
         }
         Cuts.explain(image, mirror, false, plan);
         warnOfProblems();
         enter(MIRROR_PHASE_DRAINING);
+    }
+
+    private void warnOfClients(ClusterImage image) {
+        if (link.getSpec().getRedirectClients()) {
+            plan.addWarnings("Running groups process some records twice, because their last commits are not copied.");
+            return;
+        }
+        plan.addWarnings("Stop the source's consumers first; offsets that they commit later are not copied.");
+        if (image.featureLevel() >= FeatureLevel.FOLLOWING_CLIENTS && Links.mayRedirect(link)) {
+            plan.addWarnings("To keep producers and consumers running instead, first run `tidemark mirror alter "
+                    + link.getSpec().getName() + " --redirect-clients`.");
+        }
     }
 
     /** Why a switchover could not finish, as far as this cluster knows; empty if it could. */
