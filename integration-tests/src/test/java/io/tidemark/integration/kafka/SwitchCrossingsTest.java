@@ -169,7 +169,7 @@ class SwitchCrossingsTest {
     }
 
     @Test
-    void aKafkaShareConsumerFollowsASwitchoverWithoutGettingAcceptedRecordsAgain() throws Exception {
+    void aKafkaShareConsumerFollowsASwitchoverAndBackWithoutGettingAcceptedRecordsAgain() throws Exception {
         mirror("jobs", Map.of(), "jobs");
         Map<String, Object> connection = Map.of("bootstrap.servers", east.cluster.kafkaBootstrap());
         try (var admin = org.apache.kafka.clients.admin.Admin.create(connection)) {
@@ -177,7 +177,7 @@ class SwitchCrossingsTest {
         }
         try (var worker = ShareClients.consumer(connection, "jobs", "jobs", Map.of())) {
             int next = 0;
-            for (Site active : List.of(east, west)) {
+            for (Site active : List.of(east, west, east)) {
                 if (next > 0) {
                     active.switchOver("jobs");
                 }

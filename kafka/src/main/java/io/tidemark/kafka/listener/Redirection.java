@@ -39,6 +39,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
+import org.apache.kafka.common.requests.ShareRequestMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -131,12 +132,7 @@ final class Redirection {
             } else if (body instanceof FetchRequestData fetch) {
                 return fetch(fetch);
             } else if (body instanceof ShareFetchRequestData fetch) {
-                // Of the errors of a whole request, only this one makes a share consumer refresh its metadata.
-                return refuseOrPass(
-                        destinations.of(fetch.topics().stream()
-                                .map(topic -> nameOf(topic.topicId(), 0, 0))
-                                .toList()),
-                        Errors.UNKNOWN_TOPIC_ID);
+                return shareFetch(fetch);
             } else if (body instanceof FindCoordinatorRequestData find) {
                 return findCoordinator(find);
             } else if (body instanceof OffsetCommitRequestData commit) {
@@ -270,6 +266,25 @@ final class Redirection {
             }
             onRefusal();
             return CompletableFuture.completedFuture(RedirectResponses.refuse(request));
+        }
+
+        private CompletableFuture<? extends ApiMessage> shareFetch(ShareFetchRequestData request) {
+            Site site = destinations.of(request.topics().stream()
+                    .map(topic -> nameOf(topic.topicId(), 0, 0))
+                    .toList());
+            long imageIndex = destinations.image().index();
+            if (site == null && request.shareSessionEpoch() == ShareRequestMetadata.INITIAL_EPOCH) {
+                client.checkedFetchIndex = imageIndex;
+            } else if (site == null
+                    && request.shareSessionEpoch() != ShareRequestMetadata.FINAL_EPOCH
+                    && !destinations.isResident()
+                    && client.checkedFetchIndex != imageIndex) {
+                // Only a new session names all its topics. The old one would go on acquiring the records of the
+                // standby.
+                throw Errors.SHARE_SESSION_NOT_FOUND.exception();
+            }
+            // Of the errors of a whole request, only this one makes a share consumer refresh its metadata.
+            return refuseOrPass(site, Errors.UNKNOWN_TOPIC_ID);
         }
 
         private String nameOf(FetchRequestData.FetchTopic wanted) {
