@@ -151,6 +151,7 @@ class FollowingClientsTest {
         await(() -> assertThat(east.mirrors.describe(LINK).getLink().getSourceFenced())
                 .isTrue());
         awaitArrival("fence", east, west);
+        awaitEndOffsets(west);
         List<MirrorTail> tails = (incremental
                         ? east.failBackIncrementally(LINK)
                         : east.mirrors.failback(LINK).getLink())
@@ -161,6 +162,16 @@ class FollowingClientsTest {
 
         applications.forEach(RunningApplication::stopProducing);
         applications.forEach(application -> account(application, tails));
+    }
+
+    /** A failback reads them, and a new leader withholds them until its predecessor's lease has expired. */
+    private void awaitEndOffsets(LinkSite site) {
+        try (Consumer consumer = Consumer.create(site.cluster.clientConfig().with("follow.redirects", "false"))) {
+            for (RunningApplication application : applications) {
+                await(() -> assertThat(consumer.endOffsets(JavaApplications.partitions(application.topic)))
+                        .hasSize(PARTITIONS));
+            }
+        }
     }
 
     private void switchOver(String step) {
