@@ -6,7 +6,9 @@ import io.tidemark.record.BatchRecords;
 import io.tidemark.record.Compression;
 import io.tidemark.record.RecordView;
 import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,14 +40,25 @@ public interface CoordinatorFormat<R, S> {
         return builder.build(0, 0);
     }
 
-    /** The state after the records of a batch that lie below the offset. */
-    default S replay(S state, ByteBuffer batch, long endOffset) {
-        S replayed = state;
-        for (RecordView view : BatchRecords.of(batch)) {
-            byte[] key = view.keyCopy();
-            if (view.offset() < endOffset && key != null) {
-                replayed = with(replayed, key, view.valueCopy());
+    /**
+     * The state after the records of the batches that lie below the offset. It applies only the last record of each key, which is what
+     * compaction would leave, because a busy group overwrites a few keys thousands of times.
+     */
+    default S replay(S state, List<ByteBuffer> batches, long endOffset) {
+        Map<ByteBuffer, byte @Nullable []> latest = new LinkedHashMap<>();
+        for (ByteBuffer batch : batches) {
+            for (RecordView view : BatchRecords.of(batch)) {
+                byte[] key = view.keyCopy();
+                if (view.offset() < endOffset && key != null) {
+                    ByteBuffer wrapped = ByteBuffer.wrap(key);
+                    latest.remove(wrapped);
+                    latest.put(wrapped, view.valueCopy());
+                }
             }
+        }
+        S replayed = state;
+        for (Map.Entry<ByteBuffer, byte @Nullable []> record : latest.entrySet()) {
+            replayed = with(replayed, record.getKey().array(), record.getValue());
         }
         return replayed;
     }

@@ -12,6 +12,7 @@ import io.tidemark.record.Batches;
 import io.tidemark.record.Crc;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.Executor;
 
@@ -90,11 +91,12 @@ public final class CoordinatorLoad<S> {
     private void take(byte[] bytes, long offset) {
         long next = offset;
         try {
-            for (ByteBuffer batch : Batches.split(ByteBuffer.wrap(bytes))) {
+            List<ByteBuffer> batches = Batches.split(ByteBuffer.wrap(bytes));
+            for (ByteBuffer batch : batches) {
                 Crc.requireMatch(batch);
-                state = format.replay(state, batch, endOffset);
                 next = Math.max(next, RecordBatch.endOffset(batch));
             }
+            state = format.replay(state, batches, endOffset);
         } catch (RuntimeException unreadable) {
             result.failed("records from offset " + offset + " cannot be read: " + unreadable.getMessage());
             return;
