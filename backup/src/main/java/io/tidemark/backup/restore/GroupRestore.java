@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /** The part of a restore that concerns share groups and group configs. */
 final class GroupRestore {
     private static final int NAMES_SHOWN = 5;
+    private static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
 
     private final @Nullable GroupAdmin admin;
 
@@ -70,6 +71,14 @@ final class GroupRestore {
                     warnings,
                     keepPresent(configs, present, existing, groups.keySet()),
                     "keep the configs that they have in this cluster, which may differ from those in the backup.");
+            leaveOutDenied(configs, groups.keySet(), warnings, omissions);
+            mention(
+                    warnings,
+                    configs.entrySet().stream()
+                            .filter(group -> group.getValue().containsKey(DEAD_LETTER_TOPIC))
+                            .map(Map.Entry::getKey),
+                    "will write their dead letters with this user's rights, if the cluster has ACLs. To use an owner's"
+                            + " rights instead, set " + DEAD_LETTER_TOPIC + " again as that user.");
         } else {
             mention(
                     omissions,
@@ -94,6 +103,33 @@ final class GroupRestore {
                 List.copyOf(omissions),
                 Collections.unmodifiableSortedMap(states),
                 Collections.unmodifiableSortedMap(configs));
+    }
+
+    /** Configs that the user may not set must not keep it from the records. They are an omission for a group that it restores. */
+    private void leaveOutDenied(
+            Map<String, Map<String, String>> configs,
+            Set<String> restored,
+            List<String> warnings,
+            List<String> omissions) {
+        List<String> denied = configs.keySet().stream().filter(this::isDenied).toList();
+        configs.keySet().removeAll(Set.copyOf(denied));
+        String text =
+                "do not get their configs, because this user lacks AlterConfigs on them. Grant it before the restore,"
+                        + " or set them with 'tidemark group alter' before the groups start.";
+        mention(omissions, denied.stream().filter(restored::contains), text);
+        mention(warnings, denied.stream().filter(group -> !restored.contains(group)), text);
+    }
+
+    private boolean isDenied(String group) {
+        try {
+            Objects.requireNonNull(admin).alterGroupConfigs(group, Map.of(), List.of());
+            return false;
+        } catch (TidemarkException e) {
+            if (e.code() != ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {
+                throw e;
+            }
+            return true;
+        }
     }
 
     private static boolean hasOtherType(@Nullable GroupListing existing, boolean isShare) {

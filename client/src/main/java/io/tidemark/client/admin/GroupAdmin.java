@@ -86,6 +86,7 @@ public interface GroupAdmin extends AutoCloseable {
 
     /**
      * Sets configs of a group and returns others to their defaults, atomically. The group need not exist. Needs feature level 11.
+     * A call without changes only checks the permission.
      */
     default void alterGroupConfigs(String groupId, Map<String, String> set, Collection<String> remove) {
         throw new UnsupportedOperationException("this implementation has no group configs");

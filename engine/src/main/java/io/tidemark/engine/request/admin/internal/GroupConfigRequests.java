@@ -4,9 +4,11 @@ package io.tidemark.engine.request.admin.internal;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.ControlLimits;
 import io.tidemark.engine.request.Permission;
+import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RejectedRequestException;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.admin.AdminBackend;
+import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.command.internal.group.AlterGroupConfigs;
@@ -18,6 +20,7 @@ import io.tidemark.metadata.image.internal.GroupConfigKey;
 import io.tidemark.metadata.image.internal.GroupConfigs;
 import io.tidemark.v1.AlterGroupConfigsRequest;
 import io.tidemark.v1.AlterGroupConfigsResponse;
+import io.tidemark.v1.AuthorizationMode;
 import io.tidemark.v1.ChangeGroupConfigs;
 import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.ConfigSource;
@@ -85,7 +88,10 @@ public final class GroupConfigRequests {
         return levels;
     }
 
-    /** The configs that are set, for the groups whose configs the caller may describe. */
+    /**
+     * The configs that are set, for the groups whose configs the caller may describe. A caller that may read the cluster's configs and
+     * the state of all groups, as a backup does, gets all of them.
+     */
     public ListGroupConfigsResponse list(RequestContext context, ListGroupConfigsRequest request) {
         ListGroupConfigsResponse.Builder response = ListGroupConfigsResponse.newBuilder();
         if (isStarting()) {
@@ -93,8 +99,10 @@ public final class GroupConfigRequests {
         }
         ClusterImage image = backend.metadata().image();
         response.setSupported(image.featureLevel() >= FeatureLevel.GROUP_CONFIGS);
+        boolean readsAll = authorizer.allows(context, Permission.CLUSTER_DESCRIBE_CONFIGS, Authorizer.CLUSTER)
+                && authorizer.allows(context, Permission.TOPIC_READ, OffsetsTopic.NAME);
         image.rows(GroupConfigs.TABLE).forEach((groupId, row) -> {
-            if (authorizer.allows(context, Permission.GROUP_DESCRIBE_CONFIGS, groupId)) {
+            if (readsAll || authorizer.allows(context, Permission.GROUP_DESCRIBE_CONFIGS, groupId)) {
                 response.addGroups(row.toBuilder().clearUser());
             } else if (authorizer.allows(context, Permission.GROUP_DESCRIBE, groupId)) {
                 response.addHiddenGroupIds(groupId);
@@ -113,14 +121,14 @@ public final class GroupConfigRequests {
         return !authorizer.isReady() || backend.metadata().image().clusterId().isEmpty();
     }
 
-    /** Sets and removes configs. Durations may have a unit. */
+    /** Sets and removes configs. Durations may have a unit. A request without either only checks the permission. */
     public CompletionStage<AlterGroupConfigsResponse> alter(RequestContext context, AlterGroupConfigsRequest request) {
         AlterGroupConfigsRequest.Builder canonical = request.toBuilder();
         request.getSetMap().forEach((name, value) -> {
             GroupConfigKey key = GroupConfigs.named(name);
             canonical.putSet(name, key == null ? value : key.setting().type().canonical(value));
         });
-        return alter(context, canonical.build(), false, false)
+        return alter(context, canonical.build(), false, request.getSetCount() + request.getRemoveCount() == 0)
                 .thenApply(answer -> AlterGroupConfigsResponse.newBuilder()
                         .setError(answer.error())
                         .setErrorMessage(answer.message())
@@ -155,7 +163,9 @@ public final class GroupConfigRequests {
                 .setGroupId(request.getGroupId())
                 .putAllConfigs(new TreeMap<>(request.getSetMap()))
                 .setUser(authorizer.shareOf(context));
-        if (!context.isLocal() && !context.principal().isNode()) {
+        boolean isUnsecured = authorizer.mode() == AuthorizationMode.AUTHORIZATION_MODE_OFF
+                && context.principal().equals(Principal.ANONYMOUS);
+        if (!context.isLocal() && !context.principal().isNode() && !isUnsecured) {
             set.getDeadLetterAuthorBuilder().setUser(context.principal().name()).setHost(context.host());
         }
         return ChangeGroupConfigs.newBuilder()
