@@ -13,6 +13,7 @@ import io.tidemark.mirror.source.internal.InspectedSource;
 import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.internal.GroupConfigSync;
+import io.tidemark.v1.AuthorizationMode;
 import io.tidemark.v1.ChangeGroupConfigs;
 import io.tidemark.v1.CommittedOffset;
 import io.tidemark.v1.DescribeGroupResponse;
@@ -37,7 +38,12 @@ record GroupConfigFollower(TargetCluster target, MirrorSource source) {
         }
         try {
             GroupConfigSync sync = new GroupConfigSync(
-                    link, inspected.groupConfigs(), target.image().rows(GroupConfigs.TABLE), followed, this::isUnused);
+                    link,
+                    inspected.groupConfigs(),
+                    target.image().rows(GroupConfigs.TABLE),
+                    followed,
+                    this::isUnused,
+                    target.broker().admin().authorizer().mode() != AuthorizationMode.AUTHORIZATION_MODE_OFF);
             sync.problems().entrySet().stream()
                     .limit(LinkCoordinator.PROBLEMS_MAX)
                     .forEach(problem -> report.addProblems(

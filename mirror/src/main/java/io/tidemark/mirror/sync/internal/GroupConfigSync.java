@@ -21,6 +21,8 @@ import java.util.function.Predicate;
  * For any other group, the link changes only what it has copied itself, or adds configs while the group is unused here.
  */
 public final class GroupConfigSync {
+    private final LinkFilter filter;
+    private final boolean hasAcls;
     private final List<ChangeGroupConfigs> changes = new ArrayList<>();
     private final SortedMap<String, String> problems = new TreeMap<>();
 
@@ -28,15 +30,18 @@ public final class GroupConfigSync {
      * Decides the changes.
      *
      * @param isUnusedHere whether a group has neither members nor commits of its own in this cluster; called only if that matters
+     * @param hasAcls whether this cluster has an authorizer
      */
     public GroupConfigSync(
             MirrorLink link,
             ListGroupConfigsResponse source,
             Map<String, GroupConfigRecord> local,
             Set<String> followed,
-            Predicate<String> isUnusedHere) {
+            Predicate<String> isUnusedHere,
+            boolean hasAcls) {
+        this.hasAcls = hasAcls;
         String name = link.getSpec().getName();
-        LinkFilter filter = new LinkFilter(link);
+        filter = new LinkFilter(link);
         Set<String> listed = new HashSet<>(source.getHiddenGroupIdsList());
         for (GroupConfigRecord row : source.getGroupsList()) {
             String groupId = row.getGroupId();
@@ -81,6 +86,18 @@ public final class GroupConfigSync {
                 problems.putIfAbsent(row.getGroupId(), problem);
             }
         });
+        String topic = row.getConfigsOrDefault(GroupConfigs.DEAD_LETTER_TOPIC.name(), "");
+        boolean isMirrored =
+                filter.selectsTopic(topic) && filter.localName(topic).equals(topic);
+        // Without an author, the brokers write with their own rights, which must not reach beyond the link's topics.
+        if (hasAcls && !row.hasDeadLetterAuthor() && !topic.isEmpty() && !isMirrored) {
+            copy.removeConfigs(GroupConfigs.DEAD_LETTER_TOPIC.name());
+            problems.putIfAbsent(
+                    row.getGroupId(),
+                    "the source names no user whose rights the dead letters could use, and the link does not copy their"
+                            + " topic \"" + topic + "\" under that name; add it to the link, or set "
+                            + GroupConfigs.DEAD_LETTER_TOPIC.name() + " after the switch");
+        }
         if (row.hasDeadLetterAuthor()) {
             copy.setDeadLetterAuthor(row.getDeadLetterAuthor());
         }

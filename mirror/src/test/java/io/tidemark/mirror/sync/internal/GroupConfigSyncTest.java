@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 class GroupConfigSyncTest {
     private static final String RESET = "share.auto.offset.reset";
     private static final MirrorLink LINK = MirrorLink.newBuilder()
-            .setSpec(MirrorSpec.newBuilder().setName("east").addGroups("workers"))
+            .setSpec(
+                    MirrorSpec.newBuilder().setName("east").addGroups("workers").addTopics("dlq.jobs"))
             .build();
 
     private final ListGroupConfigsResponse.Builder source =
@@ -33,10 +34,23 @@ class GroupConfigSyncTest {
 
     private List<Map<String, String>> copied(boolean isFollowed, boolean isUnused) {
         return new GroupConfigSync(
-                        LINK, source.build(), local, isFollowed ? Set.of("workers") : Set.of(), any -> isUnused)
+                        LINK, source.build(), local, isFollowed ? Set.of("workers") : Set.of(), any -> isUnused, true)
                 .changes().stream()
                         .map(change -> change.getSet().getConfigsMap())
                         .toList();
+    }
+
+    @Test
+    void deadLettersWithoutAnAuthorGoOnlyToATopicOfTheLink() {
+        String name = "errors.deadletterqueue.topic.name";
+        GroupConfigRecord.Builder row = source.addGroupsBuilder().mergeFrom(row("workers", "earliest", ""));
+
+        row.putConfigs(name, "dlq.jobs");
+        assertThat(copied(true, true).get(0)).containsKey(name);
+        row.putConfigs(name, "dlq.local");
+        assertThat(copied(true, true).get(0)).containsOnlyKeys(RESET);
+        row.getDeadLetterAuthorBuilder().setUser("alice");
+        assertThat(copied(true, true).get(0)).containsKey(name);
     }
 
     @Test
@@ -86,7 +100,7 @@ class GroupConfigSyncTest {
         source.addGroups(row("workers", "earliest", "").toBuilder().putConfigs("share.future", "1"));
 
         assertThat(copied(true, true)).containsExactly(Map.of(RESET, "earliest"));
-        assertThat(new GroupConfigSync(LINK, source.build(), local, Set.of(), any -> true).problems())
+        assertThat(new GroupConfigSync(LINK, source.build(), local, Set.of(), any -> true, true).problems())
                 .containsOnlyKeys("workers");
     }
 }
