@@ -3,6 +3,7 @@ package io.tidemark.client.consumer;
 
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
+import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.v1.ErrorCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,11 +13,13 @@ import org.slf4j.LoggerFactory;
 /** The failures that a share consumer has yet to report. It keeps the first of each kind. Not thread-safe. */
 final class ShareFailures {
     private static final Logger LOG = LoggerFactory.getLogger(ShareFailures.class);
+    private static final long WARNING_INTERVAL_MS = 30_000;
 
     private final String groupId;
     private @Nullable TidemarkException refusal;
     private @Nullable TidemarkException firstLoss;
     private long losses;
+    private long nextWarningMs = Long.MIN_VALUE;
     private boolean mayBeApplied;
 
     ShareFailures(String groupId) {
@@ -40,9 +43,17 @@ final class ShareFailures {
     void onFetchFailed(ErrorCode error, String reason) {
         if (ShareSession.isPermanent(error)) {
             onRefused(error, reason);
+        } else if (isLimit(error) && MonotonicClock.nowMs() >= nextWarningMs) {
+            nextWarningMs = MonotonicClock.nowMs() + WARNING_INTERVAL_MS;
+            LOG.warn("A broker refuses to deliver to share group {}; retrying: {}", groupId, reason);
         } else {
             LOG.debug("A fetch for share group {} failed with {}; retrying: {}", groupId, error, reason);
         }
+    }
+
+    private static boolean isLimit(ErrorCode error) {
+        return error == ErrorCode.ERROR_CODE_SHARE_SESSION_LIMIT_REACHED
+                || error == ErrorCode.ERROR_CODE_GROUP_MAX_SIZE_REACHED;
     }
 
     void onRefused(ErrorCode error, String reason) {

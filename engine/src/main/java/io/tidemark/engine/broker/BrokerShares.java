@@ -6,6 +6,7 @@ import io.tidemark.engine.memory.internal.Budget;
 import io.tidemark.engine.memory.internal.Ledger;
 import io.tidemark.engine.request.DataPath;
 import io.tidemark.engine.request.ProduceRequests;
+import io.tidemark.engine.request.internal.share.MetadataBarrier;
 import io.tidemark.engine.request.internal.share.ShareParts;
 import io.tidemark.engine.request.internal.share.ShareRequests;
 import io.tidemark.engine.runtime.GroupHost;
@@ -35,6 +36,7 @@ final class BrokerShares {
                 new ProduceRequests(path, context.topicSettings(), context.producerIds(), context.clock()),
                 context.topicSettings(),
                 peers,
+                new MetadataBarrier(context.metadata()),
                 ledger.account(Budget.SHARE, ledger.ceiling(Budget.SHARE))));
         context.groups().provide(ShareRequests.class, requests);
         groups.useGroupDefaults(ConfigKey.GROUP_CONFIGS.values(context.config().values()));

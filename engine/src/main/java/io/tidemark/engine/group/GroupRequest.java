@@ -57,6 +57,7 @@ public sealed interface GroupRequest
      * @param coordinatorEpoch leader epoch of the coordinator that is asked; empty for any
      * @param offsets the offsets
      * @param replacesUpTo for a mirrored offset, the highest commit of a client that it may replace
+     * @param leaderEpochs the partitions' current leader epochs, which the commit of a share group stores; may be empty
      */
     record Commit(
             String groupId,
@@ -66,8 +67,31 @@ public sealed interface GroupRequest
             long sequence,
             OptionalInt coordinatorEpoch,
             SortedMap<PartitionKey, CommittedOffset> offsets,
-            SortedMap<PartitionKey, Long> replacesUpTo)
+            SortedMap<PartitionKey, Long> replacesUpTo,
+            SortedMap<PartitionKey, Integer> leaderEpochs)
             implements GroupRequest {
+        /** A commit without leader epochs. */
+        public Commit(
+                String groupId,
+                String memberId,
+                String committerId,
+                int memberEpoch,
+                long sequence,
+                OptionalInt coordinatorEpoch,
+                SortedMap<PartitionKey, CommittedOffset> offsets,
+                SortedMap<PartitionKey, Long> replacesUpTo) {
+            this(
+                    groupId,
+                    memberId,
+                    committerId,
+                    memberEpoch,
+                    sequence,
+                    coordinatorEpoch,
+                    offsets,
+                    replacesUpTo,
+                    Collections.emptySortedMap());
+        }
+
         /** A client's commit. */
         public Commit(
                 String groupId,

@@ -52,7 +52,11 @@ final class OffsetChanges {
                     && !present.isMirrored()
                     && present.offset() > request.replacesUpTo().getOrDefault(key, -1L);
             if (mayCommit && !keepsLocal) {
-                draft.emit(new GroupRecord.Offset(group.groupId(), key, ShareOffsets.stored(draft.group(), offset)));
+                draft.emit(new GroupRecord.Offset(
+                        group.groupId(),
+                        key,
+                        ShareOffsets.stored(
+                                draft.group(), offset, request.leaderEpochs().get(key))));
                 committed.add(key);
             }
         });
@@ -87,7 +91,7 @@ final class OffsetChanges {
                                 offset.metadata(),
                                 offset.commitTimestampMs(),
                                 offset.expireTimestampMs(),
-                                share == null ? null : ShareStates.clip(share, fork))));
+                                share == null ? null : ShareOffsets.clip(share, fork))));
             }
         });
     }

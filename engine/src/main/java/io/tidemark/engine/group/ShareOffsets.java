@@ -72,8 +72,10 @@ final class ShareOffsets {
                     GroupError.GROUP_NOT_FOUND,
                     "no member of a share group " + group.groupId() + " subscribes to the topic; join the group first");
         }
+        CommittedOffset first = new CommittedOffset(call.getStartOffset(), -1, "", wallMs)
+                .withShare(ShareStates.resetIn(call.getState().getLeaderEpoch(), ShareStates.EMPTY));
         return call.hasStartOffset()
-                ? open(draft, key, new CommittedOffset(call.getStartOffset(), -1, "", wallMs), call.getState())
+                ? open(draft, key, first, call.getState())
                 : new GroupReply.Described(List.of(group));
     }
 
@@ -115,9 +117,18 @@ final class ShareOffsets {
     }
 
     /** What a client's commit stores in this group. In a share group it has no state id. */
-    static CommittedOffset stored(Group group, CommittedOffset sent) {
-        return group.isShare()
-                ? sent.withShare(ShareStates.portable(Objects.requireNonNullElse(sent.share(), ShareStates.EMPTY)))
-                : sent;
+    static CommittedOffset stored(Group group, CommittedOffset sent, @Nullable Integer leaderEpoch) {
+        if (!group.isShare()) {
+            return sent;
+        }
+        ShareState state = ShareStates.portable(Objects.requireNonNullElse(sent.share(), ShareStates.EMPTY));
+        return sent.withShare(leaderEpoch == null ? state : ShareStates.resetIn(leaderEpoch, state));
+    }
+
+    /** The state below a fork, without its id. It still shows a later unclean election. */
+    static ShareState clip(ShareState state, long fork) {
+        ShareState clipped = ShareStates.clip(state, fork);
+        int leaderEpoch = ShareStates.resetEpoch(state).orElse(state.getStateId() == 0 ? -1 : state.getLeaderEpoch());
+        return leaderEpoch < 0 ? clipped : ShareStates.resetIn(leaderEpoch, clipped);
     }
 }

@@ -222,7 +222,8 @@ class ShareGroupsTest {
         OffsetChanges.clampToForks(
                 draft,
                 new GroupTopics(new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), new TreeMap<>(Map.of(KEY, 15L))));
-        assertThat(draft.group().offsets().get(KEY)).isEqualTo(stored().withShare(ShareStates.clip(RANGES, 15)));
+        assertThat(draft.group().offsets().get(KEY))
+                .isEqualTo(stored().withShare(ShareStates.resetIn(1, ShareStates.clip(RANGES, 15))));
     }
 
     @Test

@@ -4,6 +4,7 @@ package io.tidemark.integration.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.integration.Polling;
 import io.tidemark.testkit.ClusterSecurity;
 import io.tidemark.testkit.EmbeddedCluster;
@@ -24,6 +25,7 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -92,6 +94,44 @@ class ShareAccessTest {
                                 && (double) metric.getValue().metricValue() > 0);
             });
         }
+    }
+
+    @Test
+    void deadLettersUseUpTheProduceQuotaOfTheUserWhoConfiguredThem() throws Exception {
+        ShareClients.create(admin, new NewTopic("bulk", 1, (short) 1));
+        ShareClients.create(admin, ShareClients.forDeadLetters(new NewTopic("dlq.bulk", 1, (short) 1)));
+        allow("bob", AclOperation.ALTER_CONFIGS, ResourceType.GROUP, "rejecters");
+        allow("bob", AclOperation.WRITE, ResourceType.TOPIC, "dlq.bulk");
+        try (Admin bob = Admin.create(as("bob"))) {
+            ShareClients.configure(bob, "rejecters", "errors.deadletterqueue.topic.name", "dlq.bulk");
+        }
+        write("bulk", 0, 400);
+        limitBob(16.0);
+        Map<String, Object> explicit = Map.of("share.acknowledgement.mode", "explicit");
+        try (var consumer = ShareClients.consumer(as(ClusterSecurity.ADMIN), "rejecters", "bulk", explicit);
+                var letters = DataClients.consumer(cluster.kafkaBootstrap(), "dlq.bulk", as(ClusterSecurity.ADMIN));
+                GroupAdmin groups = GroupAdmin.create(cluster.clientConfig())) {
+            for (int rejected = 0; rejected < 400; consumer.commitSync()) {
+                for (var record : ShareClients.poll(consumer)) {
+                    consumer.acknowledge(record, AcknowledgeType.REJECT);
+                    rejected++;
+                }
+            }
+            Polling.await().untilAsserted(() -> assertThat(groups.describeSharePartitions("rejecters"))
+                    .anyMatch(
+                            each -> each.getDeadLetterProblem().contains("quota") && each.getPendingDeadLetters() > 0));
+
+            limitBob(null);
+            assertThat(DataClients.values(letters, 400)).hasSize(400);
+        }
+    }
+
+    private static void limitBob(@Nullable Double bytesPerSecond) throws Exception {
+        admin.alterClientQuotas(List.of(new ClientQuotaAlteration(
+                        new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, "bob")),
+                        List.of(new ClientQuotaAlteration.Op("producer_byte_rate", bytesPerSecond)))))
+                .all()
+                .get();
     }
 
     @Test

@@ -32,6 +32,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("full")
 @Timeout(180)
@@ -113,8 +115,9 @@ class ShareFailoverTest {
         assertThat(accepted).isNotEmpty();
     }
 
-    @Test
-    void recordsThatReplaceThoseLostInAnUncleanElectionAreDelivered() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void recordsThatReplaceThoseLostInAnUncleanElectionAreDelivered(boolean isReset) throws Exception {
         int coordinator = coordinator();
         List<Integer> replicas =
                 cluster.nodeIds().stream().filter(node -> node != coordinator).toList();
@@ -132,6 +135,11 @@ class ShareFailoverTest {
             assertThat(old.acquire(5)).isEqualTo("0-4#1");
             assertThat(old.acknowledge(batch(0, 4, ACCEPT))).isEqualTo(Errors.NONE);
             member.heartbeat();
+        }
+        if (isReset) {
+            admin.alterShareGroupOffsets(topic, Map.of(new TopicPartition(topic, 0), 4L))
+                    .all()
+                    .get();
         }
         cluster.kill(replicas.get(0));
         cluster.start(replicas.get(1));

@@ -3,9 +3,11 @@ package io.tidemark.share.internal;
 
 import static io.tidemark.v1.ShareRecordState.SHARE_RECORD_STATE_FINISHED;
 
+import io.tidemark.v1.ShareEpochStart;
 import io.tidemark.v1.ShareRange;
 import io.tidemark.v1.ShareRecordState;
 import io.tidemark.v1.ShareState;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /** Functions on a {@link ShareState}. Its start offset is the committed offset that it belongs to. */
@@ -19,7 +21,26 @@ public final class ShareStates {
     /** The state after a reset: nothing above the start offset has been delivered. */
     public static final ShareState EMPTY = ShareState.getDefaultInstance();
 
+    /** The start offset of an epoch that the coordinator has recorded, which does not know the log. */
+    private static final long UNKNOWN_START = -1;
+
     private ShareStates() {}
+
+    /** A state that was created or replaced while its partition had this leader epoch. A leader's first write replaces the mark. */
+    public static ShareState resetIn(int leaderEpoch, ShareState state) {
+        return state.toBuilder()
+                .clearEpochs()
+                .addEpochs(
+                        ShareEpochStart.newBuilder().setLeaderEpoch(leaderEpoch).setStartOffset(UNKNOWN_START))
+                .build();
+    }
+
+    /** The leader epoch from {@link #resetIn}. */
+    public static OptionalInt resetEpoch(ShareState state) {
+        return state.getEpochsCount() == 1 && state.getEpochs(0).getStartOffset() == UNKNOWN_START
+                ? OptionalInt.of(state.getEpochs(0).getLeaderEpoch())
+                : OptionalInt.empty();
+    }
 
     /** Only the ranges. The other fields mean nothing in another cluster, and must not survive a replacement of the state. */
     public static ShareState portable(ShareState state) {

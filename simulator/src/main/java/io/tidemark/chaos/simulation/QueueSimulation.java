@@ -9,12 +9,14 @@ import io.tidemark.chaos.simulation.clients.QueueJournal;
 import io.tidemark.chaos.simulation.clients.QueueJournal.Delivered;
 import io.tidemark.chaos.simulation.clients.SimShareMember;
 import io.tidemark.chaos.simulation.clients.TransactionJournal;
+import io.tidemark.chaos.simulation.cluster.Prng;
 import io.tidemark.chaos.simulation.cluster.SimBroker;
 import io.tidemark.chaos.simulation.cluster.SimNetwork;
 import io.tidemark.chaos.simulation.cluster.SimShares;
 import io.tidemark.chaos.simulation.cluster.SimulationConfig;
 import io.tidemark.chaos.simulation.cluster.Stage;
 import io.tidemark.chaos.simulation.cluster.World;
+import io.tidemark.chaos.simulation.faults.Fault;
 import io.tidemark.chaos.simulation.faults.FaultPlan;
 import io.tidemark.chaos.simulation.faults.Operator;
 import io.tidemark.engine.replication.ReplicaState;
@@ -25,24 +27,29 @@ import io.tidemark.engine.request.Responder;
 import io.tidemark.engine.request.WireIds;
 import io.tidemark.engine.request.internal.share.ShareSample;
 import io.tidemark.metadata.command.ClusterCommand;
+import io.tidemark.metadata.command.internal.group.AlterGroupConfigs;
 import io.tidemark.metadata.control.KafkaTopicConfigs;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.GroupConfigs;
 import io.tidemark.record.BatchRecords;
 import io.tidemark.record.Batches;
 import io.tidemark.record.ClosedTransaction;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordHeader;
 import io.tidemark.record.RecordView;
+import io.tidemark.v1.ChangeGroupConfigs;
 import io.tidemark.v1.FetchPartition;
 import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchResponse;
 import io.tidemark.v1.FetchedPartition;
+import io.tidemark.v1.GroupConfigRecord;
 import io.tidemark.v1.Isolation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -86,16 +93,61 @@ final class QueueSimulation {
         this.stage = stage;
         this.world = stage.world();
         IntStream.range(0, stage.config().topics()).forEach(number -> topics.add("topic" + number));
-        createDeadLetterTopic(world.prng().fork("queue").uuid());
+        Prng prng = world.prng().fork("queue");
+        createDeadLetterTopic(prng.uuid());
         int node = FIRST_MEMBER;
         for (String group : List.of(SimShares.CAREFUL, SimShares.EAGER)) {
-            QueueJournal journal = new QueueJournal(stage);
-            journals.put(group, journal);
-            for (int i = 0; i < MEMBERS; i++) {
-                SimShareMember member = new SimShareMember(stage, node++, group, topics, journal);
-                world.after(stage.config().faultsMs() * 1000, null, World.CLIENT, member::calm);
-            }
+            journals.put(group, new QueueJournal(stage));
+            long startMs = prng.chance(0.25) ? prng.between(0, stage.config().faultsMs()) : 0;
+            int firstNode = node;
+            world.after(startMs * 1000, null, World.CLIENT, () -> start(group, firstNode));
+            node += MEMBERS;
         }
+    }
+
+    /** The members start as soon as the quorum has the group's config, which a broker may not have yet. */
+    private void start(String group, int firstNode) {
+        if (!stage.quorum().image().rows(GroupConfigs.TABLE).containsKey(group)) {
+            GroupConfigRecord.Builder row = GroupConfigRecord.newBuilder()
+                    .setGroupId(group)
+                    .putConfigs(GroupConfigs.SHARE_AUTO_OFFSET_RESET.name(), "earliest");
+            new Operator(stage)
+                    .submit(new AlterGroupConfigs(
+                            ChangeGroupConfigs.newBuilder().setSet(row).build()));
+            world.after(POLL_MS * 1000, null, World.CLIENT, () -> start(group, firstNode));
+            return;
+        }
+        for (int node = firstNode; node < firstNode + MEMBERS; node++) {
+            SimShareMember member =
+                    new SimShareMember(stage, node, group, topics, Objects.requireNonNull(journals.get(group)));
+            world.after(
+                    Math.max(0, stage.config().faultsMs() - world.nowMs()) * 1000, null, World.CLIENT, member::calm);
+        }
+    }
+
+    /**
+     * The common schedule hardly ever takes back a record that a group has finished. In every fourth run, one broker therefore falls
+     * behind, and is elected uncleanly while all others are down.
+     */
+    private static FaultPlan planOf(long seed, SimulationConfig config) {
+        List<Fault> faults = new ArrayList<>(FaultPlan.of(seed, config).faults());
+        Prng prng = new Prng(seed).fork("stale leader");
+        if (seed % 4 == 0) {
+            int stale = prng.below(config.brokers());
+            long behindMs = prng.between(1_500, 2_500);
+            long aloneMs = Math.min(behindMs + 2_500, config.faultsMs() - 1_500);
+            for (int broker = 0; broker < config.brokers(); broker++) {
+                faults.add(
+                        broker == stale
+                                ? new Fault(behindMs, Fault.Kind.KILL, broker, 0, aloneMs - behindMs)
+                                : new Fault(aloneMs, Fault.Kind.KILL, broker, 0, 3_000));
+            }
+            for (long atMs = aloneMs + 500; atMs <= Math.min(aloneMs + 3_000, config.faultsMs()); atMs += 500) {
+                faults.add(new Fault(atMs, Fault.Kind.UNCLEAN, 0, 0, 0));
+            }
+            faults.sort(Comparator.comparingLong(Fault::atMs));
+        }
+        return new FaultPlan(faults);
     }
 
     static Simulation.Outcome run(long seed, boolean swarm, boolean verbose) {
@@ -108,7 +160,7 @@ final class QueueSimulation {
         SimulationConfig config = SimulationConfig.of(seed, swarm, true);
         List<QueueSimulation> started = new ArrayList<>();
         Simulation.observe(
-                seed, config, FaultPlan.of(seed, config), verbose, stage -> started.add(new QueueSimulation(stage)));
+                seed, config, planOf(seed, config), verbose, stage -> started.add(new QueueSimulation(stage)));
         World world = started.get(0).world;
         if (world.violation() == null && !started.get(0).stage.oracle().isBeyondBudget()) {
             started.get(0).finish(beforeJudging);

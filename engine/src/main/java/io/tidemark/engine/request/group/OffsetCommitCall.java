@@ -34,6 +34,7 @@ final class OffsetCommitCall {
 
     private final CommitOffsetsRequest request;
     private final List<Wanted> wanted = new ArrayList<>();
+    private final SortedMap<PartitionKey, Integer> leaderEpochs = new TreeMap<>();
 
     /** One offset to commit; without a key it is refused. */
     private record Wanted(OffsetToCommit offset, @Nullable PartitionKey key, ErrorCode error, String message) {}
@@ -44,8 +45,7 @@ final class OffsetCommitCall {
         request.getOffsetsList().forEach(offset -> wanted.add(check(offset, featureLevel, topics)));
     }
 
-    private static Wanted check(
-            OffsetToCommit offset, int featureLevel, Function<PartitionRef, TopicAccess.Resolved> topics) {
+    private Wanted check(OffsetToCommit offset, int featureLevel, Function<PartitionRef, TopicAccess.Resolved> topics) {
         if (offset.getOffset() < 0) {
             return refused(offset, "the offset must not be negative");
         }
@@ -64,6 +64,11 @@ final class OffsetCommitCall {
         TopicImage topic = target.topic();
         if (offset.hasMirrorReplacesUpTo() && topic != null && topic.state() != TopicState.TOPIC_STATE_MIRROR) {
             return refused(offset, "topic " + topic.name() + " is not a mirror topic");
+        }
+        // The members of a share group do not commit.
+        if (topic != null && target.key() != null && request.getMemberId().isEmpty()) {
+            leaderEpochs.put(
+                    target.key(), topic.partitions().get(offset.getPartition()).leaderEpoch());
         }
         return new Wanted(offset, target.key(), target.error(), target.message());
     }
@@ -102,7 +107,8 @@ final class OffsetCommitCall {
                 Math.max(0, request.getSequence()),
                 request.hasCoordinatorEpoch() ? OptionalInt.of(request.getCoordinatorEpoch()) : OptionalInt.empty(),
                 offsets,
-                replacesUpTo);
+                replacesUpTo,
+                leaderEpochs);
     }
 
     /** A transaction takes all offsets or none. Null if all are acceptable. */

@@ -33,6 +33,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +50,11 @@ public final class QueueJournal {
     private final Map<Place, Story> lastDelivered = new HashMap<>();
     private final Map<Place, Long> lastGivenUp = new HashMap<>();
     private final Map<String, Long> lastClosed = new HashMap<>();
+
+    /** For each partition and leader epoch, the event of the first delivery. */
+    private final Map<PartitionKey, NavigableMap<Integer, Long>> firstDeliveries = new HashMap<>();
+
+    private final Map<Place, Lock> lastLocks = new HashMap<>();
     private long events;
 
     /** A record. The epoch of its batch tells it from one that has its offset after a truncation. */
@@ -57,9 +65,9 @@ public final class QueueJournal {
     /** A request that has reached a broker, and the records that it accepts or rejects. */
     record Arrival(String member, long event, long timeMs, List<Verdict> verdicts) {}
 
-    record Verdict(Story story, PartitionKey key, boolean accepts) {}
+    record Verdict(Story story, PartitionKey key, boolean accepts, boolean isFenced) {}
 
-    private record Lock(Arrival fetch, int leaderEpoch, int deliveryCount) {}
+    private record Lock(Arrival fetch, int broker, int leaderEpoch, int deliveryCount) {}
 
     /** What has happened to one record. */
     public static final class Story {
@@ -103,23 +111,35 @@ public final class QueueJournal {
             PartitionKey key = new PartitionKey(Uuids.of(partition.getTopicId()), partition.getPartition());
             for (ShareAcknowledgement range : partition.getAcknowledgementsList()) {
                 LongStream.range(range.getFirstOffset(), range.getEndOffset())
-                        .forEach(offset ->
-                                onAcknowledging(arrival, new Place(arrival.member(), key, offset), range.getType()));
+                        .forEach(offset -> onAcknowledging(
+                                broker, arrival, new Place(arrival.member(), key, offset), range.getType()));
             }
         }
         return arrival;
     }
 
-    private void onAcknowledging(Arrival arrival, Place place, ShareAcknowledgeType type) {
+    private void onAcknowledging(SimBroker broker, Arrival arrival, Place place, ShareAcknowledgeType type) {
         Story story = lastDelivered.get(place);
         if (type != SHARE_ACKNOWLEDGE_TYPE_RENEW) {
             lastGivenUp.put(place, arrival.event());
         }
         if (story != null && (type == SHARE_ACKNOWLEDGE_TYPE_ACCEPT || type == SHARE_ACKNOWLEDGE_TYPE_REJECT)) {
-            Verdict verdict = new Verdict(story, place.key(), type == SHARE_ACKNOWLEDGE_TYPE_ACCEPT);
+            Verdict verdict = new Verdict(
+                    story, place.key(), type == SHARE_ACKNOWLEDGE_TYPE_ACCEPT, isFromDeposedLeader(place, broker));
             arrival.verdicts().add(verdict);
             count(verdict, 1);
         }
+    }
+
+    /** Whether the member got the record from this broker after a later leader had delivered, and so had opened the state. */
+    private boolean isFromDeposedLeader(Place place, SimBroker broker) {
+        Lock lock = Objects.requireNonNull(lastLocks.get(place));
+        return lock.broker() == broker.node()
+                && Objects.requireNonNull(firstDeliveries.get(place.key()))
+                        .tailMap(lock.leaderEpoch(), false)
+                        .values()
+                        .stream()
+                        .anyMatch(event -> event < lock.fetch().event());
     }
 
     private static void count(Verdict verdict, int change) {
@@ -139,7 +159,8 @@ public final class QueueJournal {
                     .forEach(verdict -> onResult(verdict, result.getAcknowledgeError()));
             forEachRecord(
                     result,
-                    (record, count) -> onDelivered(broker, record, new Lock(arrival, result.getLeaderEpoch(), count)));
+                    (record, count) -> onDelivered(
+                            broker, record, new Lock(arrival, broker.node(), result.getLeaderEpoch(), count)));
         }
     }
 
@@ -164,6 +185,15 @@ public final class QueueJournal {
                         + (error == ERROR_CODE_UNSPECIFIED ? "stored" : SimRequests.nameOf(error)));
         Story story = verdict.story();
         PartitionImage partition = stage.quorum().image().partition(verdict.key());
+        if (verdict.isFenced()) {
+            stage.world().reached("deposed leader is asked to confirm");
+            if (error == ERROR_CODE_UNSPECIFIED && keepsState()) {
+                stage.world()
+                        .violated(
+                                "Q8 a deposed leader confirms nothing",
+                                verdict.key().toString());
+            }
+        }
         if (error == ERROR_CODE_UNSPECIFIED
                 && verdict.accepts()
                 && partition != null
@@ -195,7 +225,12 @@ public final class QueueJournal {
         }
         story.lock = lock;
         story.mayBeExhausted |= lock.deliveryCount() >= SimShares.DELIVERY_LIMIT;
-        lastDelivered.put(new Place(lock.fetch().member(), record.key(), record.offset()), story);
+        Place place = new Place(lock.fetch().member(), record.key(), record.offset());
+        lastDelivered.put(place, story);
+        lastLocks.put(place, lock);
+        firstDeliveries
+                .computeIfAbsent(record.key(), none -> new TreeMap<>())
+                .putIfAbsent(lock.leaderEpoch(), ++events);
     }
 
     /** A lock begins no earlier than its request arrives. */

@@ -3,12 +3,15 @@ package io.tidemark.chaos.simulation.cluster;
 
 import io.tidemark.engine.group.internal.share.ShareSettings;
 import io.tidemark.engine.memory.internal.Account;
+import io.tidemark.engine.request.internal.share.MetadataBarrier;
 import io.tidemark.engine.request.internal.share.ShareNodeSettings;
 import io.tidemark.engine.request.internal.share.ShareParts;
 import io.tidemark.engine.request.internal.share.ShareRequests;
 import io.tidemark.engine.runtime.GroupHost;
 import io.tidemark.engine.runtime.TransactionPeers;
 import io.tidemark.engine.runtime.internal.coordinator.CoordinatorThread;
+import io.tidemark.metadata.image.ClusterImage;
+import java.util.Map;
 
 /** The share groups of a run with a queue, and the production request layer that serves them. */
 public final class SimShares {
@@ -29,7 +32,7 @@ public final class SimShares {
         Prng prng = broker.machine().prng();
         SimRequests requests = broker.requests();
         ShareRequests shares = new ShareRequests(new ShareParts(
-                new ShareNodeSettings(100, 100, "dlq.", (image, groupId) -> settingsOf(groupId)),
+                new ShareNodeSettings(100, 100, "dlq.", SimShares::settingsOf),
                 new CoordinatorThread(
                         broker.node(),
                         requests.path().directory(),
@@ -41,15 +44,16 @@ public final class SimShares {
                 requests.produce(),
                 requests.topics(),
                 peers,
+                new MetadataBarrier(broker.metadata()),
                 new Account(1 << 20)));
         shares.start();
         return shares;
     }
 
-    private static ShareSettings settingsOf(String groupId) {
+    private static ShareSettings settingsOf(ClusterImage image, String groupId) {
         boolean isCareful = groupId.equals(CAREFUL);
         return new ShareSettings(
-                ShareSettings.Start.EARLIEST,
+                ShareNodeSettings.inForce(image, groupId, Map.of()).start(),
                 isCareful,
                 LOCK_MS,
                 DELIVERY_LIMIT,

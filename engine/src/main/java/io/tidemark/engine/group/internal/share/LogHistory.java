@@ -1,24 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.group.internal.share;
 
+import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.ShareEpochStart;
+import io.tidemark.v1.ShareState;
 import java.util.List;
+import java.util.OptionalInt;
 
 /**
  * A leader's log at one moment.
  *
  * @param epochs where its leader epochs begin, oldest first
+ * @param lastUncleanEpoch the leader epoch of the partition's last unclean election; -1 for none
  */
-public record LogHistory(long startOffset, long endOffset, List<ShareEpochStart> epochs) {
+public record LogHistory(long startOffset, long endOffset, List<ShareEpochStart> epochs, int lastUncleanEpoch) {
     /**
      * The offset up to which this log has the records that a stored state refers to. As for a follower, two logs that have the same
      * epoch at an offset are equal up to there.
      *
-     * @param stored the newest epochs of the log that the state was written for; empty after a reset
      * @param storedEnd where the state ends
      */
-    long commonEnd(List<ShareEpochStart> stored, long storedEnd) {
+    long commonEnd(ShareState state, long storedEnd) {
         long end = Math.min(storedEnd, endOffset);
+        OptionalInt reset = ShareStates.resetEpoch(state);
+        if (reset.isPresent()) {
+            // The coordinator's metadata may have lagged, so only an unclean election makes the later epochs suspect.
+            return reset.getAsInt() < lastUncleanEpoch ? Math.min(end, endOf(reset.getAsInt())) : end;
+        }
+        List<ShareEpochStart> stored = state.getEpochsList();
         for (int i = stored.size() - 1; i >= 0; i--) {
             int epoch = stored.get(i).getLeaderEpoch();
             end = Math.min(end, endOf(epoch));

@@ -48,7 +48,7 @@ public final class SharePartition {
     /** Continues from a stored state, without what the log has lost since. */
     public SharePartition(long startOffset, ShareState stored, LogHistory log) {
         long storedEnd = ShareStates.endOffset(startOffset, stored);
-        long commonEnd = log.commonEnd(stored.getEpochsList(), storedEnd);
+        long commonEnd = log.commonEnd(stored, storedEnd);
         window = new Window(Math.min(startOffset, commonEnd));
         lineage = new Lineage(log.epochs());
         for (ShareRange range : ShareStates.clip(stored, commonEnd).getRangesList()) {
@@ -142,7 +142,7 @@ public final class SharePartition {
 
     /** Where to read for the next acquisition, or {@link #NONE}. See {@link Claim#windowMax}. */
     public long nextOffset(ShareSettings settings, int windowMax) {
-        for (long offset = window.start(); offset < window.end(); offset++) {
+        for (long offset = window.start(); window.availableCount() > 0 && offset < window.end(); offset++) {
             if (window.state(offset) == State.AVAILABLE) {
                 return offset;
             }
@@ -151,6 +151,16 @@ public final class SharePartition {
         return window.size() < Math.min(settings.maxLocks(), windowMax) && window.end() >= logStartOffset
                 ? window.end()
                 : NONE;
+    }
+
+    /** The number of offsets from {@code fetchOffset} that a read must cover to find so many records that nobody holds or has finished. */
+    public long spanOf(long fetchOffset, int records) {
+        long offset = Math.max(fetchOffset, window.start());
+        int missing = records;
+        for (; missing > 0 && offset < window.end(); offset++) {
+            missing -= window.state(offset) == State.AVAILABLE ? 1 : 0;
+        }
+        return offset - fetchOffset + missing;
     }
 
     /**

@@ -14,6 +14,7 @@ final class Window {
 
     private long start;
     private int size;
+    private int availableCount;
     private Slots slots = new Slots(MIN_SLOTS);
 
     enum State {
@@ -60,6 +61,10 @@ final class Window {
         return size;
     }
 
+    int availableCount() {
+        return availableCount;
+    }
+
     int capacity() {
         return slots.states.length;
     }
@@ -91,6 +96,7 @@ final class Window {
             resize(2 * size);
         }
         int at = slots.index(start + size++);
+        availableCount += state == State.AVAILABLE ? 1 : 0;
         slots.states[at] = state;
         slots.deliveryCounts[at] = (byte) deliveryCount;
         slots.batchSizes[at] = (short) batchSize;
@@ -103,7 +109,7 @@ final class Window {
     /** Starts a delivery. */
     void lock(long offset, String memberId, long deadlineMs) {
         int at = slots.index(offset);
-        slots.states[at] = State.ACQUIRED;
+        change(at, State.ACQUIRED);
         slots.deliveryCounts[at] = (byte) Math.min(ShareStates.DELIVERY_COUNT_MAX, slots.deliveryCounts[at] + 1);
         slots.holders[at] = memberId;
         slots.deadlinesMs[at] = deadlineMs;
@@ -116,8 +122,13 @@ final class Window {
     /** Sets any state but {@code ACQUIRED}. */
     void unlock(long offset, State state) {
         int at = slots.index(offset);
-        slots.states[at] = state;
+        change(at, state);
         slots.holders[at] = null;
+    }
+
+    private void change(int at, State state) {
+        availableCount += (state == State.AVAILABLE ? 1 : 0) - (slots.states[at] == State.AVAILABLE ? 1 : 0);
+        slots.states[at] = state;
     }
 
     /** Moves the start past the finished offsets, and then to {@code floor} if nothing is left. */

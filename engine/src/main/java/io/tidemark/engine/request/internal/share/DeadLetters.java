@@ -16,6 +16,7 @@ import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.WireIds;
 import io.tidemark.engine.request.internal.share.DeadLetterBatch.Letter;
+import io.tidemark.engine.transaction.Results;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.Acks;
 import io.tidemark.v1.FetchPartition;
@@ -61,6 +62,9 @@ final class DeadLetters {
     private FetchRequests.Fetch read = () -> {};
     private String problem = "";
 
+    /** Whose rights and produce quota the current batch uses. */
+    private RequestContext author = RequestContext.LOCAL;
+
     /** Letters below this offset are written one at a time, because the topic has refused one of them. */
     private long suspectEndOffset;
 
@@ -99,12 +103,18 @@ final class DeadLetters {
             finish(partition, letters, ShareTotals.Kind.DEAD_LETTER_DROPPED);
             return;
         }
+        author = config.user().isEmpty()
+                ? RequestContext.LOCAL
+                : new RequestContext(Principal.user(config.user()), "dead letters", "[" + config.host() + "]:0", "");
         TopicImage source = parts.image().topics().get(id.key().topicId());
         TopicImage target = parts.image().topic(config.name());
         String fault = source == null ? null : misconfiguration(config, source, target);
         if (fault != null) {
             report("dead letters are dropped: " + fault);
             finish(partition, letters, ShareTotals.Kind.DEAD_LETTER_DROPPED);
+        } else if (parts.path().quotas().produce().throttleMs(author) > 0) {
+            // Without a warning in the log, since a limited user gets here after every batch.
+            problem = "dead letters are waiting for the produce quota of " + author.principal();
         } else if (source != null && target != null && lease.tryHold((long) LETTER_BYTES * letters.size())) {
             DeadLetterBatch batch =
                     new DeadLetterBatch(id, source.name(), parts.topics().maxMessageBytes(target));
@@ -140,9 +150,6 @@ final class DeadLetters {
         } else if (!Boolean.parseBoolean(target.configs().get(ENABLE))) {
             return name + " does not accept them; set " + ENABLE + "=true on it";
         }
-        RequestContext author = config.user().isEmpty()
-                ? RequestContext.LOCAL
-                : new RequestContext(Principal.user(config.user()), "dead letters", "[" + config.host() + "]:0", "");
         Authorizer authorizer = parts.path().authorizer();
         Refusal denied = authorizer.check(author, Permission.TOPIC_WRITE, target.name());
         if (denied == null && config.copiesRecords()) {
@@ -220,10 +227,14 @@ final class DeadLetters {
                 .setAcks(Acks.ACKS_ALL)
                 .setTimeoutMs(WRITE_TIMEOUT_MS)
                 .addAllRecords(batch.records());
+        int bytes = request.build().getSerializedSize();
         peers.send(
                 target.partitions().get(number).leader(),
                 TransactionCall.newBuilder().setDeadLetters(request).build(),
-                attempts.start(result -> onWritten(partition, letters, target.name(), result)));
+                attempts.start(result -> {
+                    parts.path().quotas().produce().charge(author, Results.isOk(result) ? bytes : 0);
+                    return onWritten(partition, letters, target.name(), result);
+                }));
     }
 
     private boolean onWritten(SharePartition partition, List<Letter> letters, String topic, TransactionResult result) {

@@ -103,7 +103,7 @@ final class HostedShare {
     /** Returns the version that a new session must wait for. */
     long requestCheck() {
         long version = keeper.requestCheck();
-        keeper.proceed(settings);
+        keeper.proceed();
         return version;
     }
 
@@ -149,7 +149,7 @@ final class HostedShare {
             deadLetters.proceed(partition, keeper.committedRanges(), settings.deadLetters());
             charge(BASE_BYTES + keeper.sizeBytes());
         }
-        keeper.proceed(settings);
+        keeper.proceed();
         wakeReaders();
     }
 

@@ -8,6 +8,7 @@ import io.tidemark.engine.request.DataPath;
 import io.tidemark.engine.request.FetchRequests;
 import io.tidemark.engine.request.ProduceRequests;
 import io.tidemark.engine.request.Refusal;
+import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.Responder;
 import io.tidemark.engine.request.ShareRefusals;
 import io.tidemark.engine.runtime.GroupHost;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * What a broker's share groups work with.
  *
  * @param peers carries calls to the {@link ShareRequests#serve} of other brokers
+ * @param barrier finds out how far the metadata has to reach to be current
  * @param memory the account of {@code Budget.SHARE}
  */
 public record ShareParts(
@@ -33,6 +35,7 @@ public record ShareParts(
         ProduceRequests produce,
         TopicSettings topics,
         TransactionPeers peers,
+        MetadataBarrier barrier,
         Account memory) {
 
     private static final String LIMIT = "memory for share groups";
@@ -47,6 +50,17 @@ public record ShareParts(
 
     ShareSettings settingsOf(String groupId) {
         return settings.groups().apply(image(), groupId);
+    }
+
+    /** Runs a caller's work on the share thread, and counts it towards the caller's request time. Returns false once that has stopped. */
+    boolean executeFor(RequestContext caller, Runnable work) {
+        return thread.execute(path.quotas().requests().limits(caller) ? () -> timed(caller, work) : work);
+    }
+
+    private void timed(RequestContext caller, Runnable work) {
+        long startNanos = System.nanoTime();
+        work.run();
+        path.quotas().requests().charge(caller, System.nanoTime() - startNanos);
     }
 
     /** Reads that no quota counts. A share fetch may read more than it acquires, and is charged for what it delivers. */

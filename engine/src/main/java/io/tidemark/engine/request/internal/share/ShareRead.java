@@ -62,9 +62,7 @@ final class ShareRead {
             int maxRecords,
             int maxBytes,
             Consumer<FetchedPartition> done) {
-        // Records that others hold may lie between the available ones.
-        long offsets = maxRecords
-                + Math.max(0, Objects.requireNonNull(share.partition()).endOffset() - offset);
+        long offsets = Objects.requireNonNull(share.partition()).spanOf(offset, maxRecords);
         int bytes = share.readSize.bytesFor(offsets, maxBytes);
         FetchRequest read = FetchRequest.newBuilder()
                 .setMaxBytes(bytes)
@@ -77,7 +75,7 @@ final class ShareRead {
                         .setFetchOffset(offset)
                         .setMaxBytes(bytes))
                 .build();
-        Consumer<FetchedPartition> posted = result -> parts.thread().execute(() -> done.accept(result));
+        Consumer<FetchedPartition> posted = result -> parts.executeFor(context, () -> done.accept(result));
         fetch = reads.fetch(
                 context,
                 read,

@@ -113,7 +113,7 @@ public final class ShareRequests {
             return REFUSED;
         }
         ShareFetchCall call = new ShareFetchCall(parts, shares, context, request, out);
-        if (!parts.thread().execute(() -> begin(call, connection))) {
+        if (!parts.executeFor(context, () -> begin(call, connection))) {
             out.accept(refused(STOPPING));
         }
         return () -> {

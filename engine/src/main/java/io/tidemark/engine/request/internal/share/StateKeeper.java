@@ -61,6 +61,13 @@ final class StateKeeper {
 
     private boolean needsStart;
     private OptionalLong firstStart = OptionalLong.empty();
+
+    /** The config behind {@link #firstStart} if it skips records, until the metadata is known to be current. */
+    private ShareSettings.@Nullable Start doubtedStart;
+
+    /** Metadata with this index has every config that was set before the first fetch; -1 until that is known. */
+    private long currentIndex = -1;
+
     private @Nullable OpenedShareState committed;
     private @Nullable SharePartition partition;
     private boolean needsLog = true;
@@ -152,12 +159,14 @@ final class StateKeeper {
     }
 
     /** Starts the next step, if one is due. */
-    void proceed(ShareSettings settings) {
+    void proceed() {
         if (failure != null || !attempts.mayStart()) {
             return;
         }
         if (needsStart) {
-            findStart(settings.start());
+            findStart(parts.settingsOf(id.groupId()).start());
+        } else if (doubtedStart != null) {
+            confirmStart();
         } else if (committed == null) {
             open();
         } else if (needsLog) {
@@ -246,6 +255,7 @@ final class StateKeeper {
                         .filter(offset -> offset >= 0)
                         .min();
                 needsStart = firstStart.isEmpty();
+                doubtedStart = start.equals(ShareSettings.Start.EARLIEST) ? null : start;
             }
             return !needsStart;
         });
@@ -258,9 +268,25 @@ final class StateKeeper {
                                 refusal -> done.accept(List.of())));
     }
 
+    /** A start offset is final, and this broker may not have heard yet of a config that the user has just set. */
+    private void confirmStart() {
+        if (currentIndex < 0) {
+            parts.barrier().await(attempts.start(index -> {
+                currentIndex = index;
+                return index >= 0;
+            }));
+        } else if (parts.image().index() >= currentIndex) {
+            needsStart = !parts.settingsOf(id.groupId()).start().equals(doubtedStart);
+            doubtedStart = null;
+            proceed();
+        }
+    }
+
     /** After the state, so that the log has every record that the state can refer to. */
     private void readLog(OpenedShareState opened) {
         int epoch = leaderEpoch;
+        PartitionImage image = parts.image().partition(id.key());
+        int lastUnclean = image == null ? -1 : image.lastUncleanLeaderEpoch();
         Consumer<Optional<LogHistory>> done = attempts.start(log -> {
             if (log.isPresent() && epoch == leaderEpoch) {
                 needsLog = false;
@@ -278,7 +304,7 @@ final class StateKeeper {
                 .deliver(
                         id.key(),
                         rejection -> done.accept(Optional.empty()),
-                        (host, nowMs) -> done.accept(historyOf(host, epoch)));
+                        (host, nowMs) -> done.accept(historyOf(host, epoch, lastUnclean)));
     }
 
     /** A stored state can need hundreds of times the memory that admitted its share-partition. */
@@ -292,7 +318,7 @@ final class StateKeeper {
         }
     }
 
-    private static Optional<LogHistory> historyOf(PartitionHost host, int leaderEpoch) {
+    private static Optional<LogHistory> historyOf(PartitionHost host, int leaderEpoch, int lastUncleanEpoch) {
         ReplicaState state = host.state();
         if (state.role() != ReplicaState.Role.LEADER || state.leaderEpoch() != leaderEpoch) {
             return Optional.empty();
@@ -305,6 +331,7 @@ final class StateKeeper {
                                 .setLeaderEpoch(start.leaderEpoch())
                                 .setStartOffset(start.startOffset())
                                 .build())
-                        .toList()));
+                        .toList(),
+                lastUncleanEpoch));
     }
 }

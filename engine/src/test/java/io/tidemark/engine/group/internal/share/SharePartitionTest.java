@@ -52,7 +52,7 @@ class SharePartitionTest {
                     .setStartOffset(epochs[i + 1])
                     .build());
         }
-        return new LogHistory(startOffset, endOffset, starts);
+        return new LogHistory(startOffset, endOffset, starts, -1);
     }
 
     static ShareAcknowledgement range(long first, long end, ShareAcknowledgeType type) {
