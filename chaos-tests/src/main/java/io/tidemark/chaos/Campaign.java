@@ -4,6 +4,7 @@ package io.tidemark.chaos;
 import io.tidemark.chaos.process.ClusterSetup;
 import io.tidemark.chaos.process.NamespaceNetwork;
 import io.tidemark.chaos.process.Storage;
+import io.tidemark.chaos.queue.QueueWorkload;
 import io.tidemark.chaos.runner.internal.Run;
 import io.tidemark.chaos.runner.internal.Runner;
 import io.tidemark.chaos.runner.internal.Workload;
@@ -65,6 +66,9 @@ final class Campaign implements Workload {
     @Option(names = "--transactions", description = "also run transactions with the Java client and kafka-clients")
     private boolean hasTransactions;
 
+    @Option(names = "--queue", description = "also work off a queue with a share group, and check its history")
+    private boolean hasQueue;
+
     @Option(names = "--secure", description = "use TLS, logins and ACLs, and rotate node certificates under load")
     private boolean isSecure;
 
@@ -106,6 +110,7 @@ final class Campaign implements Workload {
                 + (usesKafkaClients ? "-kafka" : "")
                 + (hasBackup ? "-backup" : "")
                 + (hasTransactions ? "-transactions" : "")
+                + (hasQueue ? "-queue" : "")
                 + (isSecure ? "-secure" : "");
         Map<String, String> selection = new TreeMap<>(Map.of("--turn", String.valueOf(rowTurn)));
         if (nemeses.isEmpty()) {
@@ -137,6 +142,9 @@ final class Campaign implements Workload {
         if (isSecure) {
             setup = setup.secured();
         }
+        if (hasQueue) {
+            setup = setup.withDefault(QueueWorkload.LOCK_SETTING, String.valueOf(QueueWorkload.LOCK_MS));
+        }
         return new RunPlan(
                 run.seed(),
                 usesKafkaClients ? setup.withKafka() : setup,
@@ -146,6 +154,7 @@ final class Campaign implements Workload {
                 configs,
                 rowTurn,
                 hasBackup,
-                hasTransactions);
+                hasTransactions,
+                hasQueue);
     }
 }

@@ -22,6 +22,7 @@ import io.tidemark.chaos.process.ProcessCluster;
 import io.tidemark.chaos.process.ProxyNetwork;
 import io.tidemark.chaos.process.StateWatch;
 import io.tidemark.chaos.process.StoppedLogs;
+import io.tidemark.chaos.queue.QueueWorkload;
 import io.tidemark.chaos.report.ReportPage;
 import io.tidemark.chaos.report.RunFigures;
 import io.tidemark.chaos.report.Verdict;
@@ -76,6 +77,7 @@ final class ChaosRun {
     private final List<FaultRecord> faults = new ArrayList<>();
     private final MachineStalls stalls = new MachineStalls();
     private @Nullable TransactionWorkload transactions;
+    private @Nullable QueueWorkload queue;
 
     /** Supplies the data recorded so far, for the report of an aborted run. */
     private Supplier<RunRecord> soFar = () -> RunRecord.of(new History(List.of(), new TreeMap<>()));
@@ -116,9 +118,11 @@ final class ChaosRun {
                 SecurityWorkload security = new SecurityWorkload(cluster);
                 BackupWorkload backup = plan.hasBackup() ? new BackupWorkload(cluster) : null;
                 TransactionWorkload transactional = plan.hasTransactions() ? new TransactionWorkload(cluster) : null;
+                QueueWorkload jobs = plan.hasQueue() ? new QueueWorkload(cluster) : null;
                 HistoryRecorder recorder = new HistoryRecorder(directory.resolve("history.jsonl"))) {
             WorkloadPlan work = workload(cluster);
             transactions = transactional;
+            queue = jobs;
             prepare(cluster, work, cleanup);
             LogWorkload workload = new LogWorkload(work, recorder, new NodesGivenBytes(cluster));
             History history;
@@ -139,7 +143,7 @@ final class ChaosRun {
                 security.finish(run::violation, run::unproven);
                 stop(cleanup);
                 history = stop(workload, recorder);
-                checkTransactions();
+                checkTransactionsAndQueue();
                 workload.unproven().forEach(run::unproven);
                 run.checkNodes();
                 cluster.forcedStops().forEach(stop -> late("NodesLeaveInGoodOrder", stop));
@@ -193,13 +197,19 @@ final class ChaosRun {
         if (transactions != null) {
             transactions.start(plan.topicConfig(), plan.seed());
         }
+        if (queue != null) {
+            queue.start(plan.topicConfig(), plan.seed());
+        }
     }
 
-    private void checkTransactions() throws IOException, InterruptedException {
+    private void checkTransactionsAndQueue() throws IOException, InterruptedException {
         try {
             if (transactions != null) {
                 transactions.finish(
                         line -> run.violation(TransactionWorkload.TRANSACTIONS_ARE_ISOLATED, line), run::unproven);
+            }
+            if (queue != null) {
+                queue.finish(run);
             }
         } catch (IllegalStateException e) {
             late("ClientsGoOn", e + (e.getCause() == null ? "" : ": " + e.getCause()));
@@ -349,6 +359,9 @@ final class ChaosRun {
             cleanup.awaitInSync(WHOLE);
             if (transactions != null) {
                 transactions.awaitInSync(WHOLE);
+            }
+            if (queue != null) {
+                queue.awaitInSync(WHOLE);
             }
             wholeNanos = recorder.nowNanos();
             recorder.nemesis(nemesis.name(), "whole");

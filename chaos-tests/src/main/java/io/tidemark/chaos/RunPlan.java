@@ -20,6 +20,7 @@ import java.util.Map;
  *     stopped
  * @param hasBackup whether a continuous backup runs, and its restore is checked
  * @param hasTransactions whether transactional clients run too
+ * @param hasQueue whether a share group works off a queue too
  */
 public record RunPlan(
         long seed,
@@ -30,7 +31,8 @@ public record RunPlan(
         Map<String, String> topicConfig,
         long turn,
         boolean hasBackup,
-        boolean hasTransactions) {
+        boolean hasTransactions,
+        boolean hasQueue) {
     /** Of a row whose runs have seeds one after the other. */
     public RunPlan(
             long seed,
@@ -39,7 +41,7 @@ public record RunPlan(
             List<Nemesis> nemeses,
             Duration load,
             Map<String, String> topicConfig) {
-        this(seed, setup, isNamespaced, nemeses, load, topicConfig, seed, false, false);
+        this(seed, setup, isNamespaced, nemeses, load, topicConfig, seed, false, false, false);
     }
 
     /** Whether nodes outside network namespaces need proxies. */

@@ -47,6 +47,12 @@ class ChaosSelectionTest {
         check(5, "kill-leader,kill-coordinator", "--transactions");
     }
 
+    @Test
+    @Tag("full")
+    void deliversEachJobOfAQueueWhenLeadersAndCoordinatorsDie() throws IOException {
+        check(6, "kill-leader,kill-coordinator", "--queue");
+    }
+
     private static void check(long seed, String faults, String... more) throws IOException {
         List<String> options = new ArrayList<>(
                 List.of("--runs=1", "--seed=" + seed, "--minutes=" + LOAD_SECONDS / 60.0, "--nemesis=" + faults));

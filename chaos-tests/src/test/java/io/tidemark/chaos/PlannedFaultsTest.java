@@ -22,7 +22,7 @@ class PlannedFaultsTest {
 
     private static RunPlan run(Mix row, long seed, long turn, Duration load) {
         ClusterSetup setup = ClusterSetup.threeNodes(Path.of("home"), Path.of("run"));
-        return new RunPlan(seed, setup, false, row.faults(), load, Map.of(), turn, false, false);
+        return new RunPlan(seed, setup, false, row.faults(), load, Map.of(), turn, false, false, false);
     }
 
     private static List<String> planned(Mix row, long seed, long turn, Duration load) {

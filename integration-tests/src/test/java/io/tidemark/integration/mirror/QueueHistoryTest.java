@@ -23,6 +23,7 @@ import io.tidemark.integration.Polling;
 import io.tidemark.record.CommitTimes;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,12 +34,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Seeded histories of a work queue, which race with a link or a backup. Workers write each job's output in a transaction and then
@@ -67,16 +66,23 @@ class QueueHistoryTest {
         }
     }
 
-    static LongStream seeds() {
+    @Test
+    void newHistoriesSkipNoJobAndForgetNoCopiedAccept() {
         long first = Long.getLong("recovery.seed", System.currentTimeMillis());
-        return LongStream.range(first, first + Integer.getInteger("recovery.queues", 6));
+        int count = Integer.getInteger("recovery.histories", 6);
+        Instant end = Instant.now().plusSeconds(Integer.getInteger("recovery.seconds", Integer.MAX_VALUE));
+        for (int done = 0; done < count && Instant.now().isBefore(end); done++) {
+            run(first + done);
+            System.out.println((done + 1) + " histories so far");
+        }
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void noJobIsSkippedAndNoCopiedAcceptIsForgotten(long seed) {
+    private static void run(long seed) {
         try (History history = new History(seed)) {
             history.run();
+        } catch (AssertionError | RuntimeException failed) {
+            System.out.println("VIOLATION in seed " + seed + ": " + failed);
+            throw failed;
         } finally {
             WEST.deleteLinks();
             EAST.deleteLinks();
