@@ -42,12 +42,12 @@ class HiddenGroupConfigsTest {
 
             site.admin("group alter payroll --set consumer.session.timeout.ms=50000");
             site.run("all", 0, "backup run" + repo);
-            target.admin("topic delete orders --yes");
+            target.admin("topic delete orders");
             assertThat(target.run("restorer", 3, "backup restore --yes" + repo))
                     .contains("Incomplete: The groups payroll do not get their configs");
             assertThat(target.admin("consume orders")).contains("a\n", "b\n");
 
-            target.admin("topic delete orders --yes");
+            target.admin("topic delete orders");
             target.admin("backup restore --yes" + repo);
             assertThat(target.admin("group configs")).contains("earliest", "50000");
         }

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.chaos.mutation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The guards of share groups that a run of the simulator seldom needs each have a test that fails without them. */
+@Tag("full")
+class ShareMutantsTest {
+    private static final String HISTORY = "io.tidemark.engine.group.internal.share.LogHistory";
+
+    static Stream<Arguments> mutants() {
+        return Stream.of(
+                Arguments.of(
+                        "engine.group.ShareGroupsTest#aLeaderCannotWriteAfterItsSuccessorHasRead",
+                        new Site("io.tidemark.engine.group.ShareOffsets", "isOlder", new Change.Returns(false))),
+                Arguments.of(
+                        "engine.group.internal.share.DrainedQueueTest"
+                                + "#recordsThatAStaleReplicaTakesAfterAnUncleanElectionAreNotSkipped",
+                        new Site(HISTORY, "commonEnd", new Change.Returns(Long.MAX_VALUE))),
+                Arguments.of(
+                        "engine.group.internal.share.ResetQueueTest#recordsThatWereWrittenAfterAnUncleanElectionAreNotSkipped",
+                        new Site(HISTORY, "endOf", new Change.Returns(Long.MAX_VALUE))));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("mutants")
+    void theTestFailsOnlyOnTheMutant(String test, Site site) throws Exception {
+        assertThat(MutatedTests.passes(new Mutant("none", "none", List.of()), test)).isTrue();
+        assertThat(MutatedTests.passes(new Mutant("share-" + site.method(), ShareMutants.GUARD, List.of(site)), test))
+                .isFalse();
+    }
+}
