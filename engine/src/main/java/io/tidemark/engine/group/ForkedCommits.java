@@ -39,7 +39,8 @@ final class ForkedCommits {
                     commit.sequence(),
                     commit.coordinatorEpoch(),
                     lowered(commit.offsets(), group, topics),
-                    commit.replacesUpTo());
+                    commit.replacesUpTo(),
+                    commit.leaderEpochs());
         }
         return request;
     }

@@ -8,6 +8,7 @@ import io.tidemark.v1.LogFork;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -57,6 +58,21 @@ class ForkedCommitsTest {
     void aGroupThatBeginsAfterTheForkIsNeverSentBackToIt() {
         assertThat(commit(900, 0, 0)).isEqualTo(900);
         assertThat(commit(901, 0, 0)).isEqualTo(901);
+    }
+
+    @Test
+    void theResetOfAQueueKeepsItsLeaderEpochsInAPromotedCluster() {
+        var reset = new GroupRequest.Commit(
+                "g",
+                "",
+                "",
+                0,
+                0,
+                OptionalInt.empty(),
+                new TreeMap<>(Map.of(KEY, new CommittedOffset(700, -1, "", 0))),
+                new TreeMap<>(),
+                new TreeMap<>(Map.of(KEY, 2_001)));
+        assertThat(ForkedCommits.lowered(reset, group, TOPICS)).isEqualTo(reset);
     }
 
     private long commit(long offset, int leaderEpoch, long wallMs) {
