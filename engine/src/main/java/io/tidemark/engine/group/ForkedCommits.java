@@ -6,6 +6,7 @@ import io.tidemark.wire.internal.LogForks;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lowers a commit of a position in records that a failover has lost. Its leader epoch shows that, but a mirror does not copy the
@@ -14,7 +15,8 @@ import java.util.TreeMap;
 final class ForkedCommits {
     /**
      * How long such a commit may be repeated. Some libraries commit epoch 0 with every offset, so later commits are stored as they
-     * are. For the same reason, only a group that has yet to pass the fork is held there.
+     * are. For the same reason, only a group that has yet to pass the fork is held there. Without an earlier commit, only an epoch
+     * above 0 shows that.
      */
     static final long REPEATS_MS = 60_000;
 
@@ -53,17 +55,17 @@ final class ForkedCommits {
             long fork = LogForks.sharedEnd(
                     topics.promotions().getOrDefault(key.topicId(), List.of()), key.partition(), sent.leaderEpoch());
             boolean isPastFork = sent.leaderEpoch() >= 0 && fork != LogForks.PENDING && sent.offset() > fork;
-            return isPastFork && sent.share() == null && stored != null && stored.offset() <= fork
-                    ? atFork(sent, stored, fork)
-                    : sent;
+            boolean hasYetToPass = stored == null ? sent.leaderEpoch() > 0 : stored.offset() <= fork;
+            return isPastFork && sent.share() == null && hasYetToPass ? atFork(sent, stored, fork) : sent;
         });
         return result;
     }
 
     /** A repetition keeps the time of the first commit, which limits the repetitions. */
-    private static CommittedOffset atFork(CommittedOffset sent, CommittedOffset stored, long fork) {
-        boolean isRepeated = stored.offset() == fork && stored.leaderEpoch() == sent.leaderEpoch();
-        long firstMs = isRepeated ? stored.commitTimestampMs() : sent.commitTimestampMs();
+    private static CommittedOffset atFork(CommittedOffset sent, @Nullable CommittedOffset stored, long fork) {
+        long firstMs = stored != null && stored.offset() == fork && stored.leaderEpoch() == sent.leaderEpoch()
+                ? stored.commitTimestampMs()
+                : sent.commitTimestampMs();
         return sent.commitTimestampMs() - firstMs >= REPEATS_MS
                 ? sent
                 : new CommittedOffset(fork, sent.leaderEpoch(), sent.metadata(), firstMs, sent.expireTimestampMs());

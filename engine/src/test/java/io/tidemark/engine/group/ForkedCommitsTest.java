@@ -75,6 +75,13 @@ class ForkedCommitsTest {
         assertThat(ForkedCommits.lowered(reset, group, TOPICS)).isEqualTo(reset);
     }
 
+    @Test
+    void aPositionInLostRecordsIsLoweredThoughNoCommitOfTheGroupWasCopied() {
+        assertThat(commit(512, 3, 0)).isEqualTo(500);
+        assertThat(commit(512, 3, 1)).isEqualTo(500);
+        assertThat(commit(505, 1_000, 2)).isEqualTo(505);
+    }
+
     private long commit(long offset, int leaderEpoch, long wallMs) {
         var sent = new KafkaGroupRequest.CommitOffsets(
                 "g",
