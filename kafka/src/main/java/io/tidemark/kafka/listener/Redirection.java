@@ -17,6 +17,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
@@ -38,6 +39,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FetchMetadata;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
+import org.apache.kafka.common.requests.ShareRequestMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +48,9 @@ import org.jspecify.annotations.Nullable;
  * only lead them back to their bootstrap servers, and franz-go ignores it by default. Thread-safe.
  */
 final class Redirection {
+    /** The first version of Produce with leader hints (KIP-951). */
+    private static final int HINTS_VERSION = 10;
+
     private final Supplier<ClusterImage> images;
     private final Authorizer authorizer;
     private final RefusedClients refused = new RefusedClients();
@@ -86,11 +91,21 @@ final class Redirection {
         ClusterImage image = images.get();
         if (api.key() == ApiKeys.FIND_COORDINATOR) {
             Arrivals.onFindCoordinator(call, image);
+        } else if (request instanceof ProduceRequestData produce && DrainWait.begins(call, produce, image)) {
+            return DrainWait.await(call, produce, images).thenCompose(ended -> handle(api, call, request));
         }
         if (!SiteMoves.hasAny(image) || SiteMoves.isPinned(call.context().clientId())) {
-            return api.handler().handle(call, request);
+            return pass(api, call, request, image);
         }
         return new Request(api, call, request, new Destinations(call, image, authorizer)).serve();
+    }
+
+    private CompletableFuture<? extends ApiMessage> pass(
+            KafkaApi api, KafkaCall call, ApiMessage request, ClusterImage image) {
+        return request instanceof ConsumerGroupHeartbeatRequestData heartbeat
+                        && Follower.of(call).isFranzGo()
+                ? FormerAssignments.heartbeat(api, call, heartbeat, image, formerIds.byFormerId(image))
+                : api.handler().handle(call, request);
     }
 
     /** One request while a redirect is in force. */
@@ -117,12 +132,7 @@ final class Redirection {
             } else if (body instanceof FetchRequestData fetch) {
                 return fetch(fetch);
             } else if (body instanceof ShareFetchRequestData fetch) {
-                // Of the errors of a whole request, only this one makes a share consumer refresh its metadata.
-                return refuseOrPass(
-                        destinations.of(fetch.topics().stream()
-                                .map(topic -> nameOf(topic.topicId(), 0, 0))
-                                .toList()),
-                        Errors.UNKNOWN_TOPIC_ID);
+                return shareFetch(fetch);
             } else if (body instanceof FindCoordinatorRequestData find) {
                 return findCoordinator(find);
             } else if (body instanceof OffsetCommitRequestData commit) {
@@ -155,7 +165,7 @@ final class Redirection {
         }
 
         private CompletableFuture<? extends ApiMessage> pass() {
-            return api.handler().handle(call, body);
+            return Redirection.this.pass(api, call, body, destinations.image());
         }
 
         private CompletableFuture<? extends ApiMessage> refuseOrPass(@Nullable Site site, Errors error) {
@@ -228,7 +238,16 @@ final class Redirection {
                 return pass();
             }
             onRefusal();
-            return pass().thenApply(response -> RedirectResponses.refuse((ProduceResponseData) response, site));
+            // franz-go's producer asks for metadata only every five seconds, but follows a hint at once. A hint moves
+            // all its topics.
+            boolean hints = client.isFranzGo() && call.version() >= HINTS_VERSION && destinations.ofAll() != null;
+            return pass().thenApply(response -> {
+                ProduceResponseData refusal = RedirectResponses.refuse((ProduceResponseData) response, site);
+                return hints
+                        ? RedirectResponses.hint(
+                                refusal, destinations.image().brokers().keySet(), site)
+                        : refusal;
+            });
         }
 
         private CompletableFuture<? extends ApiMessage> fetch(FetchRequestData request) {
@@ -247,6 +266,25 @@ final class Redirection {
             }
             onRefusal();
             return CompletableFuture.completedFuture(RedirectResponses.refuse(request));
+        }
+
+        private CompletableFuture<? extends ApiMessage> shareFetch(ShareFetchRequestData request) {
+            Site site = destinations.of(request.topics().stream()
+                    .map(topic -> nameOf(topic.topicId(), 0, 0))
+                    .toList());
+            long imageIndex = destinations.image().index();
+            if (site == null && request.shareSessionEpoch() == ShareRequestMetadata.INITIAL_EPOCH) {
+                client.checkedFetchIndex = imageIndex;
+            } else if (site == null
+                    && request.shareSessionEpoch() != ShareRequestMetadata.FINAL_EPOCH
+                    && !destinations.isResident()
+                    && client.checkedFetchIndex != imageIndex) {
+                // Only a new session names all its topics. The old one would go on acquiring the records of the
+                // standby.
+                throw Errors.SHARE_SESSION_NOT_FOUND.exception();
+            }
+            // Of the errors of a whole request, only this one makes a share consumer refresh its metadata.
+            return refuseOrPass(site, Errors.UNKNOWN_TOPIC_ID);
         }
 
         private String nameOf(FetchRequestData.FetchTopic wanted) {
