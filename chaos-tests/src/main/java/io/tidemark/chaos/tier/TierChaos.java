@@ -140,9 +140,11 @@ public final class TierChaos implements Workload {
     /** Waits until every replica has deleted all that is committed now, so that it can be read only from the store. */
     private static void awaitLocalDeletion(Admin admin) {
         Map<Integer, Long> ends = new HashMap<>();
-        replicas(admin).forEach(replica -> ends.merge(replica.getPartition(), replica.getHighWatermark(), Math::max));
         ProcessCluster.await("the local deletion of uploaded records", LIMIT, () -> {
             List<ReplicaDescription> replicas = replicas(admin);
+            if (ends.isEmpty() && replicas.size() == 3 * PARTITIONS) {
+                replicas.forEach(replica -> ends.merge(replica.getPartition(), replica.getHighWatermark(), Math::max));
+            }
             return replicas.size() == 3 * PARTITIONS
                     && replicas.stream()
                             .allMatch(replica -> replica.getTier().getLocalStartOffset()
@@ -150,10 +152,15 @@ public final class TierChaos implements Workload {
         });
     }
 
+    /** Empty if a broker does not respond in time; the caller polls until its limit. */
     private static List<ReplicaDescription> replicas(Admin admin) {
-        return admin.describeCluster().getBrokersList().stream()
-                .flatMap(broker -> admin.describeReplicas(broker, List.of(TOPIC)).getReplicasList().stream())
-                .toList();
+        try {
+            return admin.describeCluster().getBrokersList().stream()
+                    .flatMap(broker -> admin.describeReplicas(broker, List.of(TOPIC)).getReplicasList().stream())
+                    .toList();
+        } catch (TidemarkException e) {
+            return List.of();
+        }
     }
 
     /** While the writer runs, only the records that were acknowledged before the read began must be there. */
