@@ -70,7 +70,7 @@ final class FetchCall {
 
     private boolean mayPark;
     private boolean overQuota;
-    private boolean hasWaited;
+    private boolean mayAwaitTier;
     private int waitMs;
     /** Set by the shard that receives the first read. */
     private volatile long deadlineMs = Long.MIN_VALUE;
@@ -95,11 +95,13 @@ final class FetchCall {
             FetchRequest request,
             DataPath path,
             boolean lends,
+            boolean polls,
             Responder<LentResponse<FetchResponse>> out) {
         this.context = context;
         this.request = request;
         this.path = path;
         this.out = out;
+        this.mayAwaitTier = !polls;
         this.sizes = new FetchSizes(context, request, path);
         this.lease = path.lease(path.memory().fetch(), context);
         TopicAccess topics = path.topics();
@@ -178,7 +180,10 @@ final class FetchCall {
         boolean pointless = reads.isEmpty() || reads.stream().anyMatch(read -> read.isFinal() || read.hasMore());
         if (mayPark && missingBytes() > 0 && !pointless) {
             park(read -> true);
-        } else if (foundBytes == 0 && !pointless && !hasWaited && reads.stream().anyMatch(PartitionRead::isLoading)) {
+        } else if (foundBytes == 0
+                && !pointless
+                && mayAwaitTier
+                && reads.stream().anyMatch(PartitionRead::isLoading)) {
             // Even a fetch without a wait should not come back empty while its records are on their way.
             park(PartitionRead::isLoading);
         } else {
@@ -192,7 +197,7 @@ final class FetchCall {
 
     private void park(Predicate<PartitionRead> watched) {
         mayPark = false;
-        hasWaited = true;
+        mayAwaitTier = false;
         MemoryPool open = path.memory().open();
         // The last quarter is for requests that need not wait, so that idle consumers cannot lock out busy ones.
         String user = path.authorizer().shareOf(context);

@@ -2,6 +2,7 @@
 package io.tidemark.engine.request;
 
 import io.tidemark.engine.memory.MemoryPool;
+import io.tidemark.engine.runtime.internal.tier.TierRead;
 import io.tidemark.v1.FetchPartition;
 import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchResponse;
@@ -68,7 +69,7 @@ public final class FetchRequests {
 
     /** Starts a fetch; {@code out} may be called before this returns. */
     public Fetch fetch(RequestContext context, FetchRequest request, Responder<FetchResponse> out) {
-        return start(context, request, false, new Responder<>() {
+        return start(context, request, false, out instanceof TierRead.Polling, new Responder<>() {
             @Override
             public void respond(LentResponse<FetchResponse> response) {
                 out.respond(response.message());
@@ -86,11 +87,15 @@ public final class FetchRequests {
      * {@code raw_batches}, every lent batch has records.
      */
     public Fetch borrow(RequestContext context, FetchRequest request, Responder<LentResponse<FetchResponse>> out) {
-        return start(context, request, true, out);
+        return start(context, request, true, false, out);
     }
 
     private Fetch start(
-            RequestContext context, FetchRequest request, boolean lends, Responder<LentResponse<FetchResponse>> out) {
+            RequestContext context,
+            FetchRequest request,
+            boolean lends,
+            boolean polls,
+            Responder<LentResponse<FetchResponse>> out) {
         if (request.getMaxWaitMs() < 0 || request.getMaxWaitMs() > MAX_WAIT_LIMIT_MS) {
             out.fail("INVALID_MAX_WAIT", Refusal.invalid("max_wait_ms must be 0 to " + MAX_WAIT_LIMIT_MS));
             return REFUSED;
@@ -115,7 +120,7 @@ public final class FetchRequests {
             out.fail(refusal);
             return REFUSED;
         }
-        FetchCall call = new FetchCall(context, request, path, lends, out);
+        FetchCall call = new FetchCall(context, request, path, lends, polls, out);
         ByteRateQuota quota = path.quotas().fetch();
         int delayMs = Math.min(quota.throttleMs(context), ByteRateQuota.DELAY_MAX_MS);
         if (delayMs == 0) {

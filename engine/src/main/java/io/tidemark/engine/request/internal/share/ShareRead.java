@@ -8,12 +8,15 @@ import io.tidemark.engine.group.internal.share.SharePartition;
 import io.tidemark.engine.request.FetchRequests;
 import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.request.Responder;
 import io.tidemark.engine.request.WireIds;
+import io.tidemark.engine.runtime.internal.tier.TierRead;
 import io.tidemark.record.Batches;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.AcquiredRecords;
 import io.tidemark.v1.FetchPartition;
 import io.tidemark.v1.FetchRequest;
+import io.tidemark.v1.FetchResponse;
 import io.tidemark.v1.FetchedPartition;
 import io.tidemark.v1.Isolation;
 import io.tidemark.v1.ShareFetchRequest;
@@ -78,15 +81,23 @@ final class ShareRead {
                         .setMaxBytes(bytes))
                 .build();
         Consumer<FetchedPartition> posted = result -> parts.thread().execute(() -> done.accept(result));
-        fetch = reads.fetch(
-                context,
-                read,
-                ShareParts.responder(
-                        response -> posted.accept(response.getPartitions(0)),
-                        refusal -> posted.accept(FetchedPartition.newBuilder()
-                                .setError(refusal.error())
-                                .setErrorMessage(refusal.message())
-                                .build())));
+        fetch = reads.fetch(context, read, new Result(posted));
+    }
+
+    /** A call reads one partition at a time, so one that waited for the tier would hold up the others. */
+    private record Result(Consumer<FetchedPartition> receiver) implements Responder<FetchResponse>, TierRead.Polling {
+        @Override
+        public void respond(FetchResponse response) {
+            receiver.accept(response.getPartitions(0));
+        }
+
+        @Override
+        public void fail(String reason, Refusal refusal) {
+            receiver.accept(FetchedPartition.newBuilder()
+                    .setError(refusal.error())
+                    .setErrorMessage(refusal.message())
+                    .build());
+        }
     }
 
     /** Cancels the read, or returns the memory of its records. */
