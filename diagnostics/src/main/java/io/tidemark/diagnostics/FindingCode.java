@@ -116,7 +116,9 @@ public enum FindingCode {
     /** An upload of a tiered topic has been due for more than five minutes. */
     TIER_UPLOADS_OVERDUE(Severity.WARNING),
     /** A broker cannot use the store of a tiered topic, or has found a missing or corrupt object. */
-    TIER_STORE_FAILING(Severity.WARNING);
+    TIER_STORE_FAILING(Severity.WARNING),
+    /** Another cluster uses or owns the objects of a tiered topic, so this one does not delete them. */
+    TIER_OBJECTS_SHARED(Severity.WARNING);
 
     private final Severity severity;
 

@@ -22,6 +22,7 @@ final class TierCheckup {
         long remoteBytes;
         long backlogBytes;
         long overdueMs;
+        String deletionHold = "";
     }
 
     void add(DescribeReplicasResponse report) {
@@ -33,6 +34,9 @@ final class TierCheckup {
             TierStatus status = replica.getTier();
             if (!status.getError().isEmpty()) {
                 topic.errorsByBroker.putIfAbsent(report.getBrokerId(), status.getError());
+            }
+            if (!status.getDeletionHold().isEmpty()) {
+                topic.deletionHold = status.getDeletionHold();
             }
             if (replica.getLeads()) {
                 topic.localBytes += replica.getSizeBytes();
@@ -69,6 +73,13 @@ final class TierCheckup {
                     resource,
                     "has an upload that is " + topic.overdueMs / 60_000 + " minutes overdue, so its disks keep filling",
                     "check the store and remote.log.manager.copy.max.bytes.per.second"));
+        }
+        if (!topic.deletionHold.isEmpty()) {
+            findings.add(new Finding(
+                    FindingCode.TIER_OBJECTS_SHARED,
+                    resource,
+                    "keeps its unused objects in the store: " + topic.deletionHold,
+                    "find the other cluster before you remove anything"));
         }
         if (!topic.errorsByBroker.isEmpty()) {
             findings.add(new Finding(

@@ -2,6 +2,7 @@
 package io.tidemark.cli.tier;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.awaitility.Awaitility.await;
 
 import com.google.gson.JsonObject;
@@ -35,7 +36,7 @@ import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.jspecify.annotations.Nullable;
 
-/** A cluster of one node with a store, and the commands and records of the tier tests. */
+/** A cluster with a store, by default of one node, and the commands and records of the tier tests. */
 final class Site implements AutoCloseable {
     static final String TIERED = " --config remote.storage.enable=true --config local.retention.bytes=65536"
             + " --config segment.bytes=65536 --config delete.grace.ms=0";
@@ -46,14 +47,28 @@ final class Site implements AutoCloseable {
 
     /** Without tiered storage if the store is null. */
     Site(@Nullable Path store) {
-        cluster = EmbeddedCluster.of(
-                1,
-                Map.of(
+        this(store, EmbeddedCluster.builder().nodes(1));
+    }
+
+    Site(@Nullable Path store, EmbeddedCluster.Builder nodes) {
+        cluster = nodes.settings(Map.of(
                         "remote.log.storage.url", store == null ? "" : store.toString(),
                         "remote.log.delete.delay.ms", "2000",
                         "log.retention.check.interval.ms", "100",
                         "offsets.topic.num.partitions", "1",
-                        "transaction.state.log.num.partitions", "1"));
+                        "transaction.state.log.num.partitions", "1"))
+                .start();
+    }
+
+    /** Stops the only node for the time of an action. */
+    void whileStopped(ThrowingRunnable action) {
+        cluster.stop(1);
+        try {
+            assertThatCode(action::run).doesNotThrowAnyException();
+        } finally {
+            cluster.start(1);
+            cluster.awaitReady();
+        }
     }
 
     CommandRun run(String line) {

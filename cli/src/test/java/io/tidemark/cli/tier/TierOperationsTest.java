@@ -11,6 +11,7 @@ import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.store.DirectoryStore;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.client.producer.TransactionalProducer;
+import io.tidemark.testkit.EmbeddedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,6 +104,29 @@ class TierOperationsTest {
 
     @Test
     @Tag("full")
+    void aMountFollowsATrimInsideAnObjectAndOneThatEmptiesTheTier() {
+        // Its old objects outlast the test, so the mount cannot learn the start from their deletion.
+        try (Site source =
+                new Site(store, EmbeddedCluster.builder().nodes(1).set(1, "remote.log.delete.delay.ms", "600000"))) {
+            source.run(0, "topic create audit --partitions 1" + Site.TIERED);
+            source.write("audit", "a", 40);
+            source.run(0, "topic alter audit --set segment.ms=100");
+            Site.eventually(
+                    () -> assertThat(source.tier("audit", 0).get("backlogBytes").getAsLong())
+                            .isZero());
+            west.run(0, "tier mount audit");
+
+            source.run(0, "topic trim audit --before 1 --yes");
+            Site.eventually(() -> assertThat(west.read("audit"))
+                    .isEqualTo(source.read("audit"))
+                    .hasSize(39));
+            source.run(0, "topic trim audit --all --yes");
+            Site.eventually(() -> assertThat(west.read("audit")).isEmpty());
+        }
+    }
+
+    @Test
+    @Tag("full")
     void aRestoreFromTheTierEqualsAPlainOneAtEachTime() {
         east.run(0, "topic create bank --partitions 2" + Site.TIERED);
         long middleMs;
@@ -128,10 +152,14 @@ class TierOperationsTest {
 
         assertThat(east.run(0, restore + " --from-tier --skip-groups --rename bank=plain"))
                 .contains("belong to this cluster");
-        interruptRestore(middleMs);
-        assertThat(west.run(0, restore + " --from-tier"))
-                .contains("taken over from the tier")
-                .doesNotContain("is copied");
+        assertThat(west.run(0, restore.replace("--yes", "--dry-run") + " --from-tier"))
+                .contains("still runs", "Nothing can be taken");
+        east.whileStopped(() -> {
+            interruptRestore(middleMs);
+            assertThat(west.run(0, restore + " --from-tier"))
+                    .contains("taken over from the tier")
+                    .doesNotContain("is copied");
+        });
 
         List<String> expected = east.read("plain");
         assertThat(expected)
@@ -146,6 +174,9 @@ class TierOperationsTest {
         west.awaitRemote("bank", 0, 100);
         assertThat(west.read("bank")).hasSize(expected.size() + 40).containsAll(expected);
         west.run(0, "tier verify bank");
+
+        Site.eventually(() -> assertThat(east.run("doctor bank").out()).contains("/owner", "--from-tier"));
+        Site.eventually(() -> assertThat(west.run("doctor bank").out()).contains("has run again"));
     }
 
     /** Stops after the takeover, at the first records from the backup. */
@@ -195,8 +226,9 @@ class TierOperationsTest {
         east.run(0, "backup run" + repo);
         Files.delete(east.objects(store, "holes").get(0));
 
-        assertThat(west.run(0, "backup restore --yes --from-tier --allow-partial-transactions" + repo))
-                .contains("holes-0 is copied from the backup", "is missing");
+        east.whileStopped(
+                () -> assertThat(west.run(0, "backup restore --yes --from-tier --allow-partial-transactions" + repo))
+                        .contains("holes-0 is copied from the backup", "is missing"));
 
         assertThat(west.read("holes")).isEqualTo(written);
         east.run(0, "topic delete holes");

@@ -103,11 +103,12 @@ final class HostTier {
         }
     }
 
-    /** Whether the row may still turn out to be out of date, so that a missing object proves nothing. */
+    /**
+     * Whether the row may be out of date, so that a missing object proves nothing. A follower's image may lag, and a mount learns of
+     * its source's deletions only later.
+     */
     boolean isUnconfirmed() {
-        return host.state().role() == ReplicaState.Role.LEADER
-                && !row.getMounted()
-                && (leader == null || !leader.hasChecked());
+        return leader == null || !leader.isCurrent() || !leader.hasChecked();
     }
 
     TierReads reads() {
@@ -123,6 +124,7 @@ final class HostTier {
                 .setLocalStartOffset(core.localStartOffset())
                 .setBacklogBytes(hasBacklog ? Math.max(RecordBatch.HEADER_BYTES, log.sizeBytesFrom(endOffset)) : 0)
                 .setOverdueMs(leader == null ? 0 : leader.overdueMs(nowMs))
+                .setDeletionHold(leader == null ? "" : service.deletionHold(host.key))
                 .setError(leader == null || leader.error().isEmpty() ? reads.error(nowMs) : leader.error())
                 .build();
     }

@@ -49,6 +49,10 @@ final class TierLeader {
     private List<RetainedSegment> oldest = List.of();
 
     private long oldestVersion = -1;
+
+    /** The row's start when the last upload began. Mounts learn the start from the store. */
+    private long publishedStart = -1;
+
     private long expiredOffset;
     private long submittedStart = -1;
     private long resubmitStartMs;
@@ -194,6 +198,7 @@ final class TierLeader {
         }
         oldest = Objects.requireNonNull(done.oldest());
         oldestVersion = version;
+        publishedStart = job.base.getContent().getStartOffset();
         if (!error.isEmpty()) {
             LOG.info("{}: uploads to the tier work again", host.label());
         }
@@ -240,14 +245,13 @@ final class TierLeader {
                     host.replica.epochs(),
                     core.localStartOffset(),
                     host.log().logEndOffset());
-            return new Running(TierJob.check(roots, prefix), row, true);
+            return new Running(TierJob.check(roots, prefix, host.log()), row, true);
         }
         if (core.localStartOffset() > content.getEndOffset()) {
             onGap(row, nowMs);
             return null;
         }
-        boolean isSurveyed = oldestVersion == row.getVersion()
-                && (oldest.isEmpty() || oldest.get(0).endOffset() > content.getStartOffset());
+        boolean isSurveyed = oldestVersion == row.getVersion() && publishedStart == content.getStartOffset();
         if (upload == null && isSurveyed && error.isEmpty()) {
             return null;
         }
@@ -302,10 +306,6 @@ final class TierLeader {
             onFailed(job, failed.cause(), nowMs);
         } else if (step instanceof TierJob.Done done && done.change() == null) {
             onFinished(job, done, job.base.getVersion());
-        } else if (step instanceof TierJob.More && job.isCheck && !host.ports.isLeased(host.key, leaderEpoch, nowMs)) {
-            // What looks like another history may be the commits of a successor.
-            running = null;
-            retryMs = nowMs + RETRY_MS;
         } else {
             job.done = step instanceof TierJob.Done done ? done : null;
             advance(job);

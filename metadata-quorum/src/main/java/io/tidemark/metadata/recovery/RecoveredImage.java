@@ -5,6 +5,7 @@ import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Tiers;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -62,7 +63,7 @@ public record RecoveredImage(ClusterImage image, List<String> offline) {
                 last.clusterConfigs(),
                 nextProducerId,
                 last.featureLevel(),
-                last.tables());
+                Tiers.recovered(last.topics().values(), last.tables()));
         return new RecoveredImage(changed, List.copyOf(offline));
     }
 

@@ -17,6 +17,7 @@ import io.tidemark.metadata.command.internal.tier.TierCommands;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.metadata.recovery.RecoveredImage;
 import io.tidemark.v1.AdoptTier;
 import io.tidemark.v1.AdoptedPartition;
 import io.tidemark.v1.CommitTier;
@@ -57,6 +58,37 @@ class TierCommandsTest {
         identify();
         assertThat(set(TOPIC, ON).isOk()).isTrue();
         assertThat(set(null, ON).message()).contains("no cluster default");
+    }
+
+    @Test
+    void aHeartbeatMustFollowTheNewestOne() {
+        identify();
+        TierIdentity.Builder first =
+                TierIdentity.newBuilder().setTierId("first").addHeartbeats("1-a");
+        cluster.ok(new TierCommands.Identify(first.build()));
+        cluster.ok(new TierCommands.Identify(first.build()));
+
+        for (TierIdentity.Builder stale : List.of(
+                first.clone().setHeartbeats(0, "1-b").addForeignHeartbeats("1-a"),
+                first.clone().addHeartbeats("2-a").setTierId("other"))) {
+            assertThat(cluster.submit(new TierCommands.Identify(stale.build())).isOk())
+                    .isFalse();
+        }
+        cluster.ok(new TierCommands.Identify(first.addHeartbeats("2-a").build()));
+        assertThat(Tiers.identity(cluster.image)).isEqualTo(first.build());
+    }
+
+    @Test
+    void aRecoveredQuorumMarksEvenARowThatWasNeverOpened() {
+        identify();
+        set(TOPIC, ON);
+
+        assertThat(RecoveredImage.of(cluster.image, List.of())
+                        .image()
+                        .rows(Tiers.TABLE)
+                        .values())
+                .isNotEmpty()
+                .allMatch(row -> row.getRecovered() && row.getClosed());
     }
 
     @Test

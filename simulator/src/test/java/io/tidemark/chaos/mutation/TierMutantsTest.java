@@ -33,6 +33,12 @@ class TierMutantsTest {
                 killedBy(REPLICAS + "anUncleanLeaderBelowTheTiersEndReusesNoOffset", site(CORE, "mustReset", NO)),
                 killedBy(REPLICAS + "aTrimNeedsNoStoreAndSurvivesAFailover", site(CORE, "awaitsStart", NO)),
                 killedBy(
+                        "chaos.simulation.TierForksTest#aCopyThatIsNoCommitBehindDeletesItsTopicButNoObject",
+                        site("engine.runtime.internal.tier.HeartbeatWriter", "isAlone", new Change.Returns(true))),
+                killedBy(
+                        "chaos.simulation.TierForksTest#theOriginalTakesNoRecordThatACopyWroteInTheSameLeaderEpoch",
+                        site("engine.tier.internal.NewerRoots", "onlyExtends", new Change.Returns(true))),
+                killedBy(
                         "engine.tier.internal.TierObjectsTest#garbageIsWhatNoRootUpToTheRowsVersionNeeds",
                         site("engine.tier.internal.Garbage", "isReleased", new Change.Returns(true))));
     }

@@ -5,43 +5,160 @@ import static io.tidemark.chaos.simulation.TieredCluster.EAGER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.chaos.simulation.TieredCluster.Partition;
-import io.tidemark.engine.tier.internal.TierException;
+import io.tidemark.chaos.simulation.cluster.World;
+import io.tidemark.engine.tier.internal.Heartbeats;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.image.internal.Tiers;
+import java.nio.ByteBuffer;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A cluster that runs on an old copy of another's disks. Two runs with the same seed and steps are such copies. */
-@Tag("full")
+/** A cluster and a copy of its disks on one store. Two runs with the same seed and steps are such copies. */
 class TierForksTest {
-    @Test
-    void anOldCopyOfAClusterDeletesNothingThatTheOriginalHasUploaded() throws TierException {
-        TieredCluster original = new TieredCluster();
-        Partition kept = original.tiered("orders", EAGER);
+    private static final long SWEEPS_MS = 4 * SimTier.DELETE_DELAY_MS;
+
+    private final TieredCluster original = new TieredCluster();
+    private final TieredCluster copy = new TieredCluster();
+    private final Partition kept = original.tiered("orders", EAGER);
+    private final Partition copied = copy.tiered("orders", EAGER);
+    private boolean runsTogether;
+
+    @BeforeEach
+    void fill() {
         kept.tierUntil(20);
-        kept.tierUntil(40);
-        kept.tierUntil(60);
-        original.await(
-                "the old roots are deleted", () -> original.tier.model.garbage().isEmpty());
-        TieredCluster copy = new TieredCluster();
-        Partition orders = copy.tiered("orders", EAGER);
-        orders.tierUntil(20);
+        copied.tierUntil(20);
         copy.tier.stopChecking();
-        List.of(0, 1, 2).forEach(id -> copy.stage.machines().get(id).crash(false, 2_000));
-        orders.objects().forEach(copy.store::delete);
-        for (String key : kept.objects()) {
-            copy.store.put(key, original.store.get(key));
+    }
+
+    @Test
+    void aCopyThatIsNoCommitBehindDeletesItsTopicButNoObject() {
+        List<String> objects = kept.objects();
+        startCopy(true);
+
+        copy.submit(new ClusterCommand.DeleteTopic(copied.key.topicId()));
+        copy.pass(SWEEPS_MS);
+
+        assertThat(kept.objects()).containsAll(objects);
+        assertThat(kept.read(0, 20)).hasSize(10);
+        assertThat(kept.status().getDeletionHold()).contains(Heartbeats.prefix("simulated"));
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 3})
+    void aCopyDeletesNothingOfAnOriginalThatRanOnAndThenStopped(int commitsBehind) {
+        for (int commit = 1; commit <= commitsBehind; commit++) {
+            kept.tierUntil(20 + 2 * commit);
         }
+        original.pass(SWEEPS_MS);
+        List<String> objects = kept.objects();
+        startCopy(false);
 
-        orders.awaitLeader();
-        orders.tierUntil(30);
-        copy.pass(4 * SimTier.DELETE_DELAY_MS);
+        copied.tierUntil(40);
+        assertThat(copied.read(0, 40)).hasSize(20);
+        copied.deleteBefore(40);
+        copy.pass(SWEEPS_MS);
 
-        assertThat(orders.read(0, 30)).hasSize(15);
-        assertThat(orders.objects()).containsAll(kept.objects());
-        copy.submit(new ClusterCommand.DeleteTopic(orders.key.topicId()));
-        copy.await("the row is forgotten", () -> copy.image().rows(Tiers.TABLE).isEmpty());
-        assertThat(orders.objects()).containsAll(kept.objects());
+        assertThat(kept.objects()).containsAll(objects);
+        assertThat(copied.status().getDeletionHold()).contains("did not write");
+    }
+
+    @Tag("full")
+    @Test
+    void aCopyDeletesNothingAtTheEndOfAnOutageThatHidTheOriginal() {
+        List<String> objects = kept.objects();
+        original.store.setFailureChance(1);
+        copy.store.setFailureChance(1);
+        startCopy(true);
+        copy.submit(new ClusterCommand.DeleteTopic(copied.key.topicId()));
+        copy.pass(SWEEPS_MS);
+
+        copy.store.setFailureChance(0);
+        copy.pass(1_000);
+        original.store.setFailureChance(0);
+        copy.pass(SWEEPS_MS);
+
+        assertThat(kept.objects()).containsAll(objects);
+    }
+
+    @Tag("full")
+    @Test
+    void theOriginalTakesNoRootOfACopyAndDeletesAgainOnceItsHeartbeatIsRemoved() {
+        startCopy(true);
+        copied.tierUntil(30);
+        copied.deleteBefore(10);
+        copy.pass(SWEEPS_MS);
+        runsTogether = false;
+        original.pass(SWEEPS_MS);
+        assertThat(kept.status().getDeletionHold()).isNotEmpty();
+
+        Tiers.identity(original.image())
+                .getForeignHeartbeatsList()
+                .forEach(name -> original.store.delete(Heartbeats.prefix("simulated") + name));
+        kept.failOver(1_000);
+        original.pass(SWEEPS_MS);
+
+        assertThat(kept.status().getDeletionHold()).isEmpty();
+        assertThat(kept.earliest()).isZero();
+        assertThat(kept.read(0, 20)).hasSize(10);
+        List<String> objects = kept.objects();
+        kept.deleteBefore(20);
+        original.await("objects are deleted", () -> !kept.objects().contains(objects.get(0)));
+    }
+
+    @Tag("full")
+    @Test
+    void theOriginalTakesNoRecordThatACopyWroteInTheSameLeaderEpoch() {
+        kept.configure("remote.log.copy.disable=true");
+        startCopy(false);
+        original.pass(1_234);
+        restart(original, kept);
+        assertThat(kept.metadata().leaderEpoch()).isEqualTo(copied.metadata().leaderEpoch());
+        kept.writeUntil(30);
+        List<ByteBuffer> written = kept.read(0, 30);
+        copied.tierUntil(30);
+
+        kept.failOver(1_000);
+        kept.configure("remote.log.copy.disable=false");
+        kept.awaitTiered(30);
+
+        assertThat(kept.read(0, 30)).isEqualTo(written);
+    }
+
+    private void startCopy(boolean together) {
+        copy.store.share(original.store);
+        // Until they crash, the brokers of both runs would choose the same random names.
+        copy.stage.machines().forEach(machine -> machine.crash(false, 1_000));
+        runsTogether = together;
+        runOriginal();
+        awaitRestart(copy, copied);
+    }
+
+    private static void restart(TieredCluster cluster, Partition partition) {
+        cluster.stage.machines().forEach(machine -> machine.crash(false, 1_000));
+        awaitRestart(cluster, partition);
+    }
+
+    private static void awaitRestart(TieredCluster cluster, Partition partition) {
+        int epoch = partition.metadata().leaderEpoch();
+        cluster.await(
+                "the brokers run again",
+                () -> partition.metadata().leaderEpoch() > epoch
+                        && partition.metadata().isr().size() == 3
+                        && cluster.broker(3).isRunning());
+        partition.awaitLeader();
+    }
+
+    private void runOriginal() {
+        copy.stage.world().after(10_000, null, World.TICK, () -> {
+            if (runsTogether) {
+                original.pass(10);
+                runOriginal();
+            }
+        });
     }
 }

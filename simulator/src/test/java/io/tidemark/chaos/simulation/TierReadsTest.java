@@ -22,6 +22,7 @@ import io.tidemark.v1.ListedOffset;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -139,6 +140,28 @@ class TierReadsTest {
     }
 
     @Test
+    void aFollowerWhoseRootIsGoneGivesARetriableError() {
+        Partition orders = cluster.tiered("orders", EAGER);
+        orders.tierUntil(20);
+        cluster.tier.stopChecking();
+        String root = orders.content().getRootKey();
+        cluster.stage.network().setImageDelay(1, 60_000_000);
+        orders.writeUntil(30);
+        cluster.await("the old root is deleted", () -> !orders.objects().contains(root));
+
+        FetchRequest nearby = SimTier.rawRead(orders.key, 0, 100)
+                .setRack(
+                        Objects.requireNonNull(cluster.image().brokers().get(1)).rack())
+                .build();
+        FetchedPartition read =
+                cluster.await(SimTier.fetch(cluster.broker(1), nearby)).getPartitions(0);
+
+        assertThat(read.getErrorMessage()).contains(root);
+        assertThat(read.getError()).isEqualTo(ERROR_CODE_OFFSET_NOT_AVAILABLE);
+        assertThat(orders.read(0, 30)).hasSize(15);
+    }
+
+    @Test
     void anOutageGivesARetriableErrorAndThenEnds() {
         Partition orders = cluster.tiered("orders", EAGER);
         orders.tierUntil(20);
@@ -219,6 +242,11 @@ class TierReadsTest {
             }
         }
         tiered.awaitTiered(80);
+        for (Partition each : List.of(tiered, twin)) {
+            cluster.await(
+                    "the preferred replica leads again", () -> each.metadata().leader() == 0);
+            each.awaitLeader();
+        }
 
         for (long start : List.of(0L, 7L, 45L)) {
             tiered.deleteBefore(start);

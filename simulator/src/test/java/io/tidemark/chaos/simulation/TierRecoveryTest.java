@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.chaos.simulation.TieredCluster.Partition;
 import io.tidemark.chaos.simulation.cluster.World;
+import io.tidemark.engine.replication.OffsetInput.Spec;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.FetchedPartition;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,6 +41,41 @@ class TierRecoveryTest {
 
         assertThat(orders.earliest()).isZero();
         assertThat(orders.read(0, 20)).isEqualTo(before);
+    }
+
+    @Test
+    void untilALostRowIsFoundItsOffsetsGetARetriableError() {
+        long beforeTheRow = cluster.image().index();
+        Partition orders = cluster.tiered("orders", EAGER);
+        orders.tierUntil(20);
+        cluster.store.setFailureChance(1);
+
+        recoverQuorum(orders, beforeTheRow);
+        cluster.pass(2_000);
+
+        assertThat(orders.fetch(4, 0))
+                .extracting(FetchedPartition::getError, FetchedPartition::getLogStartOffset)
+                .containsExactly(ErrorCode.ERROR_CODE_OFFSET_NOT_AVAILABLE, 0L);
+        assertThat(orders.earliest()).isZero();
+        assertThat(orders.lookUp(Spec.TIMESTAMP, 0).getError()).isEqualTo(ErrorCode.ERROR_CODE_OFFSET_NOT_AVAILABLE);
+        cluster.store.setFailureChance(0);
+        cluster.await("the root is found", () -> orders.status().getRow().getVersion() > 0);
+        assertThat(orders.read(0, 20)).hasSize(10);
+    }
+
+    @Tag("full")
+    @Test
+    void recordsThatWereDeletedBeforeTieringAreOutOfRangeOnceTheStoreHasShownThat() {
+        Partition orders = cluster.create("orders");
+        orders.writeUntil(20);
+        orders.deleteBefore(10);
+        long beforeTheRow = cluster.image().index();
+        orders.configure("remote.storage.enable=true");
+
+        recoverQuorum(orders, beforeTheRow);
+
+        cluster.await("the start is committed", () -> orders.host().state().logStartOffset() == 10);
+        assertThat(orders.fetch(4, 0).getError()).isEqualTo(ErrorCode.ERROR_CODE_OFFSET_OUT_OF_RANGE);
     }
 
     @Tag("full")

@@ -126,6 +126,24 @@ public final class MarkedStore implements TierStore {
         }
     }
 
+    /** How long ago an object was written, by the store's own clock and to a second; 0 if it is gone. */
+    long ageMs(String key) throws TierException {
+        String probe = tierId + "/clock";
+        replace(probe, new byte[1]);
+        try {
+            List<ObjectStore.Entry> now =
+                    objects.list(probe, null, ObjectStore.PAGE_MAX).entries();
+            List<ObjectStore.Entry> then =
+                    objects.list(key, null, ObjectStore.PAGE_MAX).entries();
+            objects.delete(probe);
+            return now.isEmpty() || then.isEmpty()
+                    ? 0
+                    : Math.max(0, now.get(0).modifiedMs() - then.get(0).modifiedMs());
+        } catch (StoreException e) {
+            throw unavailable(e);
+        }
+    }
+
     /** The ids of all tiers in this location. */
     List<String> tierIds() throws TierException {
         List<String> ids = new ArrayList<>();

@@ -20,6 +20,7 @@ import io.tidemark.v1.TierRange;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -40,19 +41,22 @@ final class Takeover {
     private final MarkedStore store;
     private final ClusterImage image;
     private final TakeOverTierRequest request;
+    private final OtherClusters others;
+    private final Set<String> stopped = new HashSet<>();
     private final TierTree tree;
     private final AdoptTier.Builder adoption = AdoptTier.newBuilder();
 
-    Takeover(MarkedStore store, ClusterImage image, TakeOverTierRequest request) {
+    Takeover(MarkedStore store, ClusterImage image, TakeOverTierRequest request, OtherClusters others) {
         this.store = store;
         this.image = image;
         this.request = request;
+        this.others = others;
         this.tree = new TierTree(store, new IndexCache(1 << 20));
         adoption.setTopicId(request.getTopicId());
     }
 
     /** One for each range. It fails only if the store is unavailable. */
-    List<TierOffer> offers() throws TierException {
+    List<TierOffer> offers() throws TierException, InterruptedException {
         List<String> tierIds = store.tierIds();
         List<TierOffer> offers = new ArrayList<>();
         for (TierRange range : request.getRangesList()) {
@@ -66,7 +70,7 @@ final class Takeover {
         return adoption.build();
     }
 
-    private TierOffer offer(List<String> tierIds, TierRange range) throws TierException {
+    private TierOffer offer(List<String> tierIds, TierRange range) throws TierException, InterruptedException {
         PartitionKey source = new PartitionKey(Uuids.of(request.getSourceTopicId()), range.getPartition());
         for (String tierId : tierIds) {
             List<TierKey> roots = tree.roots(TierKey.prefix(tierId, source));
@@ -77,7 +81,8 @@ final class Takeover {
         return obstacle("the store has no objects of it");
     }
 
-    private TierOffer offer(String sourceTierId, List<TierKey> roots, TierRange range) throws TierException {
+    private TierOffer offer(String sourceTierId, List<TierKey> roots, TierRange range)
+            throws TierException, InterruptedException {
         String first = "";
         for (TierKey root : roots) {
             try {
@@ -92,7 +97,8 @@ final class Takeover {
         return obstacle(first);
     }
 
-    private TierOffer offer(String sourceTierId, TierKey root, TierRange range) throws TierException {
+    private TierOffer offer(String sourceTierId, TierKey root, TierRange range)
+            throws TierException, InterruptedException {
         TierContent all = tree.content(root.toString(), Long.MAX_VALUE);
         if (all.getStartOffset() > range.getStartOffset()) {
             return obstacle("the store has deleted its records below offset " + all.getStartOffset());
@@ -116,7 +122,13 @@ final class Takeover {
                 return obstacle("its objects belong to " + user);
             }
         }
-        // A former owner that is still running stops deleting now, so the objects are counted afterwards.
+        for (String prefix : prefixes) {
+            if (!hasStopped(TierKey.tierId(prefix))) {
+                return obstacle(
+                        "the cluster with the tier id " + TierKey.tierId(prefix) + " still runs and needs its objects");
+            }
+        }
+        // A former owner that was only silent stops deleting now, so the objects are counted afterwards.
         for (String prefix : adopts() ? prefixes : Set.<String>of()) {
             claim(prefix, sourceTierId);
         }
@@ -133,6 +145,16 @@ final class Takeover {
                 .setLastBatchOffset(RecordBatch.baseOffset(last))
                 .setLastBatchSha256(TierClient.digest(last))
                 .build();
+    }
+
+    private boolean hasStopped(String tierId) throws TierException, InterruptedException {
+        if (!stopped.contains(tierId) && !others.isRunning(store, tierId)) {
+            stopped.add(tierId);
+            if (adopts()) {
+                others.forget(store, tierId);
+            }
+        }
+        return stopped.contains(tierId);
     }
 
     private boolean adopts() {

@@ -51,6 +51,8 @@ final class TierService extends TierServiceGrpc.TierServiceImplBase implements A
                 return created;
             });
 
+    private final OtherClusters others = new OtherClusters();
+
     private interface Operation<R> {
         R run(MarkedStore store) throws TierException, InterruptedException;
     }
@@ -131,7 +133,7 @@ final class TierService extends TierServiceGrpc.TierServiceImplBase implements A
                 throw new Commands.Refused("topic " + topic.name() + " is not a tiered topic that is being restored");
             }
         }
-        Takeover takeover = new Takeover(store, broker.metadata().image(), request);
+        Takeover takeover = new Takeover(store, broker.metadata().image(), request, others);
         List<TierOffer> offers = takeover.offers();
         if (adopts && takeover.adoption().getPartitionsCount() > 0) {
             Commands.submit(broker, new TierCommands.Adopt(takeover.adoption()));

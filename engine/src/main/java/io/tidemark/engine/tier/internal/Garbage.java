@@ -43,10 +43,33 @@ public record Garbage(TierStore store, TierTree tree, String tierId) {
         return key.version() <= row.getVersion();
     }
 
-    /** Deletes every object of a purged topic's partition, and returns whether there was any. */
+    /** Deletes every object of a purged topic's partition, and returns whether there was any or one has to wait. */
     public boolean purge(TierRecord row) throws TierException {
-        deleteAdopted(row, Long.MAX_VALUE);
-        return deleteOwn(row, key -> true);
+        boolean waits = deleteAdopted(row, Long.MAX_VALUE);
+        return deleteOwn(row, key -> true) || waits;
+    }
+
+    /** Why some of a row's garbage is not deleted, and what to do; empty if all of it is. */
+    public String hold(TierRecord row) throws TierException {
+        String own = TierKey.prefix(tierId, Tiers.key(row));
+        String owner = owner(store, own);
+        if (owner != null && !owner.equals(tierId)) {
+            return "the object " + own + TierKey.OWNER + " gives the objects to the cluster with the tier id " + owner
+                    + ", which restored the topic with --from-tier and may delete records that this cluster still"
+                    + " serves; stop using this topic here, or remove that object if that cluster is gone";
+        }
+        for (String prefix : row.getAdoptedPrefixesList()) {
+            if (hasReturned(prefix)) {
+                return "the cluster whose objects were taken over has run again and may need them; once it is gone"
+                        + " permanently, remove the objects under " + Heartbeats.prefix(TierKey.tierId(prefix));
+            }
+        }
+        return "";
+    }
+
+    /** A takeover removes the heartbeats of the cluster that it has found stopped. */
+    private boolean hasReturned(String adoptedPrefix) throws TierException {
+        return !Heartbeats.list(store, TierKey.tierId(adoptedPrefix)).isEmpty();
     }
 
     private boolean deleteOwn(TierRecord row, Predicate<TierKey> isGarbage) throws TierException {
@@ -55,14 +78,21 @@ public record Garbage(TierStore store, TierTree tree, String tierId) {
         return (owner == null || owner.equals(tierId)) && delete(prefix, isGarbage);
     }
 
-    /** The other cluster may hold later records than those that were adopted, so only adopted ones go. */
-    private void deleteAdopted(TierRecord row, long startOffset) throws TierException {
+    /** The other cluster may hold later records than those that were adopted, so only adopted ones go. Returns whether any wait. */
+    private boolean deleteAdopted(TierRecord row, long startOffset) throws TierException {
         long endOffset = Math.min(startOffset, row.getAdoptedEndOffset());
+        boolean waits = false;
         for (String prefix : row.getAdoptedPrefixesList()) {
-            if (!row.getMounted() && tierId.equals(owner(store, prefix))) {
+            if (row.getMounted() || !tierId.equals(owner(store, prefix))) {
+                continue;
+            }
+            if (hasReturned(prefix)) {
+                waits = true;
+            } else {
                 delete(prefix, key -> key.kind() == TierKey.Kind.DATA && key.endOffset() <= endOffset);
             }
         }
+        return waits;
     }
 
     private boolean delete(String prefix, Predicate<TierKey> isGarbage) throws TierException {

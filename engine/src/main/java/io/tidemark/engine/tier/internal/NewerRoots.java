@@ -1,11 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.tier.internal;
 
+import io.tidemark.engine.log.LogSlice;
+import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.internal.MappedReads;
 import io.tidemark.engine.replication.EpochHistory;
+import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.TierChange;
 import io.tidemark.v1.TierContent;
 import io.tidemark.v1.TierExtent;
 import io.tidemark.v1.TierRecord;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -41,13 +47,31 @@ public record NewerRoots(TierRecord row, EpochHistory epochs, long localStartOff
     }
 
     /**
-     * Whether a change from {@link #find} leaves out records of another history. No leader of this one has written a version above the
-     * row's next, so such a root follows a commit that the row lacks.
+     * Whether a change from {@link #find} only adds records that the log has too. A copy of the cluster writes roots under the same
+     * prefix, with its own log start and with other records in the same leader epochs. Blocks.
      */
-    public boolean isFork(TierChange change) {
-        TierKey root = TierKey.parse(change.getContent().getRootKey());
-        return change.getRecoveredVersion() > row.getVersion() + 1
-                && (root == null || root.endOffset() > change.getContent().getEndOffset());
+    public boolean onlyExtends(TierContent found, TierTree tree, PartitionLog log) throws TierException, IOException {
+        long last = found.getEndOffset() - 1;
+        if (last < row.getContent().getEndOffset()
+                || found.getStartOffset() > row.getContent().getStartOffset()) {
+            return false;
+        }
+        List<Integer> uploaded = new ArrayList<>();
+        List<Integer> local = new ArrayList<>();
+        try {
+            tree.block(tree.blocksFrom(found, last).get(0))
+                    .batches(last, 1, Long.MAX_VALUE)
+                    .forEach(each -> uploaded.add(RecordBatch.crc(each.batch())));
+        } catch (TierException failed) {
+            if (failed.kind() == TierException.Kind.UNAVAILABLE) {
+                throw failed;
+            }
+            return false;
+        }
+        try (LogSlice slice = log.readVerified(last, 1, logEndOffset)) {
+            MappedReads.run(() -> slice.forEachStamped((batch, stamp) -> local.add(RecordBatch.crc(batch))));
+        }
+        return uploaded.equals(local);
     }
 
     /** Whether the row's own root is still there and reaches the disk. Blocks. */

@@ -56,12 +56,35 @@ public final class RootWriter {
         added.add(object.extent());
     }
 
-    /** Whether a new root would add objects, release some, or replace that of another cluster. */
+    /** Whether a new root would add objects, raise the start, release objects, or replace that of another cluster. */
     public boolean hasChanges() throws TierException {
         TierContent content = row.getContent();
         return !added.isEmpty()
-                || (!content.getRootKey().isEmpty() && !content.getRootKey().startsWith(prefix))
+                || (!content.getRootKey().isEmpty() && isOutdated(content))
                 || tree.sizeBytes(tree.extents(content), content.getStartOffset()) != content.getSizeBytes();
+    }
+
+    private boolean isOutdated(TierContent content) throws TierException {
+        return !content.getRootKey().startsWith(prefix)
+                || tree.root(content.getRootKey()).getContent().getStartOffset() < content.getStartOffset();
+    }
+
+    /**
+     * If the row has no root any more, writes an empty one for mounts and takeovers, which would otherwise use the previous root until
+     * it is deleted. The empty one is garbage, and goes with that.
+     */
+    public void markEmpty(TierRoot description) throws TierException {
+        if (row.getVersion() == 0 || !row.getContent().getRootKey().isEmpty()) {
+            return;
+        }
+        List<TierKey> roots = tree.roots(prefix);
+        if (!roots.isEmpty() && roots.get(0).version() < row.getVersion()) {
+            TierKey key = new TierKey(prefix, TierKey.Kind.ROOT, row.getVersion(), endOffset(), random.getAsLong());
+            store.put(
+                    key.toString(),
+                    TierFormat.encode(
+                            description.toBuilder().setContent(row.getContent()).build()));
+        }
     }
 
     /**

@@ -12,13 +12,18 @@ import java.util.List;
 public final class TierEpochs {
     private TierEpochs() {}
 
-    /** A closed row has no records, and says nothing about the log start. */
+    /**
+     * A closed row has no records, and says nothing about the log start. Under a recovered row, no disk's start passes for the
+     * partition's, because readers would skip what the store may still have.
+     */
     public static TierBounds bounds(TierRecord row) {
-        TierContent content = row.getContent();
-        return row.getClosed()
-                ? new TierBounds(0, 0, Long.MAX_VALUE, new EpochHistory())
-                : new TierBounds(
-                        content.getStartOffset(), content.getEndOffset(), row.getLooseEndOffset(), of(content));
+        TierContent content = row.getClosed() ? Tiers.emptyAt(0) : row.getContent();
+        return new TierBounds(
+                content.getStartOffset(),
+                content.getEndOffset(),
+                row.getClosed() ? Long.MAX_VALUE : row.getLooseEndOffset(),
+                row.getRecovered(),
+                of(content));
     }
 
     static EpochHistory of(TierContent content) {

@@ -38,6 +38,11 @@ public record TierKey(String prefix, Kind kind, long version, long endOffset, lo
         return tierId + "/" + partition.topicId() + "/" + partition.partition() + "/";
     }
 
+    /** The first part of a prefix. */
+    public static String tierId(String prefix) {
+        return prefix.split("/", 2)[0];
+    }
+
     /** Null for any other key. */
     public static @Nullable TierKey parse(String key) {
         Matcher parts = FORM.matcher(key);

@@ -4,6 +4,8 @@ package io.tidemark.metadata.image.internal;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.Table;
+import io.tidemark.metadata.image.TableChanges;
+import io.tidemark.metadata.image.Tables;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.TierContent;
@@ -23,6 +25,9 @@ public final class Tiers {
     /** The most leader epochs that a row lists. */
     public static final int EPOCHS_MAX = 128;
 
+    /** The most heartbeats of each kind that the identity lists. */
+    public static final int HEARTBEATS_MAX = 8;
+
     /** A row outlives its topic until its objects are deleted. */
     public static final Table<PartitionKey, TierRecord> TABLE = Table.of("tiers", TierRecord.parser(), Tiers::key);
 
@@ -34,9 +39,28 @@ public final class Tiers {
 
     /** The first part of this cluster's object keys; empty until a broker with a store has started. */
     public static String id(ClusterImage image) {
-        return image.rows(IDENTITY)
-                .getOrDefault(0, TierIdentity.getDefaultInstance())
-                .getTierId();
+        return identity(image).getTierId();
+    }
+
+    public static TierIdentity identity(ClusterImage image) {
+        return image.rows(IDENTITY).getOrDefault(0, TierIdentity.getDefaultInstance());
+    }
+
+    /** The name of the cluster's newest heartbeat; empty before the first. */
+    public static String lastHeartbeat(TierIdentity identity) {
+        return identity.getHeartbeatsCount() == 0 ? "" : identity.getHeartbeats(identity.getHeartbeatsCount() - 1);
+    }
+
+    /** The tables for a recovered quorum, which may have lost any commit of a tiered partition, and even the opening of its row. */
+    public static Tables recovered(Collection<TopicImage> topics, Tables tables) {
+        TableChanges changes = TableChanges.NONE;
+        for (TopicImage topic : topics) {
+            for (int number = 0; isEnabled(topic) && number < topic.partitions().size(); number++) {
+                TierRecord row = row(tables.rows(TABLE), new PartitionKey(topic.topicId(), number));
+                changes = changes.put(TABLE, row.toBuilder().setRecovered(true).build());
+            }
+        }
+        return tables.apply(changes);
     }
 
     public static boolean isEnabled(TopicImage topic) {

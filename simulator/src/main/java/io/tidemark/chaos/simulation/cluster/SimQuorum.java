@@ -13,6 +13,7 @@ import io.tidemark.metadata.control.ProbeResult;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
+import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -87,7 +88,9 @@ public final class SimQuorum {
     public void rewindTables(long toIndex) {
         ClusterImage before = image();
         ClusterDelta delta = ClusterDelta.empty(before.index(), images.size())
-                .withTables(before.tables().diff(imageAt(toIndex).tables()));
+                .withTables(before.tables()
+                        .diff(Tiers.recovered(
+                                before.topics().values(), imageAt(toIndex).tables())));
         images.add(ClusterImages.apply(before, delta));
         deltas.add(delta);
         voters.forEach(voter -> voter.applied(image()));

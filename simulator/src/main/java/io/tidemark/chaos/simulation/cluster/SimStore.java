@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 
 /** The object store of a run. It outlives every process. */
 public final class SimStore implements TierStore {
-    private final NavigableMap<String, byte[]> objects = new TreeMap<>();
     private final Prng prng;
+    private NavigableMap<String, byte[]> objects = new TreeMap<>();
     private double failureChance;
     private long latencyMicros = 20_000;
     private long deletions;
@@ -41,6 +41,11 @@ public final class SimStore implements TierStore {
     /** Runs after each write of a broker has taken effect. */
     public void afterPut(Consumer<String> action) {
         afterPut = action;
+    }
+
+    /** From now on, this is the same bucket as another run's. */
+    public void share(SimStore other) {
+        objects = other.objects;
     }
 
     public SortedSet<String> keys() {

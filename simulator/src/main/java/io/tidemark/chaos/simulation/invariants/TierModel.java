@@ -4,6 +4,7 @@ package io.tidemark.chaos.simulation.invariants;
 import io.tidemark.chaos.simulation.cluster.SimStore;
 import io.tidemark.chaos.simulation.cluster.Stage;
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.tier.internal.Heartbeats;
 import io.tidemark.engine.tier.internal.TierBlock;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierKey;
@@ -161,6 +162,7 @@ public final class TierModel {
     public List<String> garbage() {
         ClusterImage image = stage.quorum().image();
         SortedSet<String> left = new TreeSet<>(store.keys());
+        left.removeIf(name -> name.startsWith(Heartbeats.prefix(Tiers.id(image))));
         image.rows(Tiers.TABLE).forEach((key, row) -> {
             if (image.partition(key) != null) {
                 String prefix = TierKey.prefix(Tiers.id(image), key);

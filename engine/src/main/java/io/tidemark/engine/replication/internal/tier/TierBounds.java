@@ -8,11 +8,15 @@ import io.tidemark.engine.replication.EpochHistory;
  *
  * @param startOffset the partition's log start
  * @param looseEndOffset up to here, a replica may have deleted records before the partition was tiered
+ * @param mayLackCommits whether the store may have records above the end, after a quorum recovery
  * @param epochs the last leader epochs of the records; never changed
  */
-public record TierBounds(long startOffset, long endOffset, long looseEndOffset, EpochHistory epochs) {
+public record TierBounds(
+        long startOffset, long endOffset, long looseEndOffset, boolean mayLackCommits, EpochHistory epochs) {
     /** The log start that readers see at a replica whose disk begins at the offset. */
     public long firstOffset(long localStartOffset) {
-        return localStartOffset > endOffset && localStartOffset <= looseEndOffset ? localStartOffset : startOffset;
+        return !mayLackCommits && localStartOffset > endOffset && localStartOffset <= looseEndOffset
+                ? localStartOffset
+                : startOffset;
     }
 }

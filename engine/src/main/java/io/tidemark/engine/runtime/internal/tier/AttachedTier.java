@@ -2,12 +2,16 @@
 package io.tidemark.engine.runtime.internal.tier;
 
 import io.tidemark.engine.runtime.Clock;
+import io.tidemark.engine.tier.internal.Garbage;
 import io.tidemark.engine.tier.internal.IndexCache;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierStore;
 import io.tidemark.engine.tier.internal.TierTree;
+import io.tidemark.metadata.image.PartitionKey;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
@@ -26,6 +30,9 @@ public final class AttachedTier {
     final TierSetup setup;
     final IndexCache indexes;
     final TierTree tree;
+
+    /** The {@link Garbage#hold} of the partitions that this broker leads. */
+    final Map<PartitionKey, String> holds = new ConcurrentHashMap<>();
 
     private final BlockCache blocks;
     private final int uploadKiB;

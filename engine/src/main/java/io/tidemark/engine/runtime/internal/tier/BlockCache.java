@@ -106,7 +106,7 @@ public final class BlockCache {
             return hit.block;
         }
         BlockLoad load = loads.get(place);
-        if (load == null || (load.isReported && nowMs - load.failedMs > RETRY_MS)) {
+        if (load == null || load.isOutdated(reader, nowMs)) {
             requireRoom();
             load = new BlockLoad(reader, place);
             loads.put(place, load);
@@ -342,6 +342,14 @@ public final class BlockCache {
         @Override
         void notifyReaders(@Nullable TierException failed) {
             reader.wake.run();
+        }
+
+        /** A failure under an earlier root says nothing about the reader's. */
+        boolean isOutdated(Reader next, long nowMs) {
+            return (isReported && nowMs - failedMs > RETRY_MS)
+                    || (failure != null
+                            && failure.kind() != TierException.Kind.UNAVAILABLE
+                            && !reader.content.getRootKey().equals(next.content.getRootKey()));
         }
 
         void throwIfFailed(long nowMs) throws TierException {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime.internal.tier;
 
+import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.RetainedSegment;
 import io.tidemark.engine.tier.internal.NewerRoots;
 import io.tidemark.engine.tier.internal.TierException;
@@ -31,8 +32,13 @@ public interface TierJob {
      */
     record Done(@Nullable TierChange change, @Nullable List<RetainedSegment> oldest) implements Step {}
 
-    /** Looks for a root that the row lacks. */
-    static TierJob check(NewerRoots roots, String prefix) {
-        return new RootCheck(roots, prefix);
+    /** Looks for a root that the row lacks. One that may be another history's is only the last resort. */
+    static TierJob check(NewerRoots roots, String prefix, PartitionLog log) {
+        return tier -> {
+            TierChange.Builder found = roots.find(tier.store, tier.tree, prefix);
+            boolean takes = found != null
+                    && (!roots.isRowEnough(tier.store) || roots.onlyExtends(found.getContent(), tier.tree, log));
+            return new Done(found != null && takes ? found.build() : null, null);
+        };
     }
 }

@@ -5,12 +5,15 @@ import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.runtime.BrokerIdentity;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.TopicSettings;
+import io.tidemark.engine.tier.internal.Heartbeats;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierPolicy;
 import io.tidemark.engine.tier.internal.TierStore;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.control.internal.tier.TierConfigs;
+import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Tiers;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -47,11 +50,20 @@ public final class TierService implements TierPort {
             throw new IllegalStateException("the broker has a tier store already");
         }
         AttachedTier tier = new AttachedTier(store, setup, clock);
-        TierSweeper sweeper = new TierSweeper(tier, identity.brokerId(), metadata, clock);
+        HeartbeatWriter heartbeats = new HeartbeatWriter(tier, metadata, clock);
+        TierSweeper sweeper = new TierSweeper(tier, identity.brokerId(), metadata, clock, heartbeats::isAlone);
         long everyMs = Math.max(100, Math.min(SWEEP_MAX_MS, setup.deleteDelayMs()));
-        // The task ends with its thread.
+        // The tasks end with their threads.
         Future<?> unused = setup.sweeps().scheduleWithFixedDelay(sweeper, everyMs, everyMs, TimeUnit.MILLISECONDS);
+        unused = setup.sweeps().scheduleWithFixedDelay(heartbeats, 0, heartbeats.tickMs(), TimeUnit.MILLISECONDS);
         attached = tier;
+    }
+
+    /** Why the unused objects of a partition that this broker leads are not deleted; empty if they are. */
+    public String deletionHold(PartitionKey key) {
+        AttachedTier tier = attached;
+        String shared = Heartbeats.hold(Tiers.identity(metadata.image()));
+        return shared.isEmpty() && tier != null ? tier.holds.getOrDefault(key, "") : shared;
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.util.function.LongSupplier;
  * The threads and sizes of a broker's tiered storage. A simulation supplies its own.
  *
  * @param reads must run {@link #READ_THREADS} tasks at once
+ * @param sweeps must run two tasks at once, so that a long deletion delays no heartbeat
  * @param random never repeats, in this process or another
  */
 public record TierSetup(
@@ -44,7 +45,7 @@ public record TierSetup(
         return new TierSetup(
                 pool(UPLOAD_THREADS, "tidemark-tier-upload"),
                 pool(READ_THREADS, "tidemark-tier-read"),
-                Executors.newSingleThreadScheduledExecutor(new NamedThreads("tidemark-tier-sweep")),
+                Executors.newScheduledThreadPool(2, new NamedThreads("tidemark-tier-sweep")),
                 new SecureRandom()::nextLong,
                 sizes,
                 deleteDelayMs);

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,17 +45,19 @@ final class TierSweeper implements Runnable {
     private final int brokerId;
     private final MetadataClient metadata;
     private final Clock clock;
+    private final BooleanSupplier isAlone;
     private final Map<PartitionKey, Sweep> sweeps = new HashMap<>();
     private final Map<UUID, Long> purgesDueMs = new HashMap<>();
     private long nextWarningMs = Long.MIN_VALUE;
 
     private record Sweep(TierRecord row, long dueMs, boolean isDone) {}
 
-    TierSweeper(AttachedTier tier, int brokerId, MetadataClient metadata, Clock clock) {
+    TierSweeper(AttachedTier tier, int brokerId, MetadataClient metadata, Clock clock, BooleanSupplier isAlone) {
         this.tier = tier;
         this.brokerId = brokerId;
         this.metadata = metadata;
         this.clock = clock;
+        this.isAlone = isAlone;
     }
 
     @Override
@@ -64,6 +67,7 @@ final class TierSweeper implements Runnable {
         Garbage garbage = new Garbage(tier.store, new TierTree(tier.store), Tiers.id(image));
         Set<UUID> purged = new TreeSet<>();
         sweeps.keySet().removeIf(key -> !leads(image, key));
+        tier.holds.keySet().retainAll(sweeps.keySet());
         for (TierRecord row : image.rows(Tiers.TABLE).values()) {
             PartitionKey key = Tiers.key(row);
             if (!image.topics().containsKey(key.topicId())) {
@@ -96,18 +100,27 @@ final class TierSweeper implements Runnable {
         if (planned == null
                 || (planned.isDone
                         && (planned.row.getVersion() != row.getVersion() || nowMs > planned.dueMs + IDLE_MS))) {
+            if (planned == null) {
+                tier.holds.put(key, garbage.hold(row));
+            }
             sweeps.put(key, new Sweep(row, nowMs + tier.setup.deleteDelayMs(), false));
-        } else if (!planned.isDone && nowMs >= planned.dueMs) {
+        } else if (!planned.isDone && nowMs >= planned.dueMs && isAlone.getAsBoolean()) {
             // After a failure, the next sweep starts over with the row of that time.
             sweeps.remove(key);
             garbage.collect(planned.row);
-            sweeps.put(key, new Sweep(planned.row, planned.dueMs, true));
+            String hold = garbage.hold(planned.row);
+            tier.holds.put(key, hold);
+            sweeps.put(
+                    key,
+                    hold.isEmpty()
+                            ? new Sweep(planned.row, planned.dueMs, true)
+                            : new Sweep(row, nowMs + tier.setup.deleteDelayMs(), false));
         }
     }
 
     private void purge(Garbage garbage, ClusterImage image, UUID topicId) throws TierException {
         Long dueMs = purgesDueMs.get(topicId);
-        if (dueMs != null && clock.monotonicMs() < dueMs) {
+        if (!isAlone.getAsBoolean() || (dueMs != null && clock.monotonicMs() < dueMs)) {
             return;
         }
         boolean found = false;

@@ -73,6 +73,7 @@ public final class UploadJob implements TierJob {
             return new More();
         }
         if (!writer.hasChanges()) {
+            writer.markEmpty(description);
             return new Done(null, oldest(tier.tree, row.getContent()));
         }
         TierContent content =

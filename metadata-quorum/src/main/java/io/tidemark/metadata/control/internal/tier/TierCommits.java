@@ -18,6 +18,7 @@ import io.tidemark.v1.CommitTier;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.TierChange;
 import io.tidemark.v1.TierContent;
+import io.tidemark.v1.TierIdentity;
 import io.tidemark.v1.TierRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,10 +37,25 @@ public final class TierCommits {
             return cluster.refused(
                     ErrorCode.ERROR_CODE_INVALID_REQUEST, "a tier id has 1 to 64 letters, digits and hyphens");
         }
-        if (cluster.rows(Tiers.IDENTITY).isEmpty()) {
-            cluster.put(Tiers.IDENTITY, command.identity());
+        TierIdentity known = Tiers.identity(cluster.before());
+        TierIdentity next = command.identity();
+        boolean isHeartbeat = next.getHeartbeatsCount() > 0 && !next.equals(known);
+        if (isHeartbeat && !follows(known, next)) {
+            return cluster.refused(
+                    ErrorCode.ERROR_CODE_INVALID_UPDATE_VERSION, "the heartbeat does not follow the tier's newest one");
+        }
+        if (isHeartbeat || known.getTierId().isEmpty()) {
+            cluster.put(Tiers.IDENTITY, next);
         }
         return cluster.done();
+    }
+
+    /** A broker with an outdated image takes the cluster's later heartbeats for foreign ones. */
+    private static boolean follows(TierIdentity known, TierIdentity next) {
+        int count = next.getHeartbeatsCount();
+        return next.getTierId().equals(known.getTierId())
+                && Math.max(count, next.getForeignHeartbeatsCount()) <= Tiers.HEARTBEATS_MAX
+                && Tiers.lastHeartbeat(known).equals(count == 1 ? "" : next.getHeartbeats(count - 2));
     }
 
     public static Decision forget(ClusterDraft cluster, TierCommands.Forget command) {

@@ -94,7 +94,8 @@ public final class TierRules {
                     + "=true instead to keep them and stop uploading";
         }
         rows.forEach(row -> replace(
-                row.toBuilder().setClosed(true), Tiers.emptyAt(row.getContent().getEndOffset())));
+                row.toBuilder().setClosed(true).setRecovered(false),
+                Tiers.emptyAt(row.getContent().getEndOffset())));
         return null;
     }
 
