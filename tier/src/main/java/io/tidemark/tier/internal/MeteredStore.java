@@ -2,6 +2,7 @@
 package io.tidemark.tier.internal;
 
 import io.tidemark.engine.tier.internal.TierException;
+import io.tidemark.engine.tier.internal.TierKey;
 import io.tidemark.engine.tier.internal.TierStore;
 
 /** Applies a broker's rate limits to its store, and counts bytes and failures. Thread-safe. */
@@ -22,9 +23,12 @@ final class MeteredStore implements TierStore {
         this.metrics = metrics;
     }
 
+    /** Only a partition's objects wait. Behind them, a heartbeat would be so late that the cluster passes for a stopped one. */
     @Override
     public void put(String key, byte[] content) throws TierException {
-        uploads.await(content.length);
+        if (TierKey.parse(key) != null) {
+            uploads.await(content.length);
+        }
         metrics.uploaded(observed(() -> {
             store.put(key, content);
             return content.length;
