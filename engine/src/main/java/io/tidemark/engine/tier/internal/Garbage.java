@@ -17,9 +17,24 @@ import org.jspecify.annotations.Nullable;
 public record Garbage(TierStore store, TierTree tree, String tierId) {
     /** Deletes what the row does not need. Nothing is deleted unless its root and pages can be read. */
     public void collect(TierRecord row) throws TierException {
+        collect(row, row);
+    }
+
+    /** Also keeps what the current row needs, because the root of a lost commit lists objects of earlier versions. */
+    public void collect(TierRecord row, TierRecord current) throws TierException {
+        KeySet reached = new KeySet();
+        long startOffset = reach(row, reached);
+        if (current.getVersion() != row.getVersion()) {
+            reach(current, reached);
+        }
+        deleteOwn(row, key -> isReleased(key, row) && !reached.contains(key.toString()));
+        deleteAdopted(row, startOffset);
+    }
+
+    /** Adds the keys that a row's root lists, and returns the offset at which that root starts. */
+    private long reach(TierRecord row, KeySet reached) throws TierException {
         String rootKey = row.getContent().getRootKey();
         long startOffset = row.getContent().getStartOffset();
-        KeySet reached = new KeySet();
         if (!rootKey.isEmpty()) {
             // Mounts and a recovered quorum read the root without the row, so all that it lists stays.
             TierContent content = tree.root(rootKey).getContent().toBuilder()
@@ -34,8 +49,7 @@ public record Garbage(TierStore store, TierTree tree, String tierId) {
                 return true;
             });
         }
-        deleteOwn(row, key -> isReleased(key, row) && !reached.contains(key.toString()));
-        deleteAdopted(row, startOffset);
+        return startOffset;
     }
 
     /** A later version may be an upload in flight. */

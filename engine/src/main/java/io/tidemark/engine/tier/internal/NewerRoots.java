@@ -5,6 +5,7 @@ import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.internal.MappedReads;
 import io.tidemark.engine.replication.EpochHistory;
+import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.TierChange;
 import io.tidemark.v1.TierContent;
@@ -59,6 +60,9 @@ public record NewerRoots(TierRecord row, EpochHistory epochs, long localStartOff
         List<Integer> uploaded = new ArrayList<>();
         List<Integer> local = new ArrayList<>();
         try {
+            if (listsGarbage(found, tree)) {
+                return false;
+            }
             tree.block(tree.blocksFrom(found, last).get(0))
                     .batches(last, 1, Long.MAX_VALUE)
                     .forEach(each -> uploaded.add(RecordBatch.crc(each.batch())));
@@ -72,6 +76,31 @@ public record NewerRoots(TierRecord row, EpochHistory epochs, long localStartOff
             MappedReads.run(() -> slice.forEachStamped((batch, stamp) -> local.add(RecordBatch.crc(batch))));
         }
         return uploaded.equals(local);
+    }
+
+    /** Whether a root needs objects that the row has released: those of another history that used the same versions. */
+    private boolean listsGarbage(TierContent found, TierTree tree) throws TierException {
+        long startOffset = row.getContent().getStartOffset();
+        KeySet kept = new KeySet();
+        visitAll(tree, row.getContent(), extent -> {
+            kept.add(extent.getKey());
+            return true;
+        });
+        return !visitAll(tree, Tiers.from(found, startOffset), extent -> {
+            TierKey key = TierKey.parse(extent.getKey());
+            return key == null || key.version() > row.getVersion() || kept.contains(extent.getKey());
+        });
+    }
+
+    /** Visits the pages and the data objects. Returns whether it saw all. */
+    private static boolean visitAll(TierTree tree, TierContent content, TierTree.Visitor visitor) throws TierException {
+        List<TierExtent> extents = tree.extents(content);
+        for (TierExtent extent : extents) {
+            if (TierTree.isPage(extent) && !visitor.visit(extent)) {
+                return false;
+            }
+        }
+        return tree.forEachObject(extents, content.getStartOffset(), visitor);
     }
 
     /** Whether the row's own root is still there and reaches the disk. Blocks. */

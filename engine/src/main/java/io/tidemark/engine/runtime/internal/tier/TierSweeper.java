@@ -107,7 +107,7 @@ final class TierSweeper implements Runnable {
         } else if (!planned.isDone && nowMs >= planned.dueMs && isAlone.getAsBoolean()) {
             // After a failure, the next sweep starts over with the row of that time.
             sweeps.remove(key);
-            garbage.collect(planned.row);
+            garbage.collect(planned.row, row);
             String hold = garbage.hold(planned.row);
             tier.holds.put(key, hold);
             sweeps.put(
