@@ -60,6 +60,18 @@ final class RunOptions {
     @Option(names = "--catch-up-mb", description = "What the catch-up scenarios read.", defaultValue = "200")
     private long catchUpMb;
 
+    @Option(
+            names = "--queue-records",
+            description = "The backlog that the queue scenarios drain.",
+            defaultValue = "500000")
+    private int queueRecords;
+
+    @Option(
+            names = "--tier-mib",
+            description = "The partition of tier-history and tier-recovery.",
+            defaultValue = "1024")
+    private int tierMib;
+
     @Option(names = "--profile", paramLabel = "DIR", description = "Leave a flame graph of each node here.")
     private @Nullable Path profile;
 
@@ -78,8 +90,14 @@ final class RunOptions {
         System.out.println("Raw results: " + results);
     }
 
+    /** With the node settings that the scenarios need. */
+    private SetupOptions completeSetup() {
+        scenarios().forEach(scenario -> setup.add(scenario.needs()));
+        return setup;
+    }
+
     Map<String, String> facts() throws IOException {
-        Map<String, String> facts = new TreeMap<>(setup.facts());
+        Map<String, String> facts = new TreeMap<>(completeSetup().facts());
         facts.put("heap of every node", heap);
         return facts;
     }
@@ -91,7 +109,7 @@ final class RunOptions {
     }
 
     Setup setup() {
-        return setup.setup(work);
+        return completeSetup().setup(work);
     }
 
     List<Scenario> scenarios() {
@@ -123,7 +141,9 @@ final class RunOptions {
                 Duration.ofMillis(Math.round(warmUpSeconds * 1e3)),
                 Duration.ofSeconds(measureSeconds),
                 growthMb,
-                catchUpMb);
+                catchUpMb,
+                queueRecords,
+                tierMib);
     }
 
     /** The same as arguments of {@code run} in another process, with these scenarios. */
@@ -144,8 +164,12 @@ final class RunOptions {
                 "--growth-mb",
                 String.valueOf(growthMb),
                 "--catch-up-mb",
-                String.valueOf(catchUpMb)));
-        words.addAll(setup.arguments());
+                String.valueOf(catchUpMb),
+                "--queue-records",
+                String.valueOf(queueRecords),
+                "--tier-mib",
+                String.valueOf(tierMib)));
+        words.addAll(completeSetup().arguments());
         if (skipsCacheFill) {
             words.add("--no-cache-fill");
         }

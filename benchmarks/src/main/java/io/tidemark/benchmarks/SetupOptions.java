@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.benchmarks;
 
+import io.tidemark.benchmarks.load.Scenario;
 import io.tidemark.benchmarks.peer.Setup;
 import io.tidemark.benchmarks.peer.SystemOptions;
 import java.io.IOException;
@@ -52,6 +53,12 @@ final class SetupOptions {
         for (String buffer : List.of("socket.send", "socket.receive", "replica.socket.receive")) {
             kafkaSettings.putIfAbsent(buffer + ".buffer.bytes", "-1");
         }
+    }
+
+    /** The user's settings take precedence. */
+    void add(Scenario.Needs needs) {
+        needs.kafka().forEach(kafkaSettings::putIfAbsent);
+        needs.tidemark().forEach(tidemarkSettings::putIfAbsent);
     }
 
     List<String> arguments() {

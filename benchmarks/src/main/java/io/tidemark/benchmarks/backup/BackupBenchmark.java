@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.benchmarks.backup;
 
+import io.tidemark.benchmarks.load.BackupProcess;
 import io.tidemark.benchmarks.load.TopicSpec;
 import io.tidemark.benchmarks.peer.SystemOptions;
 import io.tidemark.benchmarks.peer.TidemarkSystem;

@@ -2,6 +2,7 @@
 package io.tidemark.benchmarks.backup;
 
 import com.google.gson.JsonParser;
+import io.tidemark.benchmarks.load.BackupProcess;
 import io.tidemark.benchmarks.load.TopicSpec;
 import io.tidemark.benchmarks.peer.TidemarkSystem;
 import io.tidemark.metadata.ratis.FreePorts;

@@ -85,7 +85,7 @@ final class FailoverScenario implements Scenario {
         }
     }
 
-    private static boolean kill(ProcessHandle leader, KillClock clock) {
+    static boolean kill(ProcessHandle leader, KillClock clock) {
         clock.onKill(System.nanoTime());
         leader.destroyForcibly();
         while (leader.isAlive()) {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalDouble;
 
 /**
@@ -61,6 +62,31 @@ public interface LogSystem extends AutoCloseable {
 
     /** The process that leads a partition. */
     ProcessHandle leaderOf(String topic, int partition) throws InterruptedException;
+
+    /** The process of a node. */
+    default ProcessHandle node(int nodeId) {
+        throw new UnsupportedOperationException(name() + " has no node " + nodeId);
+    }
+
+    /** The settings with which Kafka's clients reach the cluster; modifiable. */
+    default Map<String, Object> kafkaClientConfig() {
+        throw new UnsupportedOperationException(name() + " does not run Kafka's clients");
+    }
+
+    /** The {@code tidemark} command with these arguments, for this cluster. */
+    default List<String> commandLine(List<String> arguments) {
+        throw new UnsupportedOperationException(name() + " has no tidemark command");
+    }
+
+    /** The directory behind the store of tiered topics. */
+    default Path store() {
+        throw new UnsupportedOperationException(name() + " has no store");
+    }
+
+    /** A separate cluster of the same kind and on the same store, with this heap for each node; the caller starts and closes it. */
+    default LogSystem sibling(String heap) throws IOException, InterruptedException {
+        throw new UnsupportedOperationException(name() + " cannot start another cluster");
+    }
 
     /** A separate cluster of the same kind with one node and one replica per partition; the caller starts and closes it. */
     LogSystem singleNode() throws IOException, InterruptedException;

@@ -27,6 +27,11 @@ record RecoveryScenario(int partitions) implements Scenario {
     }
 
     @Override
+    public boolean hasOwnCluster() {
+        return true;
+    }
+
+    @Override
     public Outcome run(LogSystem system, RunTimes times) throws IOException, InterruptedException {
         try (LogSystem node = system.singleNode()) {
             node.start();
@@ -65,7 +70,7 @@ record RecoveryScenario(int partitions) implements Scenario {
         }
     }
 
-    private static void kill(LogSystem system) {
+    static void kill(LogSystem system) {
         for (ProcessHandle process : system.nodes()) {
             process.destroyForcibly();
             process.onExit().join();
@@ -73,7 +78,7 @@ record RecoveryScenario(int partitions) implements Scenario {
     }
 
     /** Counts blocks, because both systems have sparse files. The exit code is ignored: a running node may remove a listed file. */
-    private static long allocatedKib(Path directory) throws IOException {
+    static long allocatedKib(Path directory) throws IOException {
         Process du = new ProcessBuilder("du", "-sk", "--exclude=output.log", directory.toString())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();

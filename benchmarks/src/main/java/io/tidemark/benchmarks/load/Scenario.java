@@ -4,6 +4,7 @@ package io.tidemark.benchmarks.load;
 import io.tidemark.benchmarks.report.RunResult.CurvePoint;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -20,6 +21,21 @@ public interface Scenario {
         return Timing.SHORT;
     }
 
+    /** Whether the named system takes part. */
+    default boolean runsOn(String system) {
+        return true;
+    }
+
+    /** What the nodes must be started with. */
+    default Needs needs() {
+        return Needs.NOTHING;
+    }
+
+    /** Whether it starts a cluster of its own, so that the running one needs no warm-up. */
+    default boolean hasOwnCluster() {
+        return false;
+    }
+
     /** Whether the cluster is unusable afterwards, until {@link #repair}. */
     default boolean breaksCluster() {
         return false;
@@ -27,6 +43,15 @@ public interface Scenario {
 
     /** Makes the cluster usable again after a run that broke it. */
     default void repair(LogSystem system) throws IOException, InterruptedException {}
+
+    /**
+     * Node settings, which then apply to all scenarios of the run.
+     *
+     * @param hasStore whether the nodes get a store for tiered topics
+     */
+    record Needs(Map<String, String> kafka, Map<String, String> tidemark, boolean hasStore) {
+        static final Needs NOTHING = new Needs(Map.of(), Map.of(), false);
+    }
 
     /**
      * A scenario's needs in a suite.
@@ -62,6 +87,14 @@ public interface Scenario {
         /** An outcome to fill. */
         static Outcome empty() {
             return new Outcome(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+        }
+
+        void put(String metric, double value) {
+            metrics.put(metric, value);
+        }
+
+        void note(String setting, Object value) {
+            settings.put(setting, String.valueOf(value));
         }
 
         void describe(ProducerSettings producer, int valueBytes) {

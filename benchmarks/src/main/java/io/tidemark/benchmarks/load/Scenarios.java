@@ -82,6 +82,10 @@ public final class Scenarios {
                 ThroughputScenario.of("partitions-6", 6, KIB, usual, Variant.ROUND_ROBIN),
                 ThroughputScenario.of("partitions-100", 100, KIB, usual, Variant.ROUND_ROBIN),
                 ThroughputScenario.of("partitions-1000", 1000, KIB, usual, Variant.ROUND_ROBIN),
+                new QueueScenario(1),
+                new QueueScenario(16),
+                new QueueFailoverScenario(false),
+                new QueueFailoverScenario(true),
                 new GrowthScenario(),
                 new RecoveryScenario(100),
                 new RecoveryScenario(1_000),
@@ -109,6 +113,16 @@ public final class Scenarios {
         @Override
         public String name() {
             return load.name();
+        }
+
+        @Override
+        public boolean runsOn(String system) {
+            return load.runsOn(system);
+        }
+
+        @Override
+        public Needs needs() {
+            return load.needs();
         }
 
         @Override

@@ -93,7 +93,7 @@ final class ThroughputScenario implements Scenario {
         try {
             task.get();
         } catch (ExecutionException e) {
-            throw new IllegalStateException("the load broke", e);
+            throw new IllegalStateException("the load broke", e.getCause());
         }
     }
 }

@@ -1,14 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.benchmarks.load;
 
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+
 /**
  * A topic to create, with replication factor 3 and min.insync.replicas 2.
  *
  * @param name topic name
  * @param partitionCount number of partitions
  * @param isFlushed whether an acknowledged record must be on disk, not only in three page caches
+ * @param configs further topic configs, which both systems know
  */
-public record TopicSpec(String name, int partitionCount, boolean isFlushed) {
+public record TopicSpec(String name, int partitionCount, boolean isFlushed, Map<String, String> configs) {
     /** Replicas of each partition. */
     public static final short REPLICATION_FACTOR = 3;
 
@@ -17,4 +23,15 @@ public record TopicSpec(String name, int partitionCount, boolean isFlushed) {
 
     /** Largest batch that the topics take, in bytes. */
     public static final int MAX_BATCH_BYTES = 2 << 20;
+
+    /** Without further configs. */
+    public TopicSpec(String name, int partitionCount, boolean isFlushed) {
+        this(name, partitionCount, isFlushed, Map.of());
+    }
+
+    List<TopicPartition> partitions() {
+        return IntStream.range(0, partitionCount)
+                .mapToObj(partition -> new TopicPartition(name, partition))
+                .toList();
+    }
 }

@@ -9,6 +9,11 @@ final class TransactionScenario implements Scenario {
     }
 
     @Override
+    public boolean runsOn(String system) {
+        return KafkaClients.runOn(system);
+    }
+
+    @Override
     public Outcome run(LogSystem system, RunTimes times) throws InterruptedException {
         TopicSpec topic = new TopicSpec(name(), 3, false);
         system.createTopic(topic, RunTimes.LIMIT);

@@ -7,6 +7,7 @@ import io.tidemark.benchmarks.load.LogSystem;
 import io.tidemark.benchmarks.load.ProducerSettings;
 import io.tidemark.benchmarks.load.RunTimes;
 import io.tidemark.benchmarks.load.TopicSpec;
+import io.tidemark.benchmarks.load.Waiting;
 import io.tidemark.metadata.ratis.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -99,7 +100,7 @@ final class KafkaSystem implements LogSystem {
 
     @Override
     public void createTopic(TopicSpec topic, Duration limit) throws InterruptedException {
-        Map<String, String> configs = new TreeMap<>();
+        Map<String, String> configs = new TreeMap<>(topic.configs());
         configs.put("min.insync.replicas", nodeCount == 1 ? "1" : TopicSpec.MIN_IN_SYNC);
         configs.put("max.message.bytes", String.valueOf(TopicSpec.MAX_BATCH_BYTES));
         if (topic.isFlushed()) {
@@ -200,6 +201,21 @@ final class KafkaSystem implements LogSystem {
         } catch (ExecutionException e) {
             throw new IllegalStateException("cannot describe topic " + topic, e);
         }
+    }
+
+    @Override
+    public ProcessHandle node(int nodeId) {
+        return processes.node(nodeId);
+    }
+
+    @Override
+    public Map<String, Object> kafkaClientConfig() {
+        return clientConfig(Map.of());
+    }
+
+    @Override
+    public LogSystem sibling(String heap) throws IOException, InterruptedException {
+        return open(name, options.withHeap(heap), timeouts, nodeCount);
     }
 
     @Override

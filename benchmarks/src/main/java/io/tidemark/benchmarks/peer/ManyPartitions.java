@@ -6,6 +6,7 @@ import io.tidemark.benchmarks.load.LoadProducer;
 import io.tidemark.benchmarks.load.LogSystem;
 import io.tidemark.benchmarks.load.ProducerSettings;
 import io.tidemark.benchmarks.load.TopicSpec;
+import io.tidemark.benchmarks.load.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

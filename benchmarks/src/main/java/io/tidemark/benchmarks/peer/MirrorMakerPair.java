@@ -4,6 +4,7 @@ package io.tidemark.benchmarks.peer;
 import io.tidemark.benchmarks.load.LoadProducer;
 import io.tidemark.benchmarks.load.MirrorPair;
 import io.tidemark.benchmarks.load.ProducerSettings;
+import io.tidemark.benchmarks.load.Waiting;
 import io.tidemark.metadata.ratis.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -32,6 +32,10 @@ public record SystemOptions(
         this(workDirectory, heap, profileDirectory, Setup.installed(workDirectory));
     }
 
+    SystemOptions withHeap(String other) {
+        return new SystemOptions(workDirectory, other, profileDirectory, setup);
+    }
+
     /** The JIT options and, if the system has them, large pages, as for Tidemark's servers. */
     public static List<String> serverOptions() throws IOException {
         List<String> options = new ArrayList<>(COMPILER_OPTIONS);

@@ -4,6 +4,7 @@ package io.tidemark.benchmarks.peer;
 import io.tidemark.benchmarks.load.LoadProducer;
 import io.tidemark.benchmarks.load.MirrorPair;
 import io.tidemark.benchmarks.load.ProducerSettings;
+import io.tidemark.benchmarks.load.Waiting;
 import io.tidemark.cli.terminal.PropertiesText;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;

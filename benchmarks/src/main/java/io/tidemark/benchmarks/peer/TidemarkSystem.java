@@ -7,6 +7,7 @@ import io.tidemark.benchmarks.load.LogSystem;
 import io.tidemark.benchmarks.load.ProducerSettings;
 import io.tidemark.benchmarks.load.RunTimes;
 import io.tidemark.benchmarks.load.TopicSpec;
+import io.tidemark.benchmarks.load.Waiting;
 import io.tidemark.cli.terminal.PropertiesText;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
@@ -119,7 +121,7 @@ public final class TidemarkSystem implements LogSystem {
 
     @Override
     public void createTopic(TopicSpec topic, Duration limit) throws InterruptedException {
-        Map<String, String> configs = new TreeMap<>();
+        Map<String, String> configs = new TreeMap<>(topic.configs());
         configs.put("min.insync.replicas", nodeCount == 1 ? "1" : TopicSpec.MIN_IN_SYNC);
         configs.put("max.message.bytes", String.valueOf(TopicSpec.MAX_BATCH_BYTES));
         configs.put("durability", topic.isFlushed() ? "flushed" : "replicated");
@@ -207,6 +209,29 @@ public final class TidemarkSystem implements LogSystem {
             }
         }
         throw new IllegalStateException("topic " + topic + " has no partition " + partition);
+    }
+
+    @Override
+    public ProcessHandle node(int nodeId) {
+        return processes.node(nodeId);
+    }
+
+    @Override
+    public Map<String, Object> kafkaClientConfig() {
+        return kafkaConfig(Map.of());
+    }
+
+    @Override
+    public List<String> commandLine(List<String> arguments) {
+        List<String> words = new ArrayList<>(List.of("bash", launcher().toString()));
+        words.addAll(arguments);
+        words.addAll(List.of("--bootstrap-server", bootstrap()));
+        return words;
+    }
+
+    @Override
+    public LogSystem sibling(String heap) throws IOException {
+        return open(name, options.withHeap(heap), nodeCount);
     }
 
     @Override

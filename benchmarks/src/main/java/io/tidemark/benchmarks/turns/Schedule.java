@@ -20,14 +20,11 @@ public final class Schedule {
     }
 
     /**
-     * Whether a system takes part in a scenario. {@code kafka-tuned} differs from {@code kafka} only in its timeouts, and
-     * {@code transactions} needs Kafka's clients.
+     * Whether a system takes part in a scenario. {@code kafka-tuned} differs from {@code kafka} only in its timeouts.
      */
     public static boolean runs(String system, String scenario) {
-        if (system.equals("kafka-tuned")) {
-            return scenario.startsWith("failover");
-        }
-        return !scenario.equals("transactions") || system.contains("kafka");
+        return (!system.equals("kafka-tuned") || scenario.startsWith("failover"))
+                && Scenarios.named(List.of(scenario)).get(0).runsOn(system);
     }
 
     static boolean hasShortTurns(String scenario) {

@@ -14,7 +14,9 @@ public enum Suite {
     /** Kafka, and Tidemark under both kinds of client, on the loads where clusters spend their time. */
     CLIENTS(30, 100, 3),
     /** Six pairs of two distributions under both kinds of client, to judge a change of the data path. */
-    BUILDS(9, 25, 2);
+    BUILDS(9, 25, 2),
+    /** Share groups under Kafka's client. */
+    QUEUES(10, 10, 2);
 
     private final int minutes;
     private final int warmUpCapSeconds;
@@ -46,6 +48,7 @@ public enum Suite {
             case QUICK -> "kafka,tidemark";
             case RELEASE -> "tidemark,tidemark-release";
             case CLIENTS -> "tidemark,kafka,tidemark-kafka";
+            case QUEUES -> "tidemark-kafka,kafka";
             case BUILDS -> "tidemark,tidemark-release,tidemark-kafka-release,tidemark-kafka";
         };
     }
@@ -59,6 +62,7 @@ public enum Suite {
             case QUICK -> "throughput-1k,best-1k,best-1k-lz4,latency-10k,catch-up-warm";
             case RELEASE -> "throughput-1k";
             case CLIENTS -> BUILDS.scenarios() + ",throughput-1k,transactions,idle,catch-up-cold";
+            case QUEUES -> "queue-1,queue-16,failover-queue-leader,failover-queue-coordinator";
             case BUILDS -> "tuned-1k,fan-out,catch-up-warm";
         };
     }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.benchmarks.turns;
 
+import io.tidemark.benchmarks.load.Scenario;
+import io.tidemark.benchmarks.load.Scenarios;
 import io.tidemark.benchmarks.report.ResultFile;
 import io.tidemark.benchmarks.report.RunResult;
 import java.io.IOException;
@@ -42,7 +44,7 @@ public final class Turns {
     boolean run() throws IOException, InterruptedException {
         List<String> remaining = new ArrayList<>(plan.scenarios());
         try {
-            if (plan.scenarios().stream().anyMatch(scenario -> !scenario.startsWith("recovery-"))) {
+            if (!Scenarios.named(plan.scenarios()).stream().allMatch(Scenario::hasOwnCluster)) {
                 warmUpClusters();
             }
             clusters.startProfiles();

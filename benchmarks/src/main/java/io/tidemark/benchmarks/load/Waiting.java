@@ -1,22 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.benchmarks.peer;
+package io.tidemark.benchmarks.load;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /** Tries again until it works or the time is up. */
-final class Waiting {
+public final class Waiting {
     private static final long PAUSE_MS = 20;
 
     private Waiting() {}
 
     /** One attempt; true when done. A thrown exception is kept to explain a timeout. */
     @FunctionalInterface
-    interface Attempt {
+    public interface Attempt {
         boolean isDone() throws Exception;
     }
 
-    static void until(String what, Duration limit, Attempt attempt) throws InterruptedException {
+    /** Fails with an {@link IllegalStateException} that names {@code what} after {@code limit}. */
+    public static void until(String what, Duration limit, Attempt attempt) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + limit.toNanos();
         Exception last = null;
         while (System.nanoTime() - deadlineNanos < 0) {
