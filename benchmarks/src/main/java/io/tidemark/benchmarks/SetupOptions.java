@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import picocli.CommandLine.Option;
 
@@ -37,12 +38,20 @@ final class SetupOptions {
             description = "The distribution that tidemark-release runs. Default: ${DEFAULT-VALUE}.")
     private Path releaseHome = Setup.RELEASE_HOME;
 
+    @Option(
+            names = "--store-delay-ms",
+            description = "Added to each request to the store of tiered topics. Default: ${DEFAULT-VALUE}.")
+    private int storeDelayMs = 50;
+
+    private boolean hasStore;
+
     Setup setup(Path work) {
         return new Setup(
                 releaseHome.toAbsolutePath(),
                 hasClassArchive,
                 tidemarkSettings,
-                new Setup.Kafka(kafkaVersion, work, hasStockJvm, kafkaSettings));
+                new Setup.Kafka(kafkaVersion, work, hasStockJvm, kafkaSettings),
+                hasStore ? OptionalInt.of(storeDelayMs) : OptionalInt.empty());
     }
 
     void addSuiteDefaults() {
@@ -57,13 +66,16 @@ final class SetupOptions {
 
     /** The user's settings take precedence. */
     void add(Scenario.Needs needs) {
+        hasStore |= needs.hasStore();
         needs.kafka().forEach(kafkaSettings::putIfAbsent);
         needs.tidemark().forEach(tidemarkSettings::putIfAbsent);
     }
 
     List<String> arguments() {
-        List<String> words =
-                new ArrayList<>(List.of("--kafka-version=" + kafkaVersion, "--release-home=" + releaseHome));
+        List<String> words = new ArrayList<>(List.of(
+                "--kafka-version=" + kafkaVersion,
+                "--release-home=" + releaseHome,
+                "--store-delay-ms=" + storeDelayMs));
         kafkaSettings.forEach((key, value) -> words.add("--kafka-setting=" + key + "=" + value));
         tidemarkSettings.forEach((key, value) -> words.add("--tidemark-setting=" + key + "=" + value));
         if (hasStockJvm) {
@@ -86,6 +98,10 @@ final class SetupOptions {
                                         : ", plus Tidemark's " + String.join(" ", SystemOptions.serverOptions())),
                 "Kafka's broker settings", kafkaSettings.isEmpty() ? "defaults" : kafkaSettings.toString(),
                 "Tidemark's node settings", tidemarkSettings.isEmpty() ? "defaults" : tidemarkSettings.toString(),
+                "store of tiered topics",
+                        hasStore
+                                ? "a directory on the nodes' disk, with " + storeDelayMs + " ms added to each request"
+                                : "none",
                 "application class archive", hasClassArchive ? "Tidemark only" : "none for any system");
     }
 }

@@ -83,7 +83,7 @@ public interface LogSystem extends AutoCloseable {
         throw new UnsupportedOperationException(name() + " has no store");
     }
 
-    /** A separate cluster of the same kind and on the same store, with this heap for each node; the caller starts and closes it. */
+    /** A separate cluster of the same kind with this heap for each node; the caller starts and closes it. Tidemark's shares the store. */
     default LogSystem sibling(String heap) throws IOException, InterruptedException {
         throw new UnsupportedOperationException(name() + " cannot start another cluster");
     }

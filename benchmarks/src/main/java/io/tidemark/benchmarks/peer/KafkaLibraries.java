@@ -61,6 +61,28 @@ final class KafkaLibraries {
         return libraries;
     }
 
+    /** The jar with the directory store of Kafka's tests. Kafka ships no other store for tiered storage. */
+    Path fetchTestFixtures(String version) throws IOException, InterruptedException {
+        Path jar = directory.resolve("kafka-storage-" + version + "-test-fixtures.jar");
+        if (!Files.exists(jar)) {
+            Path pom = directory.resolve("pom.xml");
+            copyResource(POM, pom);
+            NodeProcesses.run(
+                    List.of(
+                            "mvn",
+                            "-B",
+                            "-q",
+                            "-f",
+                            pom.toString(),
+                            "-Dkafka.version=" + version,
+                            "-DoutputDirectory=" + directory,
+                            "-Dartifact=org.apache.kafka:kafka-storage:" + version + ":jar:test-fixtures",
+                            "dependency:copy"),
+                    directory.resolve("fetch.log"));
+        }
+        return jar;
+    }
+
     /** A modifiable command line up to the main class. */
     List<String> java(List<String> jvmOptions) {
         List<String> words = new ArrayList<>();

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
@@ -42,6 +43,7 @@ final class KafkaSystem implements LogSystem {
     private final NodeProcesses processes;
     private final Encryption encryption;
     private final List<Integer> ports;
+    private final Optional<SlowStore> store;
     private @Nullable Admin admin;
 
     private KafkaSystem(
@@ -60,6 +62,7 @@ final class KafkaSystem implements LogSystem {
         this.libraries = libraries;
         this.processes = processes;
         this.encryption = Encryption.of(name.endsWith("-tls"), processes.directory(), nodeCount);
+        this.store = SlowStore.create(options.setup(), processes.directory());
     }
 
     static KafkaSystem open(String name, SystemOptions options, KafkaTimeouts timeouts, int nodeCount)
@@ -68,10 +71,18 @@ final class KafkaSystem implements LogSystem {
         Path directory = Files.createTempDirectory(options.workDirectory(), name + "-");
         KafkaSystem system =
                 new KafkaSystem(name, options, timeouts, libraries, new NodeProcesses(directory), nodeCount);
+        Map<String, String> tiering = system.store.isEmpty()
+                ? Map.of()
+                : system.store
+                        .get()
+                        .kafkaSettings(
+                                libraries.fetchTestFixtures(
+                                        options.setup().kafka().version()),
+                                directory);
         String clusterId = Uuid.randomUuid().toString();
         for (int nodeId = 1; nodeId <= nodeCount; nodeId++) {
             Path file = system.processes.directory(nodeId).resolve(SERVER_PROPERTIES);
-            Files.writeString(file, system.properties(nodeId));
+            Files.writeString(file, system.properties(nodeId, tiering));
             List<String> format = new ArrayList<>(libraries.java(List.of("-XX:TieredStopAtLevel=1")));
             format.addAll(List.of("kafka.tools.StorageTool", "format", "-t", clusterId, "-c", file.toString()));
             NodeProcesses.run(format, system.processes.directory(nodeId).resolve("format.log"));
@@ -214,6 +225,11 @@ final class KafkaSystem implements LogSystem {
     }
 
     @Override
+    public Path store() {
+        return store.orElseThrow().directory();
+    }
+
+    @Override
     public LogSystem sibling(String heap) throws IOException, InterruptedException {
         return open(name, options.withHeap(heap), timeouts, nodeCount);
     }
@@ -279,7 +295,7 @@ final class KafkaSystem implements LogSystem {
         return ports.get((nodeId - 1) * 2 + 1);
     }
 
-    private String properties(int nodeId) throws IOException {
+    private String properties(int nodeId, Map<String, String> tiering) throws IOException {
         Map<String, String> values = new TreeMap<>(timeouts.broker());
         String listener = (encryption.isEnabled() ? "SSL" : "PLAINTEXT") + "://127.0.0.1:" + clientPort(nodeId);
         values.put("process.roles", "broker,controller");
@@ -298,6 +314,7 @@ final class KafkaSystem implements LogSystem {
         values.put("transaction.state.log.replication.factor", String.valueOf(nodeCount));
         values.put("auto.create.topics.enable", "false");
         values.putAll(encryption.kafkaBroker(nodeId));
+        values.putAll(tiering);
         values.putAll(options.setup().kafka().settings());
         StringBuilder text = new StringBuilder();
         values.forEach(

@@ -3,6 +3,7 @@ package io.tidemark.benchmarks.peer;
 
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.OptionalInt;
 
 /**
  * The choices that apply to one kind of system only.
@@ -10,13 +11,24 @@ import java.util.Map;
  * @param releaseHome the distribution that {@code tidemark-release} runs
  * @param hasClassArchive whether Tidemark starts from its class archive, which Kafka lacks
  * @param tidemarkSettings node settings of this build, not of the release
+ * @param storeDelayMs what is added to each request to the store of tiered topics; empty if the nodes have no store
  */
-public record Setup(Path releaseHome, boolean hasClassArchive, Map<String, String> tidemarkSettings, Kafka kafka) {
+public record Setup(
+        Path releaseHome,
+        boolean hasClassArchive,
+        Map<String, String> tidemarkSettings,
+        Kafka kafka,
+        OptionalInt storeDelayMs) {
     /** The version of Kafka that {@code compare} runs by default. */
     public static final String KAFKA_VERSION = "4.4.0";
 
     /** Where {@code build/install-release} puts the last release. */
     public static final Path RELEASE_HOME = Path.of("target", "release", "cli", "target", "tidemark");
+
+    /** Without a store. */
+    public Setup(Path releaseHome, boolean hasClassArchive, Map<String, String> tidemarkSettings, Kafka kafka) {
+        this(releaseHome, hasClassArchive, tidemarkSettings, kafka, OptionalInt.empty());
+    }
 
     /** Both systems as their documentation installs them. */
     static Setup installed(Path workDirectory) {

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -50,17 +51,25 @@ public final class TidemarkSystem implements LogSystem {
     private final Encryption encryption;
     private final List<Integer> ports;
     private final String clusterId;
+    private final Optional<SlowStore> store;
     private @Nullable Admin admin;
     private @Nullable TidemarkSystem withOwnClients;
 
-    private TidemarkSystem(String name, Path home, SystemOptions options, NodeProcesses processes, int nodeCount)
+    private TidemarkSystem(
+            String name,
+            Path home,
+            SystemOptions options,
+            NodeProcesses processes,
+            int nodeCount,
+            Optional<SlowStore> store)
             throws IOException {
         this.name = name;
         this.nodeCount = nodeCount;
         this.ports = FreePorts.take(nodeCount * PORTS_PER_NODE);
         this.encryption = Encryption.of(name.endsWith("-tls"), processes.directory(), nodeCount);
         this.kafkaClients = name.startsWith("tidemark-kafka");
-        this.home = home;
+        this.store = store;
+        this.home = store.isEmpty() ? home : SlowStore.tidemarkHome(home, processes.directory());
         this.options = options;
         this.processes = processes;
         this.clusterId = UUID.randomUUID().toString();
@@ -73,6 +82,7 @@ public final class TidemarkSystem implements LogSystem {
         this.nodeCount = cluster.nodeCount;
         this.ports = cluster.ports;
         this.encryption = cluster.encryption;
+        this.store = cluster.store;
         this.home = cluster.home;
         this.options = cluster.options;
         this.processes = cluster.processes;
@@ -89,6 +99,11 @@ public final class TidemarkSystem implements LogSystem {
     }
 
     static TidemarkSystem open(String name, SystemOptions options, int nodeCount) throws IOException {
+        return open(name, options, nodeCount, Optional.empty());
+    }
+
+    private static TidemarkSystem open(String name, SystemOptions options, int nodeCount, Optional<SlowStore> shared)
+            throws IOException {
         Path home = Systems.isRelease(name) ? options.setup().releaseHome() : TidemarkHome.find();
         Path directory = Files.createTempDirectory(Files.createDirectories(options.workDirectory()), name + "-");
         TidemarkSystem system = new TidemarkSystem(
@@ -96,7 +111,8 @@ public final class TidemarkSystem implements LogSystem {
                 options.setup().hasClassArchive() ? TidemarkHome.installed(home) : home,
                 options,
                 new NodeProcesses(directory),
-                nodeCount);
+                nodeCount,
+                shared.isPresent() || Systems.isRelease(name) ? shared : SlowStore.create(options.setup(), directory));
         for (int nodeId = 1; nodeId <= nodeCount; nodeId++) {
             Files.writeString(system.configFile(nodeId), system.properties(nodeId));
             DirectoryFormat.format(system.processes.directory(nodeId).resolve("data"), system.clusterId, nodeId);
@@ -230,8 +246,13 @@ public final class TidemarkSystem implements LogSystem {
     }
 
     @Override
+    public Path store() {
+        return store.orElseThrow().directory();
+    }
+
+    @Override
     public LogSystem sibling(String heap) throws IOException {
-        return open(name, options.withHeap(heap), nodeCount);
+        return open(name, options.withHeap(heap), nodeCount, store);
     }
 
     @Override
@@ -335,6 +356,7 @@ public final class TidemarkSystem implements LogSystem {
         if (kafkaClients) {
             settings.put("kafka.listener", address(nodeId, KAFKA_PORT));
         }
+        store.ifPresent(slow -> settings.put("remote.log.storage.url", slow.tidemarkUrl()));
         settings.putAll(encryption.tidemarkNode(nodeId));
         if (!Systems.isRelease(name)) {
             settings.putAll(options.setup().tidemarkSettings());

@@ -16,7 +16,9 @@ public enum Suite {
     /** Six pairs of two distributions under both kinds of client, to judge a change of the data path. */
     BUILDS(9, 25, 2),
     /** Share groups under Kafka's client. */
-    QUEUES(10, 10, 2);
+    QUEUES(10, 10, 2),
+    /** Tiered storage on a slow store. */
+    TIERING(30, 20, 3);
 
     private final int minutes;
     private final int warmUpCapSeconds;
@@ -48,7 +50,7 @@ public enum Suite {
             case QUICK -> "kafka,tidemark";
             case RELEASE -> "tidemark,tidemark-release";
             case CLIENTS -> "tidemark,kafka,tidemark-kafka";
-            case QUEUES -> "tidemark-kafka,kafka";
+            case QUEUES, TIERING -> "tidemark-kafka,kafka";
             case BUILDS -> "tidemark,tidemark-release,tidemark-kafka-release,tidemark-kafka";
         };
     }
@@ -63,6 +65,7 @@ public enum Suite {
             case RELEASE -> "throughput-1k";
             case CLIENTS -> BUILDS.scenarios() + ",throughput-1k,transactions,idle,catch-up-cold";
             case QUEUES -> "queue-1,queue-16,failover-queue-leader,failover-queue-coordinator";
+            case TIERING -> "tier-writes,tier-recovery";
             case BUILDS -> "tuned-1k,fan-out,catch-up-warm";
         };
     }
