@@ -54,7 +54,7 @@ final class CompareCommand implements Callable<Integer> {
             names = "--suite",
             description =
                     "Alternate short turns on running clusters: full (45 minutes), clients (30), quick or release (10),"
-                            + " or builds (9). Other options override the suite's choices.")
+                            + " builds (9), queues (10), tiering (30) or production (60). Other options override the suite's choices.")
     private @Nullable Suite suite;
 
     @Option(names = "--pairs", description = "Visits to each system.", defaultValue = "3")
@@ -182,6 +182,9 @@ final class CompareCommand implements Callable<Integer> {
         if (systems.contains("kafka") && usual().contains("tuned-1k") && suite != Suite.BUILDS) {
             options.fillPageCache();
             metrics.putAll(limits.measureReplication());
+        }
+        if (usual().contains("steady-1k")) {
+            metrics.putAll(limits.measureSteadyReplication());
         }
         metrics.putAll(limits.measure());
         return metrics;

@@ -23,14 +23,17 @@ final class IdleScenario implements Scenario {
 
     @Override
     public Outcome run(LogSystem system, RunTimes times) throws IOException, InterruptedException {
+        Outcome outcome = Outcome.empty();
+        outcome.put("cpuPercent", settledCpuPercent(system, times));
+        return outcome;
+    }
+
+    static double settledCpuPercent(LogSystem system, RunTimes times) throws IOException, InterruptedException {
         double previous = cpuPercent(system, times.idle());
         for (int window = 1; window < MAX_SETTLING_WINDOWS; window++) {
             double current = cpuPercent(system, times.idle());
             if (current >= FALLING * previous) {
-                Outcome outcome = Outcome.empty();
-                outcome.metrics()
-                        .put("cpuPercent", cpuPercent(system, times.idle().multipliedBy(MEASURED_WINDOWS)));
-                return outcome;
+                return cpuPercent(system, times.idle().multipliedBy(MEASURED_WINDOWS));
             }
             previous = current;
         }

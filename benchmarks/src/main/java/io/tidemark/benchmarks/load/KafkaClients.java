@@ -16,15 +16,20 @@ import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** Kafka's admin client and consumers on either system. One thread, except for making consumers. */
+/** Kafka's clients on either system. Thread-safe. */
 final class KafkaClients implements AutoCloseable {
+    private static final Duration POLL = Duration.ofMillis(100);
+
     private final Map<String, Object> config;
     private final Admin admin;
 
@@ -57,6 +62,12 @@ final class KafkaClients implements AutoCloseable {
 
     KafkaConsumer<byte[], byte[]> consumer(Map<String, String> settings) {
         return new KafkaConsumer<>(with(settings), new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    }
+
+    KafkaProducer<byte[], byte[]> transactionalProducer(String id) {
+        Map<String, Object> all = new TreeMap<>(config);
+        all.put("transactional.id", id);
+        return new KafkaProducer<>(all, new ByteArraySerializer(), new ByteArraySerializer());
     }
 
     KafkaShareConsumer<byte[], byte[]> shareConsumer(String group) {
@@ -102,16 +113,39 @@ final class KafkaClients implements AutoCloseable {
         }
     }
 
+    /** Reads the topics to their ends, and throws unless they hold the numbers below {@code count}, each once and committed. */
+    void requireCommittedOnce(List<TopicSpec> topics, NumberedValues values, int count) {
+        List<TopicPartition> partitions =
+                topics.stream().flatMap(topic -> topic.partitions().stream()).toList();
+        Tally read = new Tally();
+        try (KafkaConsumer<byte[], byte[]> consumer =
+                consumer(Map.of("isolation.level", "read_committed", "auto.offset.reset", "earliest"))) {
+            consumer.assign(partitions);
+            long startNanos = System.nanoTime();
+            boolean hasMore = true;
+            while ((hasMore || read.distinct() < count) && System.nanoTime() - startNanos < RunTimes.LIMIT.toNanos()) {
+                ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
+                records.forEach(record -> read.add(values.numberOf(record.value())));
+                hasMore = !records.isEmpty();
+            }
+        }
+        read.requireEachOnce(topics.get(0).name(), count);
+    }
+
     /** Waits until every replica of every topic is in sync, those of the coordinators included. */
     void awaitAllInSync() throws InterruptedException {
         Waiting.until("the return of all replicas", RunTimes.LIMIT, () -> {
             Set<String> names = get(
                     admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
             return get(admin.describeTopics(names).allTopicNames()).values().stream()
-                    .flatMap(topic -> topic.partitions().stream())
-                    .allMatch(partition ->
-                            partition.isr().size() == partition.replicas().size());
+                    .allMatch(KafkaClients::isInSync);
         });
+    }
+
+    static boolean isInSync(TopicDescription topic) {
+        return topic.partitions().stream()
+                .allMatch(partition ->
+                        partition.isr().size() == partition.replicas().size());
     }
 
     @Override

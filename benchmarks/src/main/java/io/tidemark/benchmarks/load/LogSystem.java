@@ -46,15 +46,6 @@ public interface LogSystem extends AutoCloseable {
         return OptionalDouble.empty();
     }
 
-    /**
-     * Runs back-to-back transactions with Kafka's producer.
-     *
-     * @return transactions per second; empty if the load does not come from Kafka's clients
-     */
-    default OptionalDouble runTransactions(TopicSpec topic, RunTimes times) {
-        return OptionalDouble.empty();
-    }
-
     /** The same nodes under the clients that ship with them. Closing this system closes the result too. */
     default LogSystem withOwnClients() {
         return this;

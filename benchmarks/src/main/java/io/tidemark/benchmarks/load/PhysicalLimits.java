@@ -38,7 +38,10 @@ public final class PhysicalLimits {
         metrics.put("loopbackTcpMbPerSecond", loopback());
         Path file = Files.createTempFile(Files.createDirectories(directory), "limit-", ".bin");
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            long startNanos = System.nanoTime();
             metrics.put("fileWriteMbPerSecond", fileWrite(channel));
+            channel.force(true);
+            metrics.put("diskWriteMbPerSecond", mbPerSecond(TOTAL_BYTES, startNanos));
             metrics.put("forceMicros", force(channel));
         } finally {
             Files.delete(file);
@@ -52,6 +55,13 @@ public final class PhysicalLimits {
         // A shorter run first, for the JIT compilers.
         ReplicationLimit.measure(directory, REPLICATED_BATCHES / 8);
         return ReplicationLimit.measure(directory, REPLICATED_BATCHES);
+    }
+
+    /** The limit of replicated writes that reach the disk; takes about five seconds and 2.4 GB of disk. */
+    public SortedMap<String, Double> measureSteadyReplication() throws IOException, InterruptedException {
+        Files.createDirectories(directory);
+        ReplicationLimit.measureToDisk(directory, REPLICATED_BATCHES / 8);
+        return ReplicationLimit.measureToDisk(directory, REPLICATED_BATCHES);
     }
 
     private static double memoryCopy() {
@@ -110,7 +120,6 @@ public final class PhysicalLimits {
     }
 
     private static double force(FileChannel channel) throws IOException {
-        channel.force(true);
         ByteBuffer block = ByteBuffer.allocateDirect(FILE_BLOCK_BYTES);
         long startNanos = System.nanoTime();
         for (int i = 0; i < FORCE_COUNT; i++) {

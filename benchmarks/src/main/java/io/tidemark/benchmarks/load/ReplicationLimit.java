@@ -63,6 +63,27 @@ final class ReplicationLimit implements Closeable {
         return metrics;
     }
 
+    /** The limit of {@code steady-1k}: the file system is synced as in that scenario, and the last sync is timed too. */
+    static SortedMap<String, Double> measureToDisk(Path directory, int batchCount)
+            throws IOException, InterruptedException {
+        SortedMap<String, Double> metrics = new TreeMap<>();
+        Writeback.sync(directory);
+        try (ReplicationLimit limit = new ReplicationLimit(directory, batchCount);
+                Background syncing = new Background()) {
+            syncing.start(() -> {
+                while (syncing.goesOn()) {
+                    Writeback.syncAndPause(directory);
+                }
+            });
+            long startNanos = System.nanoTime();
+            Figures cached = limit.write(limit.newLog(), 0);
+            Writeback.sync(directory);
+            double mbPerSecond = 1e3 * batchCount * BATCH_BYTES / (System.nanoTime() - startNanos);
+            new Figures(mbPerSecond, cached.nodeCpuSecondsPerGb()).addTo(metrics, "steadyWrite");
+        }
+        return metrics;
+    }
+
     private record Figures(double mbPerSecond, double nodeCpuSecondsPerGb) {
         void addTo(SortedMap<String, Double> metrics, String load) {
             metrics.put(load + "MbPerSecond", mbPerSecond);

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Every scenario by name. */
 public final class Scenarios {
@@ -48,9 +49,16 @@ public final class Scenarios {
 
     private static Map<String, Scenario> all() {
         Map<String, Scenario> all = new LinkedHashMap<>();
+        Stream.of(loads(), features(), restarts())
+                .flatMap(List::stream)
+                .forEach(scenario -> all.put(scenario.name(), scenario));
+        return all;
+    }
+
+    private static List<Scenario> loads() {
         ProducerSettings usual = ProducerSettings.KAFKA_DEFAULT;
         ProducerSettings tuned = ProducerSettings.tuned(256 * KIB, "none");
-        for (Scenario scenario : List.of(
+        return List.of(
                 ThroughputScenario.of("throughput-1k", 6, KIB, usual, Variant.PLAIN),
                 sustained(ThroughputScenario.of("throughput-1k-sustained", 6, KIB, usual, Variant.PLAIN)),
                 new OwnToolScenario(),
@@ -76,13 +84,20 @@ public final class Scenarios {
                 new LatencyScenario("latency-10k", 10_000, false),
                 new LatencyScenario("end-to-end", 1_000, true),
                 new CatchUpScenario("catch-up-warm", false),
-                new TransactionScenario(),
+                new TransactionScenario(false),
+                new Retimed(new TransactionScenario(true), Scenario.Timing.shortTurns(180), Duration.ofSeconds(4)),
+                new SmallProducersScenario(false),
+                new SmallProducersScenario(true),
                 new IdleScenario(),
                 ThroughputScenario.of("flushed", 6, KIB, usual, Variant.FLUSHED),
                 ThroughputScenario.of("partitions-1", 1, KIB, usual, Variant.ROUND_ROBIN),
                 ThroughputScenario.of("partitions-6", 6, KIB, usual, Variant.ROUND_ROBIN),
                 ThroughputScenario.of("partitions-100", 100, KIB, usual, Variant.ROUND_ROBIN),
-                ThroughputScenario.of("partitions-1000", 1000, KIB, usual, Variant.ROUND_ROBIN),
+                ThroughputScenario.of("partitions-1000", 1000, KIB, usual, Variant.ROUND_ROBIN));
+    }
+
+    private static List<Scenario> features() {
+        return List.of(
                 new QueueScenario(1),
                 new QueueScenario(16),
                 new QueueFailoverScenario(false),
@@ -91,15 +106,23 @@ public final class Scenarios {
                 new TierHistoryScenario(false),
                 new TierHistoryScenario(true),
                 new GrowthScenario(),
+                new MicroScenario("jmh-append", "tidemarkAppend", "kafkaAppend"),
+                new MicroScenario("jmh-fetch", "tidemarkReadCopied", "kafkaReadCopied"));
+    }
+
+    private static List<Scenario> restarts() {
+        return List.of(
                 new RecoveryScenario(100),
                 new RecoveryScenario(1_000),
                 new RecoveryScenario(10_000),
+                new ScaleScenario(10),
+                new ScaleScenario(2_000),
+                new ScaleScenario(3_000),
+                new ScaleScenario(10_000),
+                new ScaleScenario(30_000),
                 new FailoverScenario(true),
                 new CatchUpScenario("catch-up-cold", true),
-                new FailoverScenario(false))) {
-            all.put(scenario.name(), scenario);
-        }
-        return all;
+                new FailoverScenario(false));
     }
 
     /** Gets as much of a suite's time as the warm catch-up read. */

@@ -66,7 +66,8 @@ public final class Visit {
             report(scenario.name(), scenario.run(system, times));
             return true;
         } catch (IOException | RuntimeException e) {
-            progress.accept(system.name() + " " + pair + " " + scenario.name() + " failed: " + e);
+            progress.accept(system.name() + " " + pair + " " + scenario.name() + " failed: " + e
+                    + (e.getCause() == null ? "" : ", caused by " + e.getCause()));
             return false;
         }
     }

@@ -191,11 +191,6 @@ final class KafkaSystem implements LogSystem {
         return KafkaPerfTool.bestRate(Files.readString(log));
     }
 
-    @Override
-    public OptionalDouble runTransactions(TopicSpec topic, RunTimes times) {
-        return OptionalDouble.of(TransactionLoad.perSecond(clientConfig(Map.of()), topic, times));
-    }
-
     private Map<String, Object> clientConfig(Map<String, String> more) {
         Map<String, Object> config = new TreeMap<>(timeouts.client());
         config.putAll(more);

@@ -28,7 +28,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -199,13 +198,6 @@ public final class TidemarkSystem implements LogSystem {
             return new KafkaLoadConsumer(kafkaConfig(Map.of()), topic, startAt);
         }
         return new TidemarkConsumer(Consumer.create(clientConfig()), topic, startAt);
-    }
-
-    @Override
-    public OptionalDouble runTransactions(TopicSpec topic, RunTimes times) {
-        return kafkaClients
-                ? OptionalDouble.of(TransactionLoad.perSecond(kafkaConfig(Map.of()), topic, times))
-                : OptionalDouble.empty();
     }
 
     @Override

@@ -5,19 +5,29 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The main loads against one baseline, with a column for each kind of client and one for the machine's limit. */
-record ClientTable(String title, List<List<String>> rows) {
-    static final List<String> HEADER = List.of("load", "metric", "Java client", "Kafka's clients", "machine's limit");
-    static final String LEGEND = "Each cell is Tidemark's median / the other system's, then the ratio within pairs.";
+final class ClientTable {
+    private static final List<String> HEADER =
+            List.of("load", "metric", "Java client", "Kafka's clients", "machine's limit");
+    private static final String LEGEND =
+            "Each cell is Tidemark's median / the other system's, then the ratio within pairs.";
 
-    private static final String NONE = "–";
-    private static final List<String> SCENARIOS =
-            List.of("throughput-1k", "tuned-1k", "fan-out", "catch-up-warm", "catch-up-cold", "transactions", "idle");
+    private static final String NONE = Table.NONE;
+    private static final List<String> SCENARIOS = List.of(
+            "throughput-1k",
+            "tuned-1k",
+            "steady-1k",
+            "fan-out",
+            "catch-up-warm",
+            "catch-up-cold",
+            "transactions",
+            "idle");
     private static final List<String> METRICS = List.of(
             "mbPerSecond",
+            "diskMbPerSecond",
+            "stealPercent",
             "nodeCpuSecondsPerGb",
             "clientCpuSecondsPerGb",
             "firstRecordMs",
@@ -26,6 +36,9 @@ record ClientTable(String title, List<List<String>> rows) {
     private static final Map<String, String> LIMITS = Map.of(
             "tuned-1k mbPerSecond", "replicatedWriteMbPerSecond",
             "tuned-1k nodeCpuSecondsPerGb", "replicatedWriteNodeCpuSecondsPerGb",
+            "steady-1k mbPerSecond", "steadyWriteMbPerSecond",
+            "steady-1k nodeCpuSecondsPerGb", "steadyWriteNodeCpuSecondsPerGb",
+            "steady-1k diskMbPerSecond", "diskWriteMbPerSecond",
             "fan-out mbPerSecond", "fanOutMbPerSecond",
             "fan-out nodeCpuSecondsPerGb", "fanOutNodeCpuSecondsPerGb",
             "catch-up-warm mbPerSecond", "catchUpMbPerSecond",
@@ -35,17 +48,20 @@ record ClientTable(String title, List<List<String>> rows) {
             new Baseline("Kafka, both with TLS", "-tls", "kafka-tls", "kafka-tls"),
             new Baseline("the other build", "", Comparison.RELEASE, Comparison.RELEASE_KAFKA));
 
+    private ClientTable() {}
+
     /** The peers of Tidemark under its Java client and under Kafka's clients; {@code suffix} ends Tidemark's system names. */
     private record Baseline(String name, String suffix, String javaPeer, String kafkaPeer) {}
 
     /** No table unless Kafka's clients ran on Tidemark or the tuned load ran: the summary covers the other runs. */
-    static List<ClientTable> of(Comparison comparison) {
+    static List<Table> of(Comparison comparison) {
         boolean isWanted = !comparison.of("tuned-1k").isEmpty()
                 || SCENARIOS.stream()
                         .flatMap(scenario -> comparison.of(scenario).stream())
                         .anyMatch(run -> run.system().startsWith(Comparison.OWN_KAFKA));
         return BASELINES.stream()
-                .map(baseline -> new ClientTable("Compared with " + baseline.name(), rows(comparison, baseline)))
+                .map(baseline ->
+                        new Table("Compared with " + baseline.name(), LEGEND, HEADER, rows(comparison, baseline)))
                 .filter(table -> isWanted && !table.rows().isEmpty())
                 .toList();
     }
@@ -80,14 +96,5 @@ record ClientTable(String title, List<List<String>> rows) {
                 .flatMap(run -> Stream.ofNullable(run.metrics().get(name)))
                 .toList();
         return values.isEmpty() ? NONE : Numbers.text(MedianInterval.of(values).median());
-    }
-
-    String markdown() {
-        return "## " + title + "\n\n" + LEGEND + "\n\n" + line(HEADER) + "|---".repeat(HEADER.size()) + "|\n"
-                + rows.stream().map(ClientTable::line).collect(Collectors.joining()) + "\n";
-    }
-
-    private static String line(List<String> cells) {
-        return "| " + String.join(" | ", cells) + " |\n";
     }
 }

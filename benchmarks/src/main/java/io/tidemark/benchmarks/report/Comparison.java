@@ -156,7 +156,7 @@ public final class Comparison {
     }
 
     /** Values of one system's metric by pair; the last run of a pair counts. */
-    private SortedMap<Integer, Double> values(String system, String scenario, String metric) {
+    SortedMap<Integer, Double> values(String system, String scenario, String metric) {
         SortedMap<Integer, Double> values = new TreeMap<>();
         for (RunResult result : results) {
             Double value = result.metrics().get(metric);
@@ -176,7 +176,7 @@ public final class Comparison {
                 .toList();
     }
 
-    private SortedSet<String> metrics(String scenario) {
+    SortedSet<String> metrics(String scenario) {
         SortedSet<String> metrics = new TreeSet<>();
         of(scenario).forEach(result -> metrics.addAll(result.metrics().keySet()));
         return metrics;

@@ -63,12 +63,14 @@ record Findings(String title, List<String> lines) {
             // Just after the start, it is mostly the JIT compilers'.
             return !row.scenario().equals("idle-memory");
         }
-        return !row.metric().matches("turn.*|.*Count|.*(Max|P90)Micros|recordsPerSecond|anonymousMb|diskReadPercent");
+        return !row.metric()
+                .matches("turn.*|.*Count|.*(Max|P90)Micros|recordsPerSecond|anonymousMb|diskReadPercent"
+                        + "|diskMbPerSecond|stealPercent|uploadedPercent|coldPacedMbPerSecond");
     }
 
     /** Above 1 if Tidemark is better. Rates are better when higher, and everything else is a cost. */
     private static double advantage(Comparison.Row row, double ratio) {
-        return row.metric().endsWith("PerSecond") ? ratio : 1 / ratio;
+        return row.metric().matches(".*PerSecond|tieredToUntiered") ? ratio : 1 / ratio;
     }
 
     private static String verdict(Comparison.Row row) {

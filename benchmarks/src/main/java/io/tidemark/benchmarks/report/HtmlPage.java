@@ -53,7 +53,7 @@ public final class HtmlPage {
         }
         List<Findings> lists = Findings.of(comparison);
         lists.stream().filter(Findings::isWarnings).forEach(list -> appendFindings(page, list));
-        ClientTable.of(comparison).forEach(table -> appendTable(page, table));
+        Table.of(comparison).forEach(table -> appendTable(page, table));
         appendPlot(page, "Ratios with goals (orange ticks)", goals);
         appendPlot(page, "Ratios where Kafka is ahead", Findings.losses(rows));
         appendPlot(page, "Ratios to the release", Findings.againstRelease(rows));
@@ -73,13 +73,13 @@ public final class HtmlPage {
         page.append("</ul>");
     }
 
-    private static void appendTable(StringBuilder page, ClientTable table) {
+    private static void appendTable(StringBuilder page, Table table) {
         page.append("<h2>")
                 .append(Markup.escaped(table.title()))
                 .append("</h2><p>")
-                .append(ClientTable.LEGEND)
+                .append(table.legend())
                 .append("</p><table><tr>");
-        ClientTable.HEADER.forEach(name -> page.append("<th>").append(Markup.escaped(name)));
+        table.header().forEach(name -> page.append("<th>").append(Markup.escaped(name)));
         for (List<String> row : table.rows()) {
             page.append("</tr><tr>");
             row.forEach(cell -> page.append("<td>").append(Markup.escaped(cell)));

@@ -37,9 +37,9 @@ public final class MarkdownPage {
         return page.toString();
     }
 
-    /** The tables of the main loads, with a column for each kind of client; empty if the results have none. */
+    /** The tables of the targets and of the main loads; empty if the results have none. */
     public static String clientTables(Comparison comparison) {
-        return ClientTable.of(comparison).stream().map(ClientTable::markdown).collect(Collectors.joining());
+        return Table.of(comparison).stream().map(Table::markdown).collect(Collectors.joining());
     }
 
     private static void appendFindings(StringBuilder page, Findings findings) {

@@ -20,10 +20,12 @@ public final class Schedule {
     }
 
     /**
-     * Whether a system takes part in a scenario. {@code kafka-tuned} differs from {@code kafka} only in its timeouts.
+     * Whether a system takes part in a scenario. {@code kafka-tuned} differs from {@code kafka} only in its timeouts and its clients' backoffs.
      */
     public static boolean runs(String system, String scenario) {
-        return (!system.equals("kafka-tuned") || scenario.startsWith("failover"))
+        return (!system.equals("kafka-tuned")
+                        || scenario.startsWith("failover")
+                        || scenario.equals("transactions-tuned"))
                 && Scenarios.named(List.of(scenario)).get(0).runsOn(system);
     }
 

@@ -18,7 +18,9 @@ public enum Suite {
     /** Share groups under Kafka's client. */
     QUEUES(10, 10, 2),
     /** Tiered storage on a slow store. */
-    TIERING(30, 20, 3);
+    TIERING(30, 20, 3),
+    /** Writes at the speed of the disk, many small producers, transactions, many partitions, and JMH. */
+    PRODUCTION(60, 60, 4);
 
     private final int minutes;
     private final int warmUpCapSeconds;
@@ -50,7 +52,7 @@ public enum Suite {
             case QUICK -> "kafka,tidemark";
             case RELEASE -> "tidemark,tidemark-release";
             case CLIENTS -> "tidemark,kafka,tidemark-kafka";
-            case QUEUES, TIERING -> "tidemark-kafka,kafka";
+            case QUEUES, TIERING, PRODUCTION -> "tidemark-kafka,kafka";
             case BUILDS -> "tidemark,tidemark-release,tidemark-kafka-release,tidemark-kafka";
         };
     }
@@ -66,6 +68,9 @@ public enum Suite {
             case CLIENTS -> BUILDS.scenarios() + ",throughput-1k,transactions,idle,catch-up-cold";
             case QUEUES -> "queue-1,queue-16,failover-queue-leader,failover-queue-coordinator";
             case TIERING -> "tier-writes,tier-recovery";
+            case PRODUCTION ->
+                "steady-1k,transactions-tuned,small-producers,small-producers-flushed,jmh-append,jmh-fetch,"
+                        + "scale-10,scale-2000,scale-3000,scale-10000,scale-30000";
             case BUILDS -> "tuned-1k,fan-out,catch-up-warm";
         };
     }

@@ -1,0 +1,158 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.benchmarks.load;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+
+/**
+ * Fifty producers each send one small lz4 batch at a time, to the partitions in turn, while three consumer groups read the tail.
+ * The producers wait for a group that trails, so that no system gains by starving its consumers.
+ */
+record SmallProducersScenario(boolean isFlushed) implements Scenario {
+    private static final int PRODUCERS = 50;
+    private static final int PARTITIONS = 300;
+    private static final int GROUPS = 3;
+    private static final int MEMBERS = 2;
+    private static final int BATCH_RECORDS = 5;
+    private static final int VALUE_BYTES = 690;
+    private static final int MAX_LAG_RECORDS = 5_000;
+    /** A flush sends each batch before it has lingered. */
+    private static final ProducerSettings SMALL = new ProducerSettings(16_384, 1_000, "lz4", false, 1 << 20);
+
+    private static final Duration POLL = Duration.ofMillis(100);
+    private static final long PAUSE_NANOS = 5_000_000;
+
+    @Override
+    public String name() {
+        return isFlushed ? "small-producers-flushed" : "small-producers";
+    }
+
+    @Override
+    public boolean runsOn(String system) {
+        return KafkaClients.runOn(system);
+    }
+
+    @Override
+    public Timing timing() {
+        return Timing.shortTurns(130);
+    }
+
+    @Override
+    public Outcome run(LogSystem system, RunTimes times) throws IOException, InterruptedException {
+        TopicSpec topic = new TopicSpec(name(), PARTITIONS, isFlushed);
+        system.createTopic(topic, RunTimes.LIMIT);
+        try (KafkaClients clients = new KafkaClients(system)) {
+            Outcome outcome = new Load(system, clients, topic).run(times);
+            outcome.describe(SMALL, VALUE_BYTES);
+            outcome.note("compression.type", SMALL.compression());
+            outcome.note("recordsPerBatch", BATCH_RECORDS);
+            outcome.note("producers", PRODUCERS);
+            outcome.note("partitions", PARTITIONS);
+            outcome.note("groups", GROUPS + " of " + MEMBERS);
+            outcome.note("flushed", isFlushed);
+            return outcome;
+        } finally {
+            system.deleteTopic(name());
+        }
+    }
+
+    private static final class Load {
+        private final NumberedValues values = new NumberedValues(VALUE_BYTES);
+        private final AtomicInteger sent = new AtomicInteger(PARTITIONS);
+        private final LongAdder acknowledged = new LongAdder();
+        private final AtomicInteger connected = new AtomicInteger();
+        private final AtomicInteger settled = new AtomicInteger();
+        private final List<Tally> groups =
+                Stream.generate(Tally::new).limit(GROUPS).toList();
+        private final LogSystem system;
+        private final KafkaClients clients;
+        private final TopicSpec topic;
+
+        Load(LogSystem system, KafkaClients clients, TopicSpec topic) {
+            this.system = system;
+            this.clients = clients;
+            this.topic = topic;
+        }
+
+        Outcome run(RunTimes times) throws IOException, InterruptedException {
+            try (Background consuming = new Background();
+                    Background producing = new Background()) {
+                for (Tally group : groups) {
+                    String id = topic.name() + "-" + UUID.randomUUID();
+                    for (int i = 0; i < MEMBERS; i++) {
+                        consuming.start(() -> consume(id, group, consuming));
+                    }
+                }
+                consuming.await("the assignments of " + topic.name(), () -> settled.get() == GROUPS * MEMBERS);
+                try (LoadProducer producer = system.producer(SMALL)) {
+                    values.write(producer, topic, 0, PARTITIONS);
+                }
+                for (int i = 0; i < PRODUCERS; i++) {
+                    int firstPartition = i * PARTITIONS / PRODUCERS;
+                    producing.start(() -> produce(firstPartition, producing));
+                }
+                producing.await("the producers of " + topic.name(), () -> connected.get() == PRODUCERS);
+                Writeback.Window window = Writeback.measure(
+                        system,
+                        acknowledged::sum,
+                        times.with(times.warmUp(), times.measured().plus(SteadyScenario.EXTENSION)));
+                int lag = lag();
+                producing.stop();
+                clients.requireCount(topic, sent.get());
+                consuming.await("the end of " + topic.name(), () -> lag() <= 0);
+                consuming.stop();
+                groups.forEach(group -> group.requireEachOnce("a group on " + topic.name(), sent.get()));
+                Outcome outcome = window.outcome(VALUE_BYTES);
+                outcome.put("lagCount", lag);
+                return outcome;
+            }
+        }
+
+        private int lag() {
+            return sent.get() - groups.stream().mapToInt(Tally::distinct).min().orElseThrow();
+        }
+
+        private void produce(int firstPartition, Background thread) {
+            LoadProducer.Completion count = failure -> acknowledged.add(failure == null ? 1 : 0);
+            try (LoadProducer producer = system.producer(SMALL)) {
+                for (int batch = 0; thread.goesOn(); batch++) {
+                    int first = sent.getAndAdd(BATCH_RECORDS);
+                    for (int i = 0; i < BATCH_RECORDS; i++) {
+                        producer.send(
+                                topic.name(), (firstPartition + batch) % PARTITIONS, values.value(first + i), count);
+                    }
+                    producer.flush();
+                    if (batch == TopicSpec.REPLICATION_FACTOR) {
+                        connected.incrementAndGet();
+                    }
+                    while (lag() > MAX_LAG_RECORDS && thread.goesOn()) {
+                        LockSupport.parkNanos(PAUSE_NANOS);
+                    }
+                }
+            }
+        }
+
+        private void consume(String id, Tally group, Background thread) {
+            Map<String, String> settings = Map.of("group.id", id, "auto.offset.reset", "earliest");
+            try (KafkaConsumer<byte[], byte[]> consumer = clients.consumer(settings)) {
+                consumer.subscribe(List.of(topic.name()));
+                boolean isSettled = false;
+                while (thread.goesOn()) {
+                    consumer.poll(POLL).forEach(record -> group.add(values.numberOf(record.value())));
+                    if (!isSettled && consumer.assignment().size() == PARTITIONS / MEMBERS) {
+                        isSettled = true;
+                        settled.incrementAndGet();
+                    }
+                }
+            }
+        }
+    }
+}
