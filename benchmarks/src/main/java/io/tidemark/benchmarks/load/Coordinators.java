@@ -18,7 +18,8 @@ import org.apache.kafka.common.requests.RequestHeader;
 
 /** Finds coordinators before their group exists, which Kafka's clients offer no call for. */
 final class Coordinators {
-    private static final short VERSION = 6;
+    private static final short GROUP_VERSION = 4;
+    private static final short SHARE_VERSION = 6;
     private static final int TIMEOUT_MS = 5_000;
 
     private Coordinators() {}
@@ -38,9 +39,11 @@ final class Coordinators {
     }
 
     private static FindCoordinatorResponse ask(Node broker, FindCoordinatorRequestData data) throws IOException {
-        RequestHeader header = new RequestHeader(ApiKeys.FIND_COORDINATOR, VERSION, "benchmark", 1);
+        short version =
+                data.keyType() == FindCoordinatorRequest.CoordinatorType.SHARE.id() ? SHARE_VERSION : GROUP_VERSION;
+        RequestHeader header = new RequestHeader(ApiKeys.FIND_COORDINATOR, version, "benchmark", 1);
         ByteBuffer request =
-                new FindCoordinatorRequest.Builder(data).build(VERSION).serializeWithHeader(header);
+                new FindCoordinatorRequest.Builder(data).build(version).serializeWithHeader(header);
         try (Socket socket = new Socket(broker.host(), broker.port())) {
             socket.setSoTimeout(TIMEOUT_MS);
             socket.getOutputStream()
