@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.benchmarks.load;
 
+import java.io.File;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 final class NewReplica {
     private NewReplica() {}
 
-    static void measure(KafkaClients clients, TopicSpec topic, Scenario.Outcome outcome)
+    static void measure(LogSystem system, KafkaClients clients, TopicSpec topic, Scenario.Outcome outcome)
             throws IOException, InterruptedException {
         TopicPartition partition = topic.partitions().get(0);
         TopicPartitionInfo placed = clients.describe(topic).partitions().get(0);
@@ -28,18 +29,34 @@ final class NewReplica {
                 .forEach(replicas::add);
         int follower = replicas.get(replicas.size() - 1);
         reassign(clients, topic, replicas.subList(0, replicas.size() - 1));
-        Waiting.until("the removal of a replica", RunTimes.LIMIT, () -> sizeOn(clients, follower, partition)
-                .isEmpty());
+        // A node stops reporting a replica before it has deleted the log, and would continue that log if it got the
+        // replica back.
+        File data =
+                system.directory().resolve("node-" + follower).resolve("data").toFile();
+        Waiting.until("the deletion of a removed replica's log", RunTimes.LIMIT, () -> !hasLog(data, partition));
 
         long loopbackBefore = MachineUse.now().loopbackBytes();
         long startNanos = System.nanoTime();
         reassign(clients, topic, replicas);
         outcome.put("newReplicaMs", (System.nanoTime() - startNanos) / 1e6);
-        outcome.put("newReplicaNetworkMib", (MachineUse.now().loopbackBytes() - loopbackBefore) / (double) (1 << 20));
+        long networkBytes = MachineUse.now().loopbackBytes() - loopbackBefore;
         long sizeBytes = sizeOn(clients, follower, partition)
                 .orElseThrow(() ->
                         new IllegalStateException("node " + follower + " is in sync without a log of " + partition));
+        if (networkBytes < sizeBytes / 2) {
+            throw new IllegalStateException("the replica is not new: it has " + sizeBytes
+                    + " bytes, but the network carried only " + networkBytes);
+        }
+        outcome.put("newReplicaNetworkMib", networkBytes / (double) (1 << 20));
         outcome.put("newReplicaMib", sizeBytes / (double) (1 << 20));
+    }
+
+    /** Both systems begin the name of a log's directory with the partition. */
+    private static boolean hasLog(File directory, TopicPartition partition) {
+        return directory.getName().startsWith(partition.toString())
+                || Stream.ofNullable(directory.listFiles(File::isDirectory))
+                        .flatMap(Stream::of)
+                        .anyMatch(child -> hasLog(child, partition));
     }
 
     /** Returns when exactly these replicas are in sync. */

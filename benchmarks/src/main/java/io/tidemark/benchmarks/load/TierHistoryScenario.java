@@ -60,7 +60,7 @@ record TierHistoryScenario(boolean restores) implements Scenario {
             outcome.put("loadMs", (System.nanoTime() - startNanos) / 1e6);
             progress(system, outcome);
             new ColdReads(system, clients, history, localStart).measure(times, outcome);
-            NewReplica.measure(clients, history.topic(), outcome);
+            NewReplica.measure(system, clients, history.topic(), outcome);
             progress(system, outcome);
             if (isRestored) {
                 TierRestores.measure(system, history, outcome);
