@@ -3,6 +3,7 @@ package io.tidemark.engine.log.chronicle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.engine.log.BootId;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.LogStore.OpenedLog;
 import io.tidemark.engine.log.PartitionLog;
@@ -16,6 +17,8 @@ import io.tidemark.engine.log.chronicle.internal.files.SegmentFiles;
 import io.tidemark.record.Crc;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
@@ -99,6 +102,19 @@ public final class LogFiles {
         }
     }
 
+    /** Opens the queue of an open log, as its 1,024th record would. It stays open until the log closes its files. */
+    public static void openQueue(PartitionLog log) {
+        try {
+            Field field = log.getClass().getDeclaredField("appender");
+            field.setAccessible(true);
+            Method open = field.getType().getDeclaredMethod("openWriter", boolean.class);
+            open.setAccessible(true);
+            open.invoke(field.get(log), true);
+        } catch (ReflectiveOperationException failed) {
+            throw new IllegalStateException(failed);
+        }
+    }
+
     public void crash() throws IOException {
         harness().crash();
     }
@@ -177,6 +193,17 @@ public final class LogFiles {
                     mark.clean(),
                     mark.rollNext(),
                     mark.damaged()));
+        }
+    }
+
+    /** Like {@link #startMachineAgain}, for whatever files a power failure has left. */
+    void reboot() throws IOException {
+        if (MarkFile.read(files.mark()) != null) {
+            startMachineAgain();
+        }
+        Path notice = files.directory().resolve(Long.toHexString(BootId.current()) + ".unflushed");
+        if (Files.exists(notice)) {
+            Files.move(notice, notice.resolveSibling("1.unflushed"));
         }
     }
 
