@@ -20,9 +20,11 @@ import picocli.CommandLine.Option;
 
 /**
  * Three nodes, a steady load of writes with acks=all, every processor kept busy by others, no fault: nobody may be fenced
- * or demoted. Prints the counts and exits with 1 when a bound is broken.
+ * or demoted. Prints the counts and exits with 1 when a bound is broken. With {@code --churn}, see {@link ChurnRun}.
  */
-@Command(name = "soak", description = "Check that CPU saturation fences or demotes no broker.")
+@Command(
+        name = "soak",
+        description = "Check that CPU saturation fences or demotes no broker, or that churn leaks nothing.")
 public final class Soak implements Workload {
     private static final String TOPIC = "soak";
     private static final int PARTITIONS = 6;
@@ -30,6 +32,12 @@ public final class Soak implements Workload {
 
     @Option(names = "--minutes", description = "length of the load in minutes (${DEFAULT-VALUE})")
     private double minutes = 30;
+
+    @Option(
+            names = "--churn",
+            arity = "0..1",
+            description = "churn clients and restart nodes instead, and check that resources level off")
+    private boolean churns;
 
     @Option(names = "--rate", description = "records of 1000 bytes a second (${DEFAULT-VALUE})")
     private int recordsPerS = 500;
@@ -44,7 +52,15 @@ public final class Soak implements Workload {
 
     @Override
     public void run(Runner runner) throws IOException, InterruptedException {
-        runner.run("soak", Map.of(), this::perform);
+        if (churns) {
+            runner.run("churn", Map.of(), run -> ChurnRun.perform(run, length()));
+        } else {
+            runner.run("soak", Map.of(), this::perform);
+        }
+    }
+
+    private Duration length() {
+        return Duration.ofMillis((long) (minutes * 60_000));
     }
 
     private void perform(Run run) throws IOException {
@@ -72,7 +88,7 @@ public final class Soak implements Workload {
             try (Burners load = new Burners(burners)) {
                 out.println("load: " + load.count() + " busy threads, " + recordsPerS + " records/s, " + minutes
                         + " minutes");
-                writer.sendFor(Duration.ofMillis((long) (minutes * 60_000)));
+                writer.sendFor(length());
                 writer.flush();
             }
             PacedWriter.Totals written = writer.totals();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A soak test of a fault-free cluster on a machine with saturated CPUs. No node may be falsely declared dead. */
+/** Soak tests: saturated CPUs must get no node declared dead, and churn must make no resource grow. */
 @NullMarked
 package io.tidemark.chaos.soak;
 

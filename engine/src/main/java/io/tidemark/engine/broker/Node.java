@@ -197,6 +197,7 @@ public final class Node {
                 .withElectionTimeout((int) config.number(ConfigKey.QUORUM_ELECTION_TIMEOUT_MIN_MS), (int)
                         config.number(ConfigKey.QUORUM_ELECTION_TIMEOUT_MAX_MS))
                 .withSessionTimeout(config.sessionTimeoutMs())
+                .withSnapshotEvery((int) config.number(ConfigKey.QUORUM_SNAPSHOT_INTERVAL_ENTRIES))
                 .withLogComparisonWait((int) config.number(ConfigKey.ELECTION_LOG_COMPARISON_WAIT_MS))
                 .withTls(loops.tls())
                 .withFatalHandler(fatal::onFatal);

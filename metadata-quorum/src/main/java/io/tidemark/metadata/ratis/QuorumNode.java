@@ -82,7 +82,7 @@ public final class QuorumNode implements AutoCloseable {
         QuorumNode node = null;
         try {
             checkListen(config.raftListen());
-            node = new QuorumNode(config, new ImageFeed(), events);
+            node = new QuorumNode(config, new ImageFeed(config.snapshotEveryEntries()), events);
             events.attach(node);
             node.reserve.take();
             node.controller.every(SPACE_LOOK_MS, node.reserve::check);

@@ -26,7 +26,18 @@ public final class ImageFeed {
     private final ArrayDeque<FeedStep> steps = new ArrayDeque<>();
     private final List<Runnable> wakers = new CopyOnWriteArrayList<>();
     private volatile ClusterImage image = ClusterImage.EMPTY;
+    private final int stepsMax;
     private int weight;
+
+    /** Retains up to 4,096 changes. */
+    public ImageFeed() {
+        this(STEPS_MAX);
+    }
+
+    /** Retains no more than this number of changes, nor more than 4,096. */
+    public ImageFeed(int stepsMax) {
+        this.stepsMax = Math.min(STEPS_MAX, stepsMax);
+    }
 
     /** The latest image. */
     public ClusterImage image() {
@@ -39,7 +50,7 @@ public final class ImageFeed {
             FeedStep step = new FeedStep(delta, weightOf(delta));
             steps.addLast(step);
             weight += step.weight();
-            while (steps.size() > STEPS_MAX || (weight > WEIGHT_MAX && steps.size() > 1)) {
+            while (steps.size() > stepsMax || (weight > WEIGHT_MAX && steps.size() > 1)) {
                 weight -= steps.removeFirst().weight();
             }
             image = after;

@@ -245,6 +245,11 @@ public final class ConfigKey {
             "1200",
             millis(75, 120_000),
             "Upper bound of the randomized election timeout; at least 1.5 times the minimum.");
+    public static final Setting<Long> QUORUM_SNAPSHOT_INTERVAL_ENTRIES = ALL.define(
+            "quorum.snapshot.interval.entries",
+            "20000",
+            number(100, 1_000_000),
+            "Metadata log entries between snapshots. With fewer, a voter keeps less history, and sends the whole metadata to a lagging node sooner.");
     public static final Setting<Long> CONTROLLED_SHUTDOWN_TIMEOUT_MS = ALL.define(
             "controlled.shutdown.timeout.ms",
             "10000",
