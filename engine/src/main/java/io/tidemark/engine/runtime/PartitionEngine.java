@@ -214,6 +214,7 @@ public final class PartitionEngine {
         metadata.addListener(tracker);
         logs.setStraysAside(metadata.image());
         logs.quarantineForgotten(metadata.image(), directory.assigned());
+        hints.retain(key -> metadata.image().topics().containsKey(key.topicId()) || logs.has(key));
         directory.noteUnclaimed(metadata.image());
         housekeeping.start(retentionCheckMs);
     }

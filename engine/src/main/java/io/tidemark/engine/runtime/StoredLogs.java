@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import io.tidemark.disk.internal.FileFaults;
 import io.tidemark.engine.log.EpochStart;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.LogStore;
@@ -13,6 +14,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Lifetimes;
 import io.tidemark.metadata.recovery.RecoveryGaps;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -126,7 +129,7 @@ public final class StoredLogs {
                         "Failed to open the log of {}-{}: {}",
                         stored.topic(),
                         stored.partition(),
-                        failure.getMessage());
+                        FileFaults.describe(failure));
             }
             return new RecoveredPartition(key, -1, -1, true);
         }
@@ -225,14 +228,17 @@ public final class StoredLogs {
 
     /**
      * Quarantines the logs of topics that a complete image does not know. Absence alone deletes nothing: a log is
-     * deleted only if its topic was still in the image at log recovery. The operator decides about the others.
+     * deleted only if its topic was still in the image at log recovery, or the image records its deletion. The operator
+     * decides about the others.
      */
     public void setStraysAside(ClusterImage image) {
+        Set<UUID> purged = Lifetimes.purged(image);
         for (Map.Entry<PartitionKey, StoredLog> entry : List.copyOf(unclaimed.entrySet())) {
             if (!isStray(image, entry.getKey())) {
                 continue;
             }
-            if (wasDeleted(image, entry.getKey())) {
+            if (wasDeleted(image, entry.getKey())
+                    || purged.contains(entry.getKey().topicId())) {
                 deleteUnclaimed(entry.getKey());
             } else {
                 quarantine(entry.getKey(), entry.getValue(), "belongs to no topic of the cluster");
@@ -246,7 +252,7 @@ public final class StoredLogs {
             delete(key, null);
             LOG.info("Deleted the log of {}: its topic was deleted", key);
         } catch (IOException failure) {
-            LOG.error("Failed to delete the log of {}: {}", key, failure.getMessage());
+            LOG.error("Failed to delete the log of {}: {}", key, FileFaults.describe(failure));
         }
     }
 
@@ -284,7 +290,7 @@ public final class StoredLogs {
                     stored.topicId(),
                     reason);
         } catch (IOException failure) {
-            LOG.error("Failed to quarantine the stray log of {}: {}", key, failure.getMessage());
+            LOG.error("Failed to quarantine the stray log of {}: {}", key, FileFaults.describe(failure));
         }
     }
 

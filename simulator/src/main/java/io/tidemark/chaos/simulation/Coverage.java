@@ -78,7 +78,6 @@ final class Coverage {
             "disk forgets",
             "log deleted",
             "log fails to close",
-            "stray log set aside",
             "records deleted",
             "import committed",
             "end sealed",

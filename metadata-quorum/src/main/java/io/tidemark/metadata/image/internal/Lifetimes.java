@@ -8,8 +8,10 @@ import io.tidemark.metadata.image.TableChanges;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.TopicLifetime;
 import io.tidemark.v1.TopicLifetimes;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** When topics were created and deleted. A backup or a link learns from it of the topics that none of its listings had. */
@@ -59,6 +61,19 @@ public final class Lifetimes {
                 image.nextProducerId(),
                 image.featureLevel(),
                 image.tables().apply(TableChanges.NONE.put(LIMITS, unknown)));
+    }
+
+    /**
+     * The topics that the image proves to be gone. An earlier deletion than the last quorum recovery proves nothing, because
+     * the recovery may have lost the topic's return.
+     */
+    public static Set<UUID> purged(ClusterImage image) {
+        long certainAfterMs = limits(image).getForgottenUntilMs();
+        return image.rows(DELETED).values().stream()
+                .filter(topic -> topic.getDeletedMs() > certainAfterMs)
+                .map(topic -> Uuids.of(topic.getTopicId()))
+                .filter(id -> !image.topics().containsKey(id))
+                .collect(Collectors.toSet());
     }
 
     /** The lifetimes that began or ended at or after a time, of the topics whose names are all visible. */

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -114,6 +115,13 @@ public final class HighWatermarkHints {
     public void forget(PartitionKey key) {
         hints.remove(key);
         changed = true;
+    }
+
+    /** Forgets the hints of other partitions, such as those that were deleted after the last checkpoint. */
+    public void retain(Predicate<PartitionKey> mayExist) {
+        if (hints.keySet().removeIf(mayExist.negate())) {
+            changed = true;
+        }
     }
 
     /** Rewrites the file if a hint has changed. */

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.disk.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class FileFaultsTest {
+    @Test
+    void aForbiddenFileIsNamedWithTheRemedyHoweverItIsWrapped() {
+        for (Exception denied : List.of(
+                new AccessDeniedException("/data/a (1)"),
+                new FileNotFoundException("/data/a (1) (Permission denied)"))) {
+            assertThat(FileFaults.describe(new IOException("no log", new IllegalStateException(denied))))
+                    .startsWith("permission denied: /data/a (1);")
+                    .contains("chown");
+        }
+    }
+
+    @Test
+    void aReadOnlyMountPointsAtTheServicesSandbox() {
+        assertThat(FileFaults.describe(new FileSystemException("/data/.lock", null, "Read-only file system")))
+                .contains("/data/.lock", "ReadWritePaths");
+    }
+
+    @Test
+    void otherFailuresAreNoRefusalsAndNeverOnlyAPath() {
+        assertThat(FileFaults.refusal(new FileNotFoundException("/data/a (Input/output error)")))
+                .isEmpty();
+        assertThat(FileFaults.describe(new IOException("bad checksum"))).isEqualTo("bad checksum");
+        assertThat(FileFaults.describe(new NoSuchFileException("/data/a"))).isEqualTo("NoSuchFileException: /data/a");
+    }
+}
