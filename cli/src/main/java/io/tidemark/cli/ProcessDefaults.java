@@ -8,6 +8,7 @@ import java.util.Locale;
 final class ProcessDefaults {
     private static final String DNS_TTL = "networkaddress.cache.ttl";
     private static final String DNS_NEGATIVE_TTL = "networkaddress.cache.negative.ttl";
+    private static final String DNS_STALE_TTL = "networkaddress.cache.stale.ttl";
 
     private ProcessDefaults() {}
 
@@ -22,5 +23,7 @@ final class ProcessDefaults {
         System.setProperty(DNS_TTL, seconds);
         Security.setProperty(DNS_TTL, seconds);
         Security.setProperty(DNS_NEGATIVE_TTL, System.getProperty(DNS_NEGATIVE_TTL, "1"));
+        // While the name server fails, Java 21 and newer then use the last known address.
+        Security.setProperty(DNS_STALE_TTL, System.getProperty(DNS_STALE_TTL, "604800"));
     }
 }

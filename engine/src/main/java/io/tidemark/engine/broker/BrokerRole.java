@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
+import io.tidemark.disk.internal.FileFaults;
 import io.tidemark.engine.broker.internal.config.ConfigKey;
 import io.tidemark.engine.broker.internal.disk.DiskReporter;
 import io.tidemark.engine.broker.internal.disk.OrphanedVolume;
@@ -281,7 +282,7 @@ final class BrokerRole {
         try {
             recovered = engine.recover();
         } catch (IOException failed) {
-            parts.fatal().onFatal("log recovery failed: " + failed.getMessage(), failed);
+            parts.fatal().onFatal("log recovery failed: " + FileFaults.describe(failed), failed);
             return;
         }
         if (config.get(ConfigKey.FORMAT_IF_EMPTY) && !mayRegister(recovered)) {
@@ -293,7 +294,7 @@ final class BrokerRole {
             volume = volumeStamp.begin();
             report = untold.extend(StopReport.judge(lastShutdown, sameBoot && volume.sameMount(), recovered));
         } catch (IOException failed) {
-            parts.fatal().onFatal("failed to persist the recovery report: " + failed.getMessage(), failed);
+            parts.fatal().onFatal("failed to persist the recovery report: " + FileFaults.describe(failed), failed);
             return;
         }
         engine.afterStop(report);
@@ -337,7 +338,7 @@ final class BrokerRole {
             volumeStamp.registered();
             producerIds.prefetch();
         } catch (IOException failed) {
-            parts.fatal().onFatal("failed to persist the registration: " + failed.getMessage(), failed);
+            parts.fatal().onFatal("failed to persist the registration: " + FileFaults.describe(failed), failed);
         }
     }
 

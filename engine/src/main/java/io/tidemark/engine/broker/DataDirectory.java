@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
+import io.tidemark.disk.internal.FileFaults;
 import io.tidemark.engine.broker.internal.config.ConfigKey;
 import io.tidemark.metadata.ratis.DirectoryFormat;
 import io.tidemark.metadata.ratis.FormattedDirectory;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,12 +23,8 @@ final class DataDirectory {
                 format(config);
             }
             opened = DirectoryFormat.open(config.dataDirectory());
-        } catch (AccessDeniedException denied) {
-            throw new StartupException(
-                    "permission denied: " + denied.getFile() + "; make log.dirs writable for the node's user or group",
-                    denied);
         } catch (IOException unusable) {
-            throw new StartupException(String.valueOf(unusable.getMessage()), unusable);
+            throw new StartupException(FileFaults.describe(unusable), unusable);
         }
 
         boolean otherCluster =

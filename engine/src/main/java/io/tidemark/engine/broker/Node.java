@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
+import io.tidemark.disk.internal.FileFaults;
 import io.tidemark.engine.broker.internal.config.ConfigKey;
 import io.tidemark.engine.broker.internal.disk.DirectoryLock;
 import io.tidemark.engine.broker.internal.disk.StrayLogs;
@@ -229,7 +230,8 @@ public final class Node {
             logs.startScrubbing(SCRUB_BYTES_PER_SECOND, config.number(ConfigKey.LOG_SCRUB_INTERVAL_MS), role::onDamage);
             return role;
         } catch (IOException unusable) {
-            throw new StartupException("cannot use " + directory.path() + ": " + unusable.getMessage(), unusable);
+            throw new StartupException(
+                    "cannot use " + directory.path() + ": " + FileFaults.describe(unusable), unusable);
         }
     }
 
@@ -252,7 +254,11 @@ public final class Node {
         Endpoint address = config.listener();
         try {
             GrpcServer started = GrpcServer.start(
-                    NodeListeners.socketAddress(address), loops, config.maxMessageBytes(), all, authorizer);
+                    NodeListeners.socketAddress(address, "listeners"),
+                    loops,
+                    config.maxMessageBytes(),
+                    all,
+                    authorizer);
             closing.add("gRPC server", started);
             return started;
         } catch (IOException taken) {
@@ -279,7 +285,7 @@ public final class Node {
             closing.add(
                     "HTTP endpoint",
                     startHttp(
-                            NodeListeners.socketAddress(address),
+                            NodeListeners.socketAddress(address, "metrics.listener"),
                             pages.routes(
                                     directory.clusterId(),
                                     new NodeMonitor(config, metadata, quorum, broker, this::notReady))));

@@ -36,7 +36,7 @@ final class NodeListeners {
         for (ListenerConfig listener : ConfigKey.LISTENER_ROLES.named(config.values())) {
             named.add(new ClientListener(
                     listener.name(),
-                    socketAddress(listener.bind()),
+                    socketAddress(listener.bind(), "listeners"),
                     tls == null ? null : secure(listener.name(), listener, tls)));
         }
         ListenerConfig kafka = ConfigKey.LISTENER_ROLES.kafka(config.values()).orElse(null);
@@ -59,10 +59,16 @@ final class NodeListeners {
         }
     }
 
-    static InetSocketAddress socketAddress(Endpoint address) {
-        return address.host().equals("*")
+    /** @param setting the setting that has the address */
+    static InetSocketAddress socketAddress(Endpoint address, String setting) throws StartupException {
+        InetSocketAddress resolved = address.host().equals("*")
                 ? new InetSocketAddress(address.port())
                 : new InetSocketAddress(address.host(), address.port());
+        if (resolved.isUnresolved()) {
+            throw new StartupException("cannot listen on " + address + " (unknown host); check the name server, or set "
+                    + setting + " to an address of this machine or to 0.0.0.0");
+        }
+        return resolved;
     }
 
     List<ClientListener> named() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
+import io.tidemark.disk.internal.FileFaults;
 import io.tidemark.engine.broker.internal.config.ConfigKey;
 import io.tidemark.engine.broker.internal.disk.DirectoryLock;
 import io.tidemark.metadata.ratis.DirectoryFormat;
@@ -46,7 +47,7 @@ public final class OfflineVoter {
             }
             return rebuild.plan();
         } catch (QuorumStartException e) {
-            throw new StartupException(String.valueOf(e.getMessage()), e);
+            throw new StartupException(FileFaults.describe(e), e);
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import io.tidemark.disk.internal.FileFaults;
 import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.RetentionPolicy;
@@ -180,7 +181,7 @@ final class Housekeeping {
         try {
             hints.write();
         } catch (IOException failed) {
-            LOG.warn("Failed to checkpoint high watermarks: {}", failed.getMessage());
+            LOG.warn("Failed to checkpoint high watermarks: {}", FileFaults.describe(failed));
         }
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import io.tidemark.disk.internal.FileFaults;
 import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.internal.Shortage;
@@ -99,7 +100,7 @@ final class LogFaults {
     }
 
     private static ReplicaInput stop(IOException failure) {
-        String reason = String.valueOf(failure.getMessage());
+        String reason = FileFaults.describe(failure);
         return (replica, now, out) -> replica.onLogFailed(reason, now, out);
     }
 

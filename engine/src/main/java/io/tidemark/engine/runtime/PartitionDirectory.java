@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import io.tidemark.disk.internal.FileFaults;
 import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.internal.Shortage;
@@ -330,13 +331,13 @@ public final class PartitionDirectory {
             // The assignment is read on the shard after the host is installed, so no later update is missed.
             shard.deliver(key, this::bringUpToDate);
         } catch (IOException | RuntimeException failed) {
-            boolean isFirst = offline.put(key, String.valueOf(failed.getMessage())) == null;
+            boolean isFirst = offline.put(key, FileFaults.describe(failed)) == null;
             if (Shortage.caused(failed) && !logs.hasFailed(key)) {
                 awaitSpace(key, topic, isFirst, failed);
                 return;
             }
             shardFor(key).markUnopened(key, ReplicaError.LOG_OFFLINE);
-            LOG.error("Partition {}-{} is offline: {}", topic.name(), key.partition(), failed.getMessage());
+            LOG.error("Partition {}-{} is offline: {}", topic.name(), key.partition(), FileFaults.describe(failed));
             ports.metrics().partitionWentOffline();
             noteUnopened(key, failed);
             ports.failures().run();
@@ -381,7 +382,7 @@ public final class PartitionDirectory {
 
     /** Reports a failed open. A corrupt log is reopened without the corrupt part once nothing relies on it. */
     private void noteUnopened(PartitionKey key, Throwable failed) {
-        String reason = String.valueOf(failed.getMessage());
+        String reason = FileFaults.describe(failed);
         Assigned assigned = assignments.get(key);
         if (assigned == null) {
             return; // Moved away or deleted meanwhile.

@@ -6,9 +6,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.tidemark.disk.DurableFiles;
 import java.io.IOException;
 import java.io.Reader;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,9 @@ public final class DirectoryFormat {
     static final String META_FILE = "meta.properties";
     static final String BOOTSTRAP_FILE = "quorum-bootstrap";
     private static final String VERSION = "1";
+    /** File systems and filers put these into an empty volume, most of them to show its snapshots. */
+    private static final Set<String> OF_FILE_SYSTEM = Set.of(
+            "lost+found", ".snapshot", ".snapshots", "~snapshot", "#snapshot", "#recycle", "@eaDir", ".zfs", ".snap");
 
     private DirectoryFormat() {}
 
@@ -61,6 +66,9 @@ public final class DirectoryFormat {
      */
     public static FormattedDirectory open(Path dir) throws IOException {
         Path meta = dir.resolve(META_FILE);
+        if (Files.isDirectory(dir) && !Files.isExecutable(dir)) {
+            throw new AccessDeniedException(dir.toString());
+        }
         if (!Files.isRegularFile(meta)) {
             throw new DirectoryFormatException(
                     dir + " is not formatted: run `tidemark format` for a new node, or mount the node's own disk");
@@ -121,7 +129,7 @@ public final class DirectoryFormat {
     /** Whether the file is left by an interrupted format, or belongs to a new file system. */
     private static boolean isLeftByFormat(Path file) {
         String name = String.valueOf(file.getFileName());
-        return name.equals("lost+found") || name.equals(BOOTSTRAP_FILE) || name.endsWith(".tmp");
+        return OF_FILE_SYSTEM.contains(name) || name.equals(BOOTSTRAP_FILE) || name.endsWith(".tmp");
     }
 
     private static String required(Path meta, Properties properties, String key) throws DirectoryFormatException {

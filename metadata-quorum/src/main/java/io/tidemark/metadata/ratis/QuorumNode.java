@@ -13,8 +13,6 @@ import io.tidemark.metadata.remote.QuorumView;
 import io.tidemark.tls.NodeTls;
 import io.tidemark.v1.BalancerSettings;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -81,7 +79,7 @@ public final class QuorumNode implements AutoCloseable {
         Relay events = new Relay(config.fatalHandler());
         QuorumNode node = null;
         try {
-            checkListen(config.raftListen());
+            StartFaults.checkListen(config.raftListen());
             node = new QuorumNode(config, new ImageFeed(config.snapshotEveryEntries()), events);
             events.attach(node);
             node.reserve.take();
@@ -212,7 +210,7 @@ public final class QuorumNode implements AutoCloseable {
     /** Reopens the division that was closed because this voter was removed. */
     private void reopen(RaftEvents events) throws IOException, QuorumStartException {
         try {
-            checkListen(config.raftListen());
+            StartFaults.checkListen(config.raftListen());
             run(Objects.requireNonNull(origin), events);
         } catch (IOException e) {
             throw StartFaults.explain(config, e);
@@ -373,14 +371,6 @@ public final class QuorumNode implements AutoCloseable {
         SortedMap<Integer, Endpoint> endpoints = raftEndpoints();
         endpoints.remove(config.directory().nodeId());
         return endpoints;
-    }
-
-    /** Checks that the port is free, since Ratis silently exits the process otherwise. */
-    private static void checkListen(Endpoint listen) throws IOException {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.setReuseAddress(true);
-            socket.bind(new InetSocketAddress(listen.host(), listen.port()));
-        }
     }
 
     /** Forwards the state machine's events to the node, which is created after this relay. */

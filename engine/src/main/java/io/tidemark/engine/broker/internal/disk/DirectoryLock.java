@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker.internal.disk;
 
+import io.tidemark.disk.internal.FileFaults;
 import io.tidemark.engine.broker.StartupException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -37,7 +38,7 @@ public final class DirectoryLock implements AutoCloseable {
             }
             return new DirectoryLock(channel);
         } catch (IOException failed) {
-            throw new StartupException("cannot lock " + file + ": " + failed.getMessage(), failed);
+            throw new StartupException("cannot lock " + file + ": " + FileFaults.describe(failed), failed);
         }
     }
 
