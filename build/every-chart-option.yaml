@@ -1,6 +1,11 @@
 # Turns on every template of the chart, for helm lint.
 image: tidemark
 rackFrom: node
+requireVoterSpread: true
+headlessService: true
+extraVolumes: [{name: sources, secret: {secretName: sources}}]
+extraVolumeMounts: [{name: sources, mountPath: /etc/tidemark/sources}]
+toolPodAnnotations: {sidecar.istio.io/inject: "false"}
 tls: {enabled: true, certManager: true}
 external: {enabled: true, host: "kafka-{id}.example.com", tlsSecret: public, sourceRanges: [192.0.2.0/24]}
 tier: {url: "s3://logs/tier", envSecret: tier, serviceAccountAnnotations: {example.com/role: tier}}

@@ -9,7 +9,7 @@ imagePullSecrets: []
 replicas: 3
 # The first 1, 3 or 5 pods vote on metadata. Fixed at installation.
 voters: 3
-# The limit of replicas. With TLS, changing it restarts the pods.
+# The limit of replicas. Changing it restarts the pods.
 maxReplicas: 16
 # Defaults to a hash of the namespace and the release name. Fixed at installation.
 # Set it if another Kubernetes has a release of the same name, because a mirror needs two different ids.
@@ -20,7 +20,7 @@ clusterDomain: cluster.local
 settings: {}
 jvmOptions: ""
 
-# Fixed at installation. Volumes are retained after a scale-down and an uninstallation.
+# To change these, see "Fixed values" in the manual. Volumes are retained after a scale-down and an uninstallation.
 storage:
   size: 100Gi
   className: ""
@@ -36,17 +36,26 @@ safeStopSeconds: 120
 scaleDownSeconds: 3600
 
 # The source of broker.rack.
+#   auto: pod on Kubernetes 1.35 and newer, and node before; a node without a zone gives no rack
 #   pod:  the pod's zone label, which Kubernetes 1.35 and newer copy from its node
 #   node: an init container reads the node's label, which needs a ClusterRole
 #   none: no racks
-rackFrom: pod
+rackFrom: auto
+# The scheduler prefers to spread the voters across zones. If this is true, a voter waits instead of sharing a zone needlessly.
+requireVoterSpread: false
+# Gives each pod the name POD.RELEASE-pods, which Tidemark does not need. Fixed at installation, like storage.
+headlessService: false
 
 # Set it to false on a Kubernetes with fewer nodes than replicas.
 onePodPerHost: true
 nodeSelector: {}
 tolerations: []
 priorityClassName: ""
+# For the nodes' pods; see toolPodAnnotations for the others.
 podAnnotations: {}
+# Further volumes of the nodes, such as a Secret for mirror.credentials.dir.
+extraVolumes: []
+extraVolumeMounts: []
 # On OpenShift, set fsGroup to null.
 podSecurityContext:
   runAsNonRoot: true
@@ -126,7 +135,8 @@ backup:
 console:
   enabled: false
 
-# For the backup, the console and the hooks.
+# For the backup and its CronJobs, the console and the hooks.
+toolPodAnnotations: {}
 toolResources:
   requests: {cpu: 100m, memory: 512Mi}
   limits: {memory: 768Mi}

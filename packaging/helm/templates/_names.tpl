@@ -23,9 +23,9 @@
 {{ eq $external.type "NodePort" | ternary (add $external.firstNodePort (last .)) (int $external.port) }}
 {{- end }}
 
-{{/* The voters exist at every size, and the bootstrap Service may have no ready pod. */}}
+{{/* A quorum has a running voter among the first three pods, and the bootstrap Service may have no ready pod. */}}
 {{- define "tidemark.bootstrap" -}}
-{{- range $id := until (int .Values.voters) }}{{ if $id }},{{ end }}{{ include "tidemark.host" (list $ $id) }}:9092{{ end }}
+{{- range $id := until (min 3 (int .Values.replicas) | int) }}{{ if $id }},{{ end }}{{ include "tidemark.host" (list $ $id) }}:9092{{ end }}
 {{- end }}
 
 {{/* Takes (list $ component). Has no version, so that a new chart alone restarts no pod. */}}

@@ -18,32 +18,46 @@ securityContext:
   capabilities: {drop: [ALL]}
 {{- end }}
 
-{{/* A container that runs commands as the super user. It ends with volumeMounts, so that more can follow. */}}
+{{/* Takes (list $ component). A tool's pod carries its client settings, because a hook runs before any other resource exists. */}}
+{{- define "tidemark.toolMetadata" -}}
+{{- $values := (first .).Values -}}
+{{- $own := dict -}}
+{{- if $values.tls.enabled -}}
+  {{- $_ := set $own "tidemark/client" (join "\n" (list "ssl.ca.location=/etc/tidemark/client/node-ca.crt"
+    "ssl.certificate.location=/etc/tidemark/client/admin.crt" "ssl.key.location=/etc/tidemark/client/admin.key")) -}}
+{{- end -}}
+labels: {{ include "tidemark.labels" . | fromYaml | toJson }}
+annotations: {{ merge $own (default dict $values.toolPodAnnotations) | toJson }}
+{{- end }}
+
+{{/* Takes (list $ env). A container that runs commands as the super user. It ends with volumeMounts, so that more can follow. */}}
 {{- define "tidemark.tool" -}}
-{{ include "tidemark.container" . }}
-resources: {{ toJson .Values.toolResources }}
-{{- if .Values.tls.enabled }}
-env:
-  - {name: TIDEMARK_CLIENT_CONFIG, value: /etc/tidemark/client/client.properties}
+{{- $values := (first .).Values -}}
+{{- $env := last . -}}
+{{- if $values.tls.enabled -}}
+  {{- $env = append $env (dict "name" "TIDEMARK_CLIENT_CONFIG" "value" "/etc/tidemark/client/client.properties") -}}
+{{- end -}}
+{{ include "tidemark.container" (first .) }}
+resources: {{ toJson $values.toolResources }}
+{{- with $env }}
+env: {{ toJson . }}
 {{- end }}
 volumeMounts:
   - {name: tmp, mountPath: /tmp}
-  {{- if .Values.tls.enabled }}
+  {{- if $values.tls.enabled }}
   - {name: client, mountPath: /etc/tidemark/client, readOnly: true}
   {{- end }}
 {{- end }}
 
-{{/* The sources are optional because Argo CD runs upgrade hooks before the first installation too. */}}
+{{/* The Secrets are optional because Argo CD runs upgrade hooks before the first installation too. */}}
 {{- define "tidemark.toolVolumes" -}}
 - {name: tmp, emptyDir: {}}
 {{- if .Values.tls.enabled }}
 - name: client
   projected:
     sources:
-      - configMap:
-          name: {{ .Release.Name }}
-          optional: true
-          items: [{key: client.properties, path: client.properties}]
+      - downwardAPI:
+          items: [{path: client.properties, fieldRef: {fieldPath: "metadata.annotations['tidemark/client']"}}]
       - secret:
           name: {{ .Release.Name }}-admin
           optional: true

@@ -87,3 +87,11 @@ remote.log.storage.url: {{ quote . }}
     {{- printf "%s=%s\n" $key ($value | replace "\\" "\\\\" | replace "\n" "\\n") }}
   {{- end }}
 {{- end }}
+
+{{/*
+The start of the names of the nodes' ConfigMaps. Other settings get other names, so only an accepted StatefulSet puts them
+to use. Two files stand for all, so that scaling restarts no pod.
+*/}}
+{{- define "tidemark.configPrefix" -}}
+{{ .Release.Name }}-{{ print (include "tidemark.properties" (list . 0)) (include "tidemark.properties" (list . 1)) | sha256sum | trunc 10 }}
+{{- end }}

@@ -19,6 +19,28 @@
   {{- fail "tls.certManager has no effect without TLS; set tls.enabled=true" }}
 {{- end }}
 
+{{- /* Kubernetes may accept such a StatefulSet, and then refuse the pod that replaces a running one. */}}
+{{- $volumes := list }}
+{{- range $v.extraVolumes }}
+  {{- if has .name (concat $volumes (list "data" "tmp" "config" "tls")) }}
+    {{- fail (printf "extraVolumes: the pods already have a volume named %s; choose another name" .name) }}
+  {{- end }}
+  {{- $volumes = append $volumes .name }}
+{{- end }}
+{{- $paths := list "/var/lib/tidemark" "/tmp" "/etc/tidemark/config" "/etc/tidemark/tls" }}
+{{- range $v.extraVolumeMounts }}
+  {{- if not (has .name $volumes) }}
+    {{- fail (printf "extraVolumeMounts: there is no volume named %s; add it to extraVolumes" .name) }}
+  {{- end }}
+  {{- $path := clean .mountPath }}
+  {{- range $paths }}
+    {{- if hasPrefix (print . "/") (print $path "/") }}
+      {{- fail (printf "extraVolumeMounts: the volume at %s already covers %s; choose another mountPath" . $path) }}
+    {{- end }}
+  {{- end }}
+  {{- $paths = append $paths $path }}
+{{- end }}
+
 {{- if $v.external.enabled }}
   {{- if not $v.external.host }}
     {{- fail "external.host is not set; give the name that outside clients dial, such as kafka-{id}.example.com" }}
@@ -60,8 +82,17 @@
   {{- end }}
 {{- end }}
 
-{{- with lookup "v1" "ConfigMap" .Release.Namespace .Release.Name }}
-  {{- $before := get .data (printf "%s-0.properties" $.Release.Name) }}
+{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name }}
+  {{- $present := include "tidemark.fixedIn" . | fromJson }}
+  {{- range $name, $wanted := include "tidemark.fixed" $ | fromJson }}
+    {{- if ne (get $present $name) $wanted }}
+      {{- fail (printf "%s cannot change to '%s', because the StatefulSet has '%s'; keep that value, or see \"Fixed values\" in docs/operations/kubernetes.md" $name $wanted (get $present $name)) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+
+{{- range include "tidemark.mounted" . | fromJson }}
+  {{- $before := get . (printf "%s-0.properties" $.Release.Name) }}
   {{- $both := print $before (include "tidemark.properties" (list $ 0)) }}
   {{- if and $before (ne (contains "\nssl.ca.location=" $before) $v.tls.enabled) (not (contains "\nssl.node.mode=accept" $both)) }}
     {{- fail "changing tls.enabled in one step would split the cluster; follow docs/operations/securing-a-cluster.md, with its settings under settings" }}

@@ -1,19 +1,26 @@
+{{- /* The files of running pods outlive the upgrade that replaces those pods, so that one can restart before its turn. */}}
+{{- $maps := include "tidemark.mounted" . | fromJson }}
+{{- $prefix := include "tidemark.configPrefix" . }}
+{{- range $name, $data := $maps }}
+  {{- if regexMatch (printf "^%s-[0-9]+$" $prefix) $name }}
+    {{- $_ := unset $maps $name }}
+  {{- end }}
+{{- end }}
+{{- range $id := until (int .Values.replicas) }}
+  {{- $file := dict (printf "%s-%d.properties" $.Release.Name $id) (include "tidemark.properties" (list $ $id)) }}
+  {{- $_ := set $maps (printf "%s-%d" $prefix $id) $file }}
+{{- end }}
+{{- range $name, $data := $maps }}
+---
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  {{- include "tidemark.metadata" (list . "node" .Release.Name) | nindent 2 }}
+  {{- include "tidemark.metadata" (list $ "node" $name) | nindent 2 }}
+  annotations:
+    argocd.argoproj.io/sync-options: PruneLast=true
 data:
-  {{- range $id := until (int .Values.replicas) }}
-  {{ $.Release.Name }}-{{ $id }}.properties: |
-    {{- include "tidemark.properties" (list $ $id) | trim | nindent 4 }}
+  {{- range $file, $text := $data }}
+  {{ $file }}: |
+    {{- trim $text | nindent 4 }}
   {{- end }}
-  {{- if .Values.tls.enabled }}
-  client.properties: |
-    ssl.ca.location=/etc/tidemark/client/node-ca.crt
-    ssl.certificate.location=/etc/tidemark/client/admin.crt
-    ssl.key.location=/etc/tidemark/client/admin.key
-  {{- end }}
-  {{- if eq .Values.rackFrom "node" }}
-  add-rack.sh: |
-    {{- .Files.Get "files/add-rack.sh" | trim | nindent 4 }}
-  {{- end }}
+{{- end }}

@@ -1,4 +1,10 @@
-{{- /* Hooks run before the new ConfigMap exists, so they carry their input as arguments. Kubernetes reads $$ as $. */}}
+{{- /* Hooks run before the new ConfigMaps exist, so they carry their input as arguments. Kubernetes reads $$ as $. */}}
+{{- $guard := .Files.Get "files/check-fixed.sh" }}
+{{- $fixed := list }}
+{{- range $name, $value := include "tidemark.fixed" . | fromJson }}
+  {{- $fixed = append $fixed (print $name "=" $value) }}
+{{- end }}
+{{- $env := list (dict "name" "FIXED" "value" (join "\n" $fixed)) (dict "name" "INSTALLED" "value" "/etc/tidemark/fixed") }}
 {{- $check := list "printf '%s' \"$1\" > /tmp/settings && tidemark config print --config /tmp/settings > /dev/null" "check"
   (include "tidemark.properties" (list . 0)) }}
 {{- $v := .Values }}
@@ -28,8 +34,7 @@ spec:
   ttlSecondsAfterFinished: 86400
   template:
     metadata:
-      labels:
-        {{- include "tidemark.labels" (list $ "hook") | nindent 8 }}
+      {{- include "tidemark.toolMetadata" (list $ "hook") | nindent 6 }}
     spec:
       {{- include "tidemark.pod" $ | nindent 6 }}
       automountServiceAccountToken: false
@@ -37,8 +42,10 @@ spec:
       containers:
         - name: {{ $job.name }}
           command: [bash, -c]
-          args: {{ toStrings $job.words | toJson | replace "$" "$$" }}
-          {{- include "tidemark.tool" $ | nindent 10 }}
+          args: {{ prepend (rest $job.words) (print $guard (first $job.words)) | toStrings | toJson | replace "$" "$$" }}
+          {{- include "tidemark.tool" (list $ $env) | nindent 10 }}
+            - {name: fixed, mountPath: /etc/tidemark/fixed, readOnly: true}
       volumes:
         {{- include "tidemark.toolVolumes" $ | nindent 8 }}
+        - {name: fixed, configMap: {name: {{ $.Release.Name }}-fixed, optional: true}}
 {{- end }}

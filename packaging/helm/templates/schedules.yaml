@@ -29,7 +29,7 @@ spec:
       activeDeadlineSeconds: {{ int $job.deadlineSeconds }}
       template:
         metadata:
-          labels: {{ include "tidemark.labels" (list $ $name) | fromYaml | toJson }}
+          {{- include "tidemark.toolMetadata" (list $ $name) | nindent 10 }}
         spec:
           restartPolicy: Never
           {{- include "tidemark.pod" $ | nindent 10 }}
@@ -54,7 +54,7 @@ spec:
               envFrom:
                 - secretRef: {name: {{ quote . }}}
               {{- end }}
-              {{- include "tidemark.tool" $ | nindent 14 }}
+              {{- include "tidemark.tool" (list $ list) | nindent 14 }}
                 {{- if $backup.claim }}
                 - {name: backup, mountPath: /backup}
                 {{- end }}

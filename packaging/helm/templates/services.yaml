@@ -7,6 +7,20 @@ spec:
     {{- include "tidemark.labels" (list . "node") | nindent 4 }}
   ports:
     - {name: tcp-client, port: 9092}
+{{- if .Values.headlessService }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  {{- include "tidemark.metadata" (list . "node" (print .Release.Name "-pods")) | nindent 2 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector:
+    {{- include "tidemark.labels" (list . "node") | nindent 4 }}
+  ports:
+    - {name: http, port: 9094}
+{{- end }}
 {{- range $id := until (int .Values.replicas) }}
 {{- $pod := printf "%s-%d" $.Release.Name $id }}
 ---

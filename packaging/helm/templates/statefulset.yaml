@@ -1,12 +1,18 @@
 {{- $labels := include "tidemark.labels" (list . "node") | fromYaml }}
-{{- $readsNode := eq .Values.rackFrom "node" }}
+{{- $rackFrom := include "tidemark.rackFrom" . }}
+{{- $readsNode := eq $rackFrom "node" }}
+{{- $configPrefix := include "tidemark.configPrefix" . }}
+{{- $voters := list }}
+{{- range $id := until (int .Values.voters) }}
+  {{- $voters = append $voters (printf "%s-%d" $.Release.Name $id) }}
+{{- end }}
 {{- $file := "/etc/tidemark/config/$(POD_NAME).properties" -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   {{- include "tidemark.metadata" (list . "node" .Release.Name) | nindent 2 }}
 spec:
-  serviceName: {{ .Release.Name }}
+  serviceName: {{ .Release.Name }}{{ if .Values.headlessService }}-pods{{ end }}
   replicas: {{ .Values.replicas }}
   # The first start needs all voters.
   podManagementPolicy: Parallel
@@ -29,9 +35,7 @@ spec:
   template:
     metadata:
       labels: {{ toJson $labels }}
-      {{- /* Only one node's file counts, so that scaling restarts no pod. */}}
-      {{- $checksum := dict "tidemark/settings" (include "tidemark.properties" (list . 0) | sha256sum) }}
-      annotations: {{ merge $checksum .Values.podAnnotations | toJson }}
+      annotations: {{ toJson .Values.podAnnotations }}
     spec:
       {{- include "tidemark.pod" . | nindent 6 }}
       automountServiceAccountToken: {{ $readsNode }}
@@ -39,20 +43,29 @@ spec:
       {{- with .Values.priorityClassName }}
       priorityClassName: {{ quote . }}
       {{- end }}
+      # A pod may have only one preferred constraint per key. It spreads the voters, and the anti-affinity spreads all pods.
       topologySpreadConstraints:
         - topologyKey: topology.kubernetes.io/zone
           maxSkew: 1
-          whenUnsatisfiable: ScheduleAnyway
+          whenUnsatisfiable: {{ if .Values.requireVoterSpread }}DoNotSchedule{{ else }}ScheduleAnyway{{ end }}
+          nodeTaintsPolicy: Honor
           labelSelector:
-            matchLabels: {{ toJson $labels }}
-      {{- if .Values.onePodPerHost }}
+            matchExpressions:
+              - {key: statefulset.kubernetes.io/pod-name, operator: In, values: {{ toJson $voters }}}
       affinity:
         podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector:
+                  matchLabels: {{ toJson $labels }}
+          {{- if .Values.onePodPerHost }}
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels: {{ toJson $labels }}
-      {{- end }}
+          {{- end }}
       {{- if or $readsNode (.Values.tier).serviceAccountAnnotations }}
       serviceAccountName: {{ .Release.Name }}
       {{- end }}
@@ -60,7 +73,8 @@ spec:
       initContainers:
         - name: rack
           {{- include "tidemark.container" . | nindent 10 }}
-          command: [bash, /etc/tidemark/config/add-rack.sh, {{ quote $file }}, /tmp/node.properties]
+          command: [bash, -c, {{ .Files.Get "files/add-rack.sh" | toJson | replace "$" "$$" }}, add-rack.sh]
+          args: [{{ quote $file }}, /tmp/node.properties, {{ .Values.rackFrom }}]
           resources: {{ toJson .Values.resources }}
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
@@ -76,7 +90,7 @@ spec:
           resources: {{ toJson .Values.resources }}
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
-            {{- if eq .Values.rackFrom "pod" }}
+            {{- if eq $rackFrom "pod" }}
             - name: TIDEMARK_BROKER_RACK
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
             {{- end }}
@@ -112,9 +126,21 @@ spec:
             {{- if .Values.tls.enabled }}
             - {name: tls, mountPath: /etc/tidemark/tls, readOnly: true}
             {{- end }}
+            {{- range .Values.extraVolumeMounts }}
+            - {{ toJson . }}
+            {{- end }}
       volumes:
         - {name: tmp, emptyDir: {}}
-        - {name: config, configMap: {name: {{ .Release.Name }}}}
+        # Each pod has a ConfigMap of its own, so that a refused scale-down takes no file away.
+        - name: config
+          projected:
+            sources:
+              {{- range $id := until (int .Values.maxReplicas) }}
+              - configMap: {name: {{ $configPrefix }}-{{ $id }}, optional: {{ ge $id (int $.Values.voters) }}}
+              {{- end }}
+        {{- range .Values.extraVolumes }}
+        - {{ toJson . }}
+        {{- end }}
         {{- if .Values.tls.enabled }}
         # All pods share one template, so each mounts the Secrets of every possible node.
         - name: tls

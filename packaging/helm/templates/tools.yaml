@@ -23,7 +23,7 @@ spec:
     matchLabels: {{ toJson $labels }}
   template:
     metadata:
-      labels: {{ toJson $labels }}
+      {{- include "tidemark.toolMetadata" (list $ $name) | nindent 6 }}
     spec:
       {{- include "tidemark.pod" $ | nindent 6 }}
       {{- if $own.serviceAccount }}
@@ -42,7 +42,7 @@ spec:
           envFrom:
             - secretRef: {name: {{ quote . }}}
           {{- end }}
-          {{- include "tidemark.tool" $ | nindent 10 }}
+          {{- include "tidemark.tool" (list $ list) | nindent 10 }}
             {{- if $own.claim }}
             - {name: backup, mountPath: /backup}
             {{- end }}

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
 # Run in the sandbox: starts a Kubernetes of one node that has $IMAGE and some local volumes, and writes $KUBECONFIG.
+# "kubernetes.sh no-node" starts only the control plane, which then takes any Node object for a healthy host.
 set -euo pipefail
 node=10.77.0.1 services=10.78.0.0/24 pods=10.79.0.0/24 state=/run/kubernetes
 
@@ -40,7 +41,7 @@ start_control_plane() {
     local shared=(--kubeconfig "$KUBECONFIG" --leader-elect=false --secure-port 0)
     start kube-scheduler "${shared[@]}"
     start kube-controller-manager "${shared[@]}" --service-account-private-key-file $state/accounts.key \
-        --root-ca-file $state/apiserver.crt --flex-volume-plugin-dir $state/plugins
+        --root-ca-file $state/apiserver.crt --flex-volume-plugin-dir $state/plugins "$@"
 }
 
 start_containerd() {
@@ -120,6 +121,11 @@ spec:
 END
     done | kubectl create --filename -
 }
+
+if [ "${1:-}" = no-node ]; then
+    start_control_plane --controllers statefulset,persistentvolume-binder,garbagecollector,serviceaccount,disruption
+    exit
+fi
 
 start_containerd &
 images=$!

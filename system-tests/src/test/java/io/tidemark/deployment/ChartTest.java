@@ -3,6 +3,7 @@ package io.tidemark.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonParser;
 import io.tidemark.engine.broker.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,6 +47,9 @@ class ChartTest {
             backup.drill.enabled=true                                     | set backup.enabled=true
             backup.prune.enabled=true                                     | backup.prune.keep is not set
             backup.prune.keep=30                                          | /backup/prune/keep
+            extraVolumes[0].name=tls,extraVolumes[0].secret.secretName=s  | already have a volume named tls
+            extraVolumes[0].name=s,extraVolumes[0].secretName=s           | /extraVolumes/0/secretName
+            extraVolumeMounts[0].name=s,extraVolumeMounts[0].mountPath=/s | add it to extraVolumes
             monitoring.rules=rules.yml                                    | pass the file with --set-file
             """)
     void anInvalidValueIsExplained(String values, String explanation) throws Exception {
@@ -129,6 +133,66 @@ class ChartTest {
         assertThat(jobs[1]).contains("[\"drill\",\"restore\",\"--repo\",\"/backup/main\"", "podAffinity", "secretRef");
         assertThat(jobs[2])
                 .contains("\"prune\",\"--keep\",\"30d\",\"--record\",\"--yes\"", "concurrencyPolicy: Forbid");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1.27.3, add-rack.sh", "v1.34.1-eks-1, add-rack.sh", "v1.35.0-gke.1, TIDEMARK_BROKER_RACK"})
+    void theSourceOfTheRackFollowsTheVersion(String version, String source) throws Exception {
+        String pods = render("statefulset", "--kube-version", version);
+
+        assertThat(List.of("add-rack.sh", "TIDEMARK_BROKER_RACK"))
+                .filteredOn(pods::contains)
+                .containsExactly(source);
+    }
+
+    @Test
+    void everyPodButTheNodesGetsTheToolAnnotations() throws Exception {
+        String all = template("--values", "build/every-chart-option.yaml").output();
+
+        assertThat(all.split("\n---\n", -1))
+                .filteredOn(resource -> resource.contains("containers:") && !resource.contains("kind: StatefulSet"))
+                .hasSize(7)
+                .allMatch(resource -> resource.contains("\"sidecar.istio.io/inject\":\"false\""));
+    }
+
+    @Test
+    void theNodesGetTheirExtraVolumesAndTheirHeadlessService() throws Exception {
+        assertThat(render("statefulset", "--values", "build/every-chart-option.yaml"))
+                .contains(
+                        "\"mountPath\":\"/etc/tidemark/sources\"",
+                        "\"secretName\":\"sources\"",
+                        "serviceName: tm-pods");
+        assertThat(render("services", "--set", "headlessService=true")).contains("\"tm-pods\"", "clusterIP: None");
+    }
+
+    @Test
+    void everyHookEndsFirstIfAFixedValueDiffersFromTheInstalledOne(@TempDir Path installed) throws Exception {
+        List<String> hooks = render("hooks", "--set", "voters=1")
+                .lines()
+                .filter(line -> line.matches(" +(args|env): .*"))
+                .map(line -> line.substring(line.indexOf('[')).replace("$$", "$"))
+                .toList();
+        Files.writeString(installed.resolve("storage.className"), "");
+        Files.writeString(installed.resolve("voters"), "3");
+
+        assertThat(hooks).hasSize(6);
+        for (int hook = 0; hook < hooks.size(); hook += 2) {
+            String script = JsonParser.parseString(hooks.get(hook))
+                    .getAsJsonArray()
+                    .get(0)
+                    .getAsString();
+            String fixed = JsonParser.parseString(hooks.get(hook + 1))
+                    .getAsJsonArray()
+                    .get(0)
+                    .getAsJsonObject()
+                    .get("value")
+                    .getAsString();
+            Tools.Result result =
+                    Tools.run(List.of("env", "FIXED=" + fixed, "INSTALLED=" + installed, "bash", "-c", script));
+
+            assertThat(result.exitCode()).isOne();
+            assertThat(result.output()).startsWith("voters cannot change to '1', because the release has '3'");
+        }
     }
 
     private static String properties(int id, String... options) throws IOException, InterruptedException {

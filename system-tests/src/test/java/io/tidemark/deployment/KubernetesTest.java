@@ -94,7 +94,7 @@ class KubernetesTest {
 
     @Test
     void invalidValuesAreRefusedBeforeAnythingChanges() {
-        String state = "kubectl get configmap/tm statefulset/tm --output jsonpath='{.items[*].data}{.items[*].spec}'";
+        String state = "kubectl get configmaps,statefulsets --output jsonpath='{.items[*].data}{.items[*].spec}'";
         String before = sandbox.run(state);
 
         assertThat(sandbox.refused(Release.helm("--set voters=1"))).contains("voters cannot change to 1");
