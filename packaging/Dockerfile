@@ -4,11 +4,13 @@
 #   docker build -f packaging/Dockerfile -t localhost/tidemark .
 ARG BASE=docker.io/library/eclipse-temurin:25-jre
 
-FROM scratch AS distribution
-ADD cli/target/tidemark-*.tar.gz /
+FROM $BASE AS distribution
+ADD cli/target/tidemark-*.tar.gz /unpacked/
+RUN set -- /unpacked/* \
+    && if [ $# != 1 ]; then echo "cli/target has the archives of several versions ($*); delete all but one" >&2; exit 1; fi
 
 FROM $BASE
-COPY --from=distribution /tidemark-* /opt/tidemark
+COPY --from=distribution /unpacked/tidemark-* /opt/tidemark
 COPY packaging/container.properties /etc/tidemark/node.properties
 ENV PATH=/opt/tidemark:$PATH
 # Any user may fill a new volume, because some platforms assign arbitrary ids.

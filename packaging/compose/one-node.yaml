@@ -17,6 +17,7 @@ services:
       TIDEMARK_JVM_OPTIONS: ${TIDEMARK_JVM_OPTIONS:-}
     ports: ["127.0.0.1:9092:9092"]
     volumes: ["data:/var/lib/tidemark"]
+    restart: unless-stopped
     read_only: true
     cap_drop: [ALL]
     mem_limit: 1g

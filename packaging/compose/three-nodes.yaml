@@ -5,6 +5,7 @@ name: tidemark-three
 
 x-node: &node
   image: ${TIDEMARK_IMAGE:-localhost/tidemark}
+  restart: unless-stopped
   read_only: true
   cap_drop: [ALL]
   mem_limit: 1g
