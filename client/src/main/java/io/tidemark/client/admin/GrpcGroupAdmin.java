@@ -2,10 +2,7 @@
 package io.tidemark.client.admin;
 
 import io.grpc.MethodDescriptor;
-import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
-import io.tidemark.client.consumer.Consumer;
-import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.client.consumer.CoordinatorCalls;
 import io.tidemark.client.consumer.CoordinatorCalls.Question;
 import io.tidemark.client.consumer.GroupOffsets;
@@ -16,9 +13,6 @@ import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.client.metadata.ClusterMetadata;
 import io.tidemark.client.metadata.Connections;
-import io.tidemark.client.metadata.MonotonicClock;
-import io.tidemark.share.internal.ShareStates;
-import io.tidemark.v1.CommittedOffset;
 import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.DeleteGroupRequest;
 import io.tidemark.v1.DeleteGroupResponse;
@@ -33,24 +27,16 @@ import io.tidemark.v1.ListGroupsRequest;
 import io.tidemark.v1.ListGroupsResponse;
 import io.tidemark.v1.OffsetToCommit;
 import io.tidemark.v1.SharePartitionActivity;
-import io.tidemark.v1.ShareState;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /** {@link GroupAdmin} over the wire. */
 final class GrpcGroupAdmin implements GroupAdmin {
-    /** The timeout for reading the oldest unread records. Without them, lag is reported in records only. */
-    private static final int READ_MS = 3_000;
 
     private final ClientConfig config;
     private final Connections connections;
@@ -177,82 +163,7 @@ final class GrpcGroupAdmin implements GroupAdmin {
 
     @Override
     public Map<TopicPartition, GroupLag> lag(DescribeGroupResponse group) {
-        Map<TopicPartition, Long> committed = new LinkedHashMap<>();
-        Map<TopicPartition, ShareState> states = new LinkedHashMap<>();
-        for (CommittedOffset offset : group.getOffsetsList()) {
-            if (!offset.getTopic().isEmpty()) {
-                committed.put(new TopicPartition(offset.getTopic(), offset.getPartition()), offset.getOffset());
-                states.put(new TopicPartition(offset.getTopic(), offset.getPartition()), offset.getShare());
-            }
-        }
-        Map<TopicPartition, GroupLag> lags = new LinkedHashMap<>();
-        try (Consumer consumer =
-                Consumer.create(config.with("max.partition.fetch.bytes", "1").with("follow.redirects", "false"))) {
-            Map<TopicPartition, Long> starts = consumer.beginningOffsets(committed.keySet());
-            Map<TopicPartition, Long> ends = new LinkedHashMap<>(consumer.endOffsets(committed.keySet()));
-            Map<TopicPartition, Long> unread = new LinkedHashMap<>();
-            committed.forEach((partition, offset) -> {
-                long next = Math.max(offset, starts.getOrDefault(partition, 0L));
-                if (next < ends.getOrDefault(partition, 0L)) {
-                    unread.put(partition, next);
-                }
-            });
-            Map<TopicPartition, Long> oldest = timestampsAt(consumer, unread, ends);
-            unread.forEach((partition, offset) -> {
-                // Only transaction markers and aborted records are left, which are no lag.
-                if (!oldest.containsKey(partition)
-                        && consumer.position(partition) >= ends.getOrDefault(partition, 0L)) {
-                    ends.put(partition, offset);
-                }
-            });
-            unread.entrySet().removeIf(each -> each.getValue().equals(ends.get(each.getKey())));
-            long nowMs = System.currentTimeMillis();
-            committed.forEach((partition, offset) -> {
-                Long timestampMs = oldest.get(partition);
-                OptionalLong lagMs = !unread.containsKey(partition)
-                        ? OptionalLong.of(0)
-                        : timestampMs == null || timestampMs < 0
-                                ? OptionalLong.empty()
-                                : OptionalLong.of(Math.max(0, nowMs - timestampMs));
-                long start = starts.getOrDefault(partition, 0L);
-                long end = ends.getOrDefault(partition, 0L);
-                long first = Math.max(offset, start);
-                long unfinished = ShareStates.lag(first, states.getOrDefault(partition, ShareStates.EMPTY), end);
-                lags.put(partition, new GroupLag(offset, start, end, lagMs, Math.max(0, end - first) - unfinished));
-            });
-        }
-        return lags;
-    }
-
-    private static Map<TopicPartition, Long> timestampsAt(
-            Consumer consumer, Map<TopicPartition, Long> offsets, Map<TopicPartition, Long> ends) {
-        Map<TopicPartition, Long> found = new LinkedHashMap<>();
-        Set<TopicPartition> missing = new TreeSet<>(offsets.keySet());
-        long deadlineMs = MonotonicClock.nowMs() + READ_MS;
-        consumer.assign(missing);
-        offsets.forEach(consumer::seek);
-        while (!missing.isEmpty() && MonotonicClock.nowMs() < deadlineMs) {
-            for (ConsumerRecord record : pollPermitted(consumer)) {
-                TopicPartition partition = new TopicPartition(record.topic(), record.partition());
-                if (missing.remove(partition)) {
-                    found.put(partition, record.timestampMs());
-                }
-            }
-            missing.removeIf(partition -> consumer.position(partition) >= ends.getOrDefault(partition, 0L));
-        }
-        return found;
-    }
-
-    /** A user who may only describe a topic gets its lag in records, without the time. */
-    private static List<ConsumerRecord> pollPermitted(Consumer consumer) {
-        try {
-            return consumer.poll(Duration.ofMillis(100));
-        } catch (TidemarkException e) {
-            if (e.code() != ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {
-                throw e;
-            }
-            return List.of();
-        }
+        return GroupLags.of(group, config);
     }
 
     /** How to interpret a method's responses. */

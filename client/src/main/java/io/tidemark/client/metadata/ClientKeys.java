@@ -198,7 +198,7 @@ public final class ClientKeys {
             "isolation.level",
             "read_committed",
             oneOf(IsolationLevel.class),
-            "Whether a consumer also reads the records of open and aborted transactions. End offsets and lag follow it.");
+            "Whether a consumer also reads the records of open and aborted transactions. End offsets follow it.");
 
     /** Timeout of blocking calls that take no timeout argument. */
     public static final ConfigKey<Integer> DEFAULT_API_TIMEOUT_MS = define(

@@ -111,7 +111,8 @@ final class GroupViews {
         lags.forEach((partition, lag) -> {
             lag.lagMs().ifPresent(ms -> ages.put(partition, ms));
             // This end excludes trailing transaction markers.
-            ranges.put(partition, new OffsetRange(lag.logStartOffset(), lag.endOffset()));
+            long markers = lag.records() == 0 && lag.lagMs().orElse(-1) == 0 ? lag.finished() : 0;
+            ranges.put(partition, new OffsetRange(lag.logStartOffset(), lag.endOffset() - markers));
         });
         List<CommittedOffset> others = committed(group)
                 .filter(offset -> !lags.containsKey(partitionOf(offset)))

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.integration.monitoring;
+
+import static io.tidemark.integration.Polling.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.client.TopicPartition;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.admin.GroupAdmin;
+import io.tidemark.client.admin.GroupLag;
+import io.tidemark.client.consumer.OffsetAndMetadata;
+import io.tidemark.client.producer.Producer;
+import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.client.producer.TransactionalProducer;
+import io.tidemark.testkit.EmbeddedCluster;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The lag that the admin client, and therefore the command and the console, report. */
+@Timeout(120)
+class TrueLagTest {
+    private static final EmbeddedCluster CLUSTER = EmbeddedCluster.of(
+            1, Map.of("offsets.topic.num.partitions", "1", "transaction.state.log.num.partitions", "1"));
+    private static final Admin ADMIN = Admin.create(CLUSTER.clientConfig());
+    private static final GroupAdmin GROUPS = GroupAdmin.create(CLUSTER.clientConfig());
+
+    @AfterAll
+    static void stop() {
+        GROUPS.close();
+        ADMIN.close();
+        CLUSTER.close();
+    }
+
+    @Test
+    void recordsBehindAnOpenTransactionAreLagAndAbortedOnesAreNot() {
+        ADMIN.createTopic("held", 1, 1, Map.of());
+        try (TransactionalProducer producer =
+                TransactionalProducer.create(CLUSTER.clientConfig().with("transactional.id", "held"))) {
+            producer.begin();
+            producer.send(ProducerRecord.of("held", null, new byte[1])).join();
+            producer.commit();
+            producer.begin();
+            producer.send(ProducerRecord.of("held", null, new byte[1])).join();
+            producer.send(ProducerRecord.of("held", null, new byte[1])).join();
+
+            for (long committed : List.of(1L, 2L, 3L)) {
+                await().untilAsserted(() -> {
+                    GroupLag lag = lagAt("held", committed);
+                    assertThat(lag.endOffset()).isEqualTo(4);
+                    assertThat(lag.records()).isEqualTo(4 - committed);
+                    assertThat(lag.lagMs().orElse(0)).isPositive();
+                });
+            }
+
+            producer.abort();
+            await().untilAsserted(
+                            () -> assertThat(lagAt("held", 1)).isEqualTo(new GroupLag(1, 0, 5, OptionalLong.of(0), 4)));
+        }
+    }
+
+    @Test
+    void aRecordFromTheFutureHasNoAge() {
+        ADMIN.createTopic("early", 1, 1, Map.of());
+        try (Producer producer = Producer.create(CLUSTER.clientConfig())) {
+            OptionalLong timeMs = OptionalLong.of(System.currentTimeMillis() + 1_800_000);
+            producer.send(new ProducerRecord("early", OptionalInt.of(0), timeMs, null, new byte[1], List.of()))
+                    .join();
+        }
+
+        assertThat(lagAt("early", 0)).isEqualTo(new GroupLag(0, 0, 1, OptionalLong.empty()));
+    }
+
+    private static GroupLag lagAt(String topic, long committed) {
+        GROUPS.alterGroupOffsets(topic, Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(committed)));
+        return GROUPS.lag(GROUPS.describeGroup(topic)).values().iterator().next();
+    }
+}
