@@ -8,14 +8,12 @@ import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeReplicasResponse;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Queries each unfenced broker and checks its clock, its free disk space and its producers' acks. */
 final class BrokerCheckup {
     private static final long SKEW_MAX_MS = 1_000;
-    private static final double DISK_LEFT_LEAST = 0.05;
 
     private final List<Finding> findings = new ArrayList<>();
     private final SortedMap<Integer, Long> aheadMs = new TreeMap<>();
@@ -30,7 +28,7 @@ final class BrokerCheckup {
         BrokerCheckup checkup = new BrokerCheckup();
         for (BrokerDescription broker : cluster.getBrokersList()) {
             if (!broker.getFenced()) {
-                checkup.ask(admin, broker);
+                checkup.ask(admin, cluster, broker);
             }
         }
         checkup.checkClocks();
@@ -39,7 +37,7 @@ final class BrokerCheckup {
         return checkup.findings;
     }
 
-    private void ask(Admin admin, BrokerDescription broker) {
+    private void ask(Admin admin, DescribeClusterResponse cluster, BrokerDescription broker) {
         long beforeMs = System.currentTimeMillis();
         DescribeReplicasResponse report;
         try {
@@ -59,24 +57,7 @@ final class BrokerCheckup {
         }
         weakWrites.add(report);
         tiers.add(report);
-        checkDisk(
-                broker.getBrokerId(),
-                Math.max(0, report.getDiskUsableBytes() - report.getDiskHeadroomBytes()),
-                report.getDiskTotalBytes());
-    }
-
-    private void checkDisk(int brokerId, long usableBytes, long totalBytes) {
-        if (totalBytes > 0 && usableBytes < totalBytes * DISK_LEFT_LEAST) {
-            findings.add(new Finding(
-                    FindingCode.BROKER_DISK_LOW,
-                    Resource.broker(brokerId),
-                    String.format(
-                            Locale.ROOT,
-                            "has %.1f of %.1f GB of disk space left: a full disk rejects writes",
-                            usableBytes / 1e9,
-                            totalBytes / 1e9),
-                    "free or add space, or shorten retention"));
-        }
+        DiskCheckup.check(report, cluster).ifPresent(findings::add);
     }
 
     /** Compares the brokers with each other, not with this machine, whose clock may be the wrong one. */

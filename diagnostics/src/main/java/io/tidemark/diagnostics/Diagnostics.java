@@ -45,6 +45,7 @@ public final class Diagnostics {
                 new ArrayList<>(ClusterHealth.problems(quorum, cluster, describe(quorum, cluster, List.of())));
         findings.addAll(quorum.cutOff(cluster, admin::lacksController));
         findings.addAll(quorum.nonVoters(cluster, this::hasQuorumRole));
+        findings.addAll(DiskCheckup.fullDisks(admin, cluster));
         return findings;
     }
 
@@ -105,8 +106,9 @@ public final class Diagnostics {
                 configsByOverrides.computeIfAbsent(TopicCheckup.overrides(topic), unused -> configs(topic.getName()));
         Function<TopicDescription, Optional<Finding>> groups =
                 groupsCheck(backups, topics.isEmpty() ? described : describe(quorum, cluster, List.of()));
+        Set<Resource> fullBrokers = DiskCheckup.fullBrokers(findings);
         for (TopicDescription topic : described) {
-            findings.addAll(new TopicCheckup(topic, configsOf.apply(topic), racks).run());
+            findings.addAll(new TopicCheckup(topic, configsOf.apply(topic), racks).run(fullBrokers));
             findings.addAll(backups.run(topic));
             groups.apply(topic).ifPresent(findings::add);
             findings.addAll(sites.run(topic));

@@ -116,7 +116,9 @@ public enum FindingCode {
     /** An upload of a tiered topic has been due for more than five minutes. */
     TIER_UPLOADS_OVERDUE(Severity.WARNING),
     /** A broker cannot use the store of a tiered topic, or has found a missing or corrupt object. */
-    TIER_STORE_FAILING(Severity.WARNING);
+    TIER_STORE_FAILING(Severity.WARNING),
+    /** A broker's disk or disk quota has no room for a batch of the largest size, so the broker rejects writes. */
+    BROKER_DISK_FULL(Severity.ERROR);
 
     private final Severity severity;
 

@@ -40,6 +40,11 @@ final class TopicCheckup {
     }
 
     List<Finding> run() {
+        return run(Set.of());
+    }
+
+    /** @param fullBrokers the brokers whose disks reject writes */
+    List<Finding> run(Set<Resource> fullBrokers) {
         int replicas = fewestReplicas();
         int minIsr = Math.min(replicas, fewestMinIsr());
         checkReplicas(replicas, minIsr);
@@ -57,7 +62,7 @@ final class TopicCheckup {
                         "has a config that is not applied as set: " + note,
                         "check that no application relies on it; 'tidemark topic alter NAME --remove KEY' removes it"));
         checkState();
-        survives(replicas, minIsr);
+        survives(replicas, minIsr, fullBrokers);
         return findings;
     }
 
@@ -133,17 +138,21 @@ final class TopicCheckup {
         }
     }
 
-    private void survives(int replicas, int minIsr) {
+    private void survives(int replicas, int minIsr, Set<Resource> fullBrokers) {
         int minRacks = topic.getPartitionsList().stream()
                 .mapToInt(PartitionRecord::getMinRacks)
                 .min()
                 .orElse(0);
         boolean isFlushed = configs.getOrDefault(DURABILITY, "replicated").equals("flushed");
+        String writes = topic.getPartitionsList().stream()
+                        .anyMatch(partition -> fullBrokers.contains(Resource.broker(partition.getLeader())))
+                ? " but rejects them now, because a leader's disk is full"
+                : " and accepts them with " + (replicas - minIsr) + " replica(s) down in total";
         add(
                 FindingCode.TOPIC_FAULT_TOLERANCE,
                 "keeps acks=all records through the loss of " + (minIsr - 1) + " disk(s)"
-                        + (minRacks > 1 ? " or " + (minRacks - 1) + " rack(s)" : "") + " and accepts them with "
-                        + (replicas - minIsr) + " replica(s) down in total; a power failure of all brokers "
+                        + (minRacks > 1 ? " or " + (minRacks - 1) + " rack(s)" : "") + writes
+                        + "; a power failure of all brokers "
                         + (isFlushed ? "loses none" : "can lose the newest, unless durability=flushed"),
                 "");
     }

@@ -5,6 +5,7 @@ import io.tidemark.engine.broker.internal.config.ConfigKey;
 import io.tidemark.engine.broker.internal.disk.DiskReporter;
 import io.tidemark.engine.broker.internal.disk.OrphanedVolume;
 import io.tidemark.engine.drill.BrokerOutage;
+import io.tidemark.engine.log.DiskHeadroom;
 import io.tidemark.engine.log.LogStore;
 import io.tidemark.engine.log.LogStore.StoredLog;
 import io.tidemark.engine.log.chronicle.QueueWarmUp;
@@ -442,7 +443,11 @@ final class BrokerRole {
 
     private BrokerSnapshot snapshot() {
         File disk = directory.path().toFile();
-        return new BrokerSnapshot(parts.clock().wallMs(), disk.getUsableSpace(), disk.getTotalSpace(), snapshots());
+        long totalBytes = disk.getTotalSpace();
+        // The free space that a file system reports ignores a disk quota.
+        long limitBytes = parts.store().isFullForRecords() ? DiskHeadroom.bytes(totalBytes) : Long.MAX_VALUE;
+        return new BrokerSnapshot(
+                parts.clock().wallMs(), Math.min(disk.getUsableSpace(), limitBytes), totalBytes, snapshots());
     }
 
     /** Runs the controlled shutdown, and returns when the broker may stop. */

@@ -47,6 +47,11 @@ public interface LogStore extends AutoCloseable {
         return isNearlyFull();
     }
 
+    /** Whether the disk or a disk quota has no space for the records of producers. */
+    default boolean isFullForRecords() {
+        return false;
+    }
+
     /** Whether the logs of coordinators have only the space that is kept for ending transactions. */
     default boolean isFullForCoordinators() {
         return false;

@@ -215,6 +215,11 @@ public final class ChronicleLogStore implements LogStore {
     }
 
     @Override
+    public boolean isFullForRecords() {
+        return parts.volume().isFullFor(Volume.Purpose.RECORDS);
+    }
+
+    @Override
     public boolean isFullForCoordinators() {
         return parts.volume().isFullFor(Volume.Purpose.UPKEEP);
     }
