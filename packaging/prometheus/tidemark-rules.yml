@@ -13,6 +13,18 @@ groups:
           summary: "The metadata quorum has no leader"
           runbook_url: docs/operations/alerts.md#tidemarknoactivecontroller
 
+      - alert: TidemarkClusterVanished
+        # Service discovery drops the targets of deleted pods, and every other rule needs a target.
+        expr: >-
+          (count by (cluster) (last_over_time(up{job="tidemark"}[24h])) unless count by (cluster) (up{job="tidemark"}))
+          or (absent(up{job="tidemark"}) unless on () last_over_time(up{job="tidemark"}[24h]))
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Prometheus finds no node of the cluster"
+          runbook_url: docs/operations/alerts.md#tidemarkclustervanished
+
       - alert: TidemarkPartitionsLeaderless
         expr: max by (cluster) (tidemark_cluster_partitions_leaderless) > 0
         for: 1m
@@ -205,6 +217,15 @@ groups:
         annotations:
           summary: "Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind on {{ $labels.topic }}"
           runbook_url: docs/operations/alerts.md#tidemarkconsumerlag
+
+      - alert: TidemarkArrivalTimesAhead
+        expr: tidemark_arrival_ahead_seconds > 1 * 60
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Arrival times on {{ $labels.instance }} are {{ $value | humanizeDuration }} ahead, so lag in seconds is unknown"
+          runbook_url: docs/operations/alerts.md#tidemarkarrivaltimesahead
 
       - alert: TidemarkTransactionOpenLong
         expr: max by (cluster) (tidemark_transaction_oldest_open_seconds) > 10 * 60

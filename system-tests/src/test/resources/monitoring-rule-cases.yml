@@ -49,3 +49,37 @@ tests:
       - expr: ALERTS{alertname="TidemarkIsrFlapping"}
         eval_time: 60m
         exp_samples: []
+
+  - name: a cluster pages while all its targets are gone, but not for one pod or a short gap
+    interval: 1m
+    input_series:
+      - {series: 'up{job="tidemark", cluster="gone", instance="a"}', values: 1x4 stale}
+      - {series: 'up{job="tidemark", cluster="gone", instance="b"}', values: 1x4 stale}
+      - {series: 'up{job="tidemark", cluster="shrunk", instance="a"}', values: 1x60}
+      - {series: 'up{job="tidemark", cluster="shrunk", instance="b"}', values: 1x4 stale}
+      - {series: 'up{job="tidemark", cluster="restarted", instance="a"}', values: 1x4 stale 1x55}
+      - {series: 'up{job="tidemark", cluster="back", instance="a"}', values: 1x4 stale _x20 1x35}
+    promql_expr_test:
+      - expr: count by (cluster) (count_over_time(ALERTS{alertname="TidemarkClusterVanished", alertstate="firing"}[1h]))
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{cluster="gone"}', value: 1}
+          - {labels: '{cluster="back"}', value: 1}
+      - expr: count by (cluster) (ALERTS{alertname="TidemarkClusterVanished"})
+        eval_time: 50m
+        exp_samples:
+          - {labels: '{cluster="gone"}', value: 1}
+
+  - name: the only cluster pages once, and for as long as it is gone
+    interval: 1m
+    input_series:
+      - {series: 'up{job="tidemark", cluster="gone", instance="a"}', values: 1x4 stale}
+    promql_expr_test:
+      - expr: count by (cluster) (ALERTS{severity="critical", alertstate="firing"})
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{cluster="gone"}', value: 1}
+      - expr: count(ALERTS{severity="critical", alertstate="firing"})
+        eval_time: 25h
+        exp_samples:
+          - {labels: '{}', value: 1}

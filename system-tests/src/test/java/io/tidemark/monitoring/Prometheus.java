@@ -57,6 +57,7 @@ final class Prometheus implements AutoCloseable {
                 PROGRAM.toString(),
                 "--config.file=prometheus.yml",
                 "--storage.tsdb.path=tsdb",
+                "--web.enable-lifecycle",
                 "--web.listen-address=" + address);
         process = new ProcessBuilder(command)
                 .directory(directory.toFile())
@@ -80,14 +81,33 @@ final class Prometheus implements AutoCloseable {
                 .replaceAll("\\* 60\\b", "* " + MINUTE_SECONDS);
     }
 
-    void awaitScraping() {
+    void awaitReady() {
         ProcessCluster.await("Prometheus starts", LIMIT, () -> {
             assertThat(process.isAlive()).as(this::log).isTrue();
             return log().contains("Server is ready");
         });
         await("min(up) == 1 and sum(tidemark_controller_active) == 1");
+    }
+
+    /** Also waits until no alert is pending. */
+    void awaitScraping() {
+        awaitReady();
         // The machine's own disk may be low.
         await("absent(ALERTS{alertname!~'TidemarkDisk.*'})");
+    }
+
+    /** Removes every target, as service discovery does when the pods are gone. */
+    void dropTargets() throws IOException {
+        Path config = log.resolveSibling("prometheus.yml");
+        Files.writeString(config, Files.readString(config).replaceFirst("targets: .*", "targets: []"));
+        HttpRequest reload = HttpRequest.newBuilder(URI.create("http://" + address + "/-/reload"))
+                .POST(HttpRequest.BodyPublishers.noBody())
+                .timeout(LIMIT)
+                .build();
+        assertThat(http.sendAsync(reload, HttpResponse.BodyHandlers.discarding())
+                        .join()
+                        .statusCode())
+                .isEqualTo(200);
     }
 
     /** Waits until the query returns a series. */

@@ -149,6 +149,54 @@ class PrometheusAlertsTest {
     }
 
     @Test
+    void aCorrectedClockAndAVanishedClusterRaiseTheirAlerts(@TempDir Path directory) throws IOException {
+        ClusterSetup setup = ClusterSetup.threeNodes(Path.of(System.getProperty("tidemark.home")), directory)
+                .having(0, true);
+        try (ProcessCluster cluster = ProcessCluster.start(setup, new LoopbackNetwork());
+                Prometheus prometheus = new Prometheus(
+                        directory,
+                        cluster.nodes().stream()
+                                .map(node -> node.ports().metrics())
+                                .toList(),
+                        "");
+                GroupAdmin groups = GroupAdmin.create(cluster.config());
+                Producer producer = Producer.create(cluster.config())) {
+            cluster.forgoData();
+            for (String topic : List.of("jumped", "untouched")) {
+                cluster.createTopic(topic, 1, Map.of());
+                producer.send(ProducerRecord.of(topic, null, new byte[1])).join();
+            }
+            int leader = cluster.describe("jumped").getPartitions(0).getLeader();
+            groups.alterGroupOffsets(
+                    "late",
+                    Map.of(
+                            new TopicPartition("jumped", 0), new OffsetAndMetadata(1),
+                            new TopicPartition("untouched", 0), new OffsetAndMetadata(0)));
+            prometheus.awaitReady();
+            cluster.setSeams(leader, new SeamSettings(Duration.ofDays(1).toMillis(), 0, false));
+            ProcessCluster.await("the leader's clock is ahead", LIMIT, () -> isAhead(cluster, leader));
+            producer.send(ProducerRecord.of("jumped", null, new byte[1])).join();
+            cluster.setSeams(leader, SeamSettings.NONE);
+
+            prometheus.awaitFiring("ArrivalTimesAhead");
+            prometheus.await("tidemark_group_lag_records{topic='jumped'} == 1 unless tidemark_group_lag_seconds");
+            prometheus.await("tidemark_group_lag_seconds{topic='untouched'} < 3600");
+
+            prometheus.dropTargets();
+            prometheus.awaitFiring("ClusterVanished");
+        }
+    }
+
+    private static boolean isAhead(ProcessCluster cluster, int brokerId) {
+        try (Admin admin = Admin.create(cluster.config())) {
+            return admin.describeCluster().getBrokersList().stream()
+                    .filter(broker -> broker.getBrokerId() == brokerId)
+                    .map(broker -> admin.describeReplicas(broker, List.of()).getWallTimeMs())
+                    .anyMatch(wallMs -> wallMs > System.currentTimeMillis() + 3_600_000);
+        }
+    }
+
+    @Test
     void certificateAndLoginProblemsRaiseTheirAlertsOverHttps(@TempDir Path directory) throws IOException {
         int port = FreePorts.take(1).get(0);
         try (EmbeddedCluster cluster = EmbeddedCluster.secure(

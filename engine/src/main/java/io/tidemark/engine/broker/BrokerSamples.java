@@ -6,6 +6,7 @@ import io.tidemark.engine.monitor.GroupSamples;
 import io.tidemark.engine.monitor.LagQueries;
 import io.tidemark.engine.monitor.LagReader;
 import io.tidemark.engine.monitor.internal.share.ShareSamples;
+import io.tidemark.engine.observe.Metric;
 import io.tidemark.engine.observe.ReplicaSamples;
 import io.tidemark.engine.observe.Samples;
 import io.tidemark.engine.request.RequestContext;
@@ -60,7 +61,9 @@ final class BrokerSamples implements AutoCloseable {
                 .toList();
         long unopened =
                 survey.unopened().stream().filter(key -> isLive(key.topicId())).count();
-        return ReplicaSamples.of(live, (int) unopened, replicaLimit);
+        Samples samples = ReplicaSamples.of(live, (int) unopened, replicaLimit);
+        samples.add(Metric.ARRIVAL_AHEAD_SECONDS, survey.arrivalAheadMs() / 1e3);
+        return samples;
     }
 
     private boolean isLive(UUID topicId) {

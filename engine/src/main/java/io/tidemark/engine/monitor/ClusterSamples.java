@@ -91,7 +91,7 @@ public final class ClusterSamples {
                 .limit(detailLimit)
                 .forEach(backup -> out.add(
                         Metric.TOPIC_BACKUP_AGE_SECONDS,
-                        Math.max(0, wallMs - backup.status().getRestorableUntilMs()) / 1e3,
+                        Ages.seconds(backup.status().getRestorableUntilMs(), wallMs),
                         backup.topic()));
         drills.stream()
                 .limit(detailLimit)
@@ -116,7 +116,7 @@ public final class ClusterSamples {
                 .mapToLong(last -> last.getPassed() ? last.getTimeMs() : last.getLastPassedMs())
                 .max()
                 .orElse(0);
-        return Math.max(0, wallMs - passedMs) / 1e3;
+        return Ages.seconds(passedMs, wallMs);
     }
 
     private static boolean acceptsWrites(PartitionImage partition) {

@@ -171,7 +171,10 @@ public final class LagReader implements AutoCloseable {
 
     /** At least 1, because 0 means that there is no record. */
     private OptionalLong ageOf(long arrivalMs) {
-        return arrivalMs < 0 ? OptionalLong.empty() : OptionalLong.of(Math.max(1, clock.wallMs() - arrivalMs));
+        long wallMs = clock.wallMs();
+        return arrivalMs < 0 || Ages.isUnknown(arrivalMs, wallMs)
+                ? OptionalLong.empty()
+                : OptionalLong.of(Math.max(1, wallMs - arrivalMs));
     }
 
     /** Call before the shards stop. It interrupts only as a last resort, because that closes a file that is being read. */

@@ -19,7 +19,7 @@ public final class TransactionSamples {
         long ids = 0;
         long open = 0;
         long ending = 0;
-        long oldestMs = wallMs;
+        long oldestMs = Long.MAX_VALUE;
         for (Transactions each : coordinators) {
             ids += each.byId().size();
             for (TransactionRecord record : each.byId().values()) {
@@ -34,7 +34,7 @@ public final class TransactionSamples {
         out.add(Metric.TRANSACTIONAL_IDS, ids);
         out.add(Metric.TRANSACTIONS_UNFINISHED, open, "open");
         out.add(Metric.TRANSACTIONS_UNFINISHED, ending, "ending");
-        out.add(Metric.TRANSACTION_OLDEST_OPEN_SECONDS, (wallMs - oldestMs) / 1e3);
+        out.add(Metric.TRANSACTION_OLDEST_OPEN_SECONDS, open + ending == 0 ? 0 : Ages.seconds(oldestMs, wallMs));
         out.add(Metric.TRANSACTIONS, counts.committed(), "committed");
         out.add(Metric.TRANSACTIONS, counts.aborted(), "aborted");
         out.add(Metric.TRANSACTIONS, counts.forced(), "forced");

@@ -141,6 +141,10 @@ public enum Metric {
             "tidemark_replica_max_lag_seconds",
             "The longest time since a follower was caught up in a partition led here",
             "replica"),
+    ARRIVAL_AHEAD_SECONDS(
+            Section.BROKER,
+            "tidemark_arrival_ahead_seconds",
+            "How far arrival times in the partitions led here lie in the future, because a leader's clock was ahead"),
     ELECTIONS_SEEN(Section.BROKER, "tidemark_elections_seen_total", "Leader changes of partitions with a replica here"),
     ISR_SHRINKS(Section.BROKER, "tidemark_isr_shrinks_total", "ISR shrinks of partitions led here"),
     ISR_UNPLANNED_SHRINKS(

@@ -123,6 +123,11 @@ public final class PartitionReplica {
         log.arrivals().setLastMs(timeMs);
     }
 
+    /** The arrival time of the log's last batch, in epoch milliseconds; 0 if there is none. */
+    public long lastArrivalMs() {
+        return log.arrivals().lastMs();
+    }
+
     /** A consumer or follower asks to read. */
     public void onFetch(FetchInput input, long nowMs, Effects out) {
         guarded(out, () -> {

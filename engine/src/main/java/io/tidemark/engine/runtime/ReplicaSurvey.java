@@ -52,6 +52,13 @@ public final class ReplicaSurvey {
         });
     }
 
+    /** How far the latest arrival time in the partitions led here is ahead of the wall clock; 0 if it is not. */
+    public long arrivalAheadMs() throws InterruptedException, ExecutionException {
+        List<Long> lastMs = collect(host -> host.state().role() == ReplicaState.Role.LEADER, host -> host.replica()
+                .lastArrivalMs());
+        return Math.max(0, lastMs.stream().mapToLong(Long::longValue).max().orElse(0) - clock.wallMs());
+    }
+
     /** The replicas whose log could not be opened. */
     public Set<PartitionKey> unopened() {
         return directory.unopened().keySet();
