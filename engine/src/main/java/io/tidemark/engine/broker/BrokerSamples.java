@@ -48,6 +48,7 @@ final class BrokerSamples implements AutoCloseable {
         peers = new LagClient(broker.loops());
         shares = broker.groups().part(ShareRequests.class);
         broker.groups().provide(LagQueries.Transport.class, this::send);
+        broker.groups().provide(GroupHost.class, groups);
     }
 
     LagService service() {

@@ -25,6 +25,7 @@ import io.tidemark.v1.Isolation;
 import io.tidemark.v1.PartitionTruncation;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TransferInfo;
+import io.tidemark.wire.ReservedNames;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
@@ -77,7 +78,6 @@ final class PartitionRead {
         this.readsCommitted = options.getIsolation() != Isolation.ISOLATION_READ_UNCOMMITTED;
         this.isRaw = options.getRawBatches();
         this.wanted = wanted;
-        this.nearReplicas = nearReplicas;
         this.topics = topics.seenBy(context);
         TopicAccess.Resolved target = topics.resolve(
                 context,
@@ -85,6 +85,8 @@ final class PartitionRead {
                 new PartitionRef(wanted.getTopic(), wanted.getTopicId(), wanted.getPartition()));
         this.key = target.key();
         this.topicName = target.topic() == null ? "" : target.topic().name();
+        // Only the leader has the coordinator, from which Kafka's format of this topic takes a group's members.
+        this.nearReplicas = topicName.equals(ReservedNames.OFFSETS_TOPIC) ? List.of() : nearReplicas;
         this.refusal = refusalOf(context, target);
         this.ignoresCut = transfer
                 && !wanted.getOwner().isEmpty()

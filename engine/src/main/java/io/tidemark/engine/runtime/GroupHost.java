@@ -31,6 +31,7 @@ import io.tidemark.security.FairShare;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -250,6 +251,13 @@ public final class GroupHost implements ImageListener {
     public CompletableFuture<List<Groups>> committed() {
         return CompletableFuture.supplyAsync(
                 () -> hosted.values().stream().map(HostedGroups::committed).toList(), parts.thread());
+    }
+
+    /** The committed groups of a partition; empty unless its coordinator is here and has applied the records below the offset. */
+    public CompletableFuture<Optional<Groups>> committed(PartitionKey key, long endOffset) {
+        return CompletableFuture.supplyAsync(
+                () -> Optional.ofNullable(hosted.get(key)).map(groups -> groups.committedThrough(endOffset)),
+                parts.thread());
     }
 
     /**

@@ -64,6 +64,7 @@ final class FetchApi {
     private final Clock clock;
     private final int brokerId;
     private final long leaseMs;
+    private final OffsetsTopicFetches offsetsTopic;
     private final FormerIds formerIds = new FormerIds();
     private final AtomicLong refusals = new AtomicLong();
 
@@ -75,6 +76,7 @@ final class FetchApi {
         this.clock = broker.clock();
         this.brokerId = broker.identity().brokerId();
         this.leaseMs = settings.leaseMs();
+        this.offsetsTopic = new OffsetsTopicFetches(broker, fetches);
     }
 
     /** @param cancel returns the memory, for a caller that will not use the response; only for the connection's thread */
@@ -138,6 +140,14 @@ final class FetchApi {
                 return response;
             }
             current.close();
+            if (offsetsTopic.translates(request)) {
+                current = offsetsTopic.fetch(
+                        call.context(),
+                        request,
+                        message -> response.complete(new Fetched(message, null)),
+                        refusal -> response.complete(new Fetched(refuseAll(call, request, refusal), null)));
+                return response;
+            }
             current = fetches.borrow(call.context(), request, new Responder<>() {
                 @Override
                 public void respond(LentResponse<FetchResponse> lent) {

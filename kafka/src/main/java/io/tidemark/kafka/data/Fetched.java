@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The outcome of one engine fetch.
  *
- * @param lender has the batches that are not in the message; null if the whole fetch was refused
+ * @param lender has the batches that are not in the message; null if there are none
  */
 record Fetched(FetchResponse message, @Nullable LentResponse<?> lender) {
     /** The lent batches of the partition at this position; null if there are none. */

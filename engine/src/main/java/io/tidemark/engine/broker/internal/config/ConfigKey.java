@@ -53,6 +53,11 @@ public final class ConfigKey {
             "true",
             ValueType.BOOLEAN,
             "Whether a broker serves Kafka's protocol as well as gRPC at the address of listeners.");
+    public static final Setting<Boolean> KAFKA_OFFSETS_FORMAT_ENABLE = ALL.define(
+            "kafka.offsets.format.enable",
+            "false",
+            ValueType.BOOLEAN,
+            "Whether Kafka clients fetch __consumer_offsets in Kafka's record format, as Burrow needs. The stored records do not change.");
     public static final Setting<Optional<Endpoint>> KAFKA_LISTENER = ALL.define(
             "kafka.listener",
             "",

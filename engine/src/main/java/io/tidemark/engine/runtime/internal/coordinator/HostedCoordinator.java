@@ -91,6 +91,11 @@ public abstract class HostedCoordinator<R, S> {
     /** The leader epoch rose, and no other broker led in between. */
     void onLeaderEpoch(int leaderEpoch) {}
 
+    /** The committed state, if it includes every record below the offset; otherwise null. */
+    public final @Nullable S committedThrough(long endOffset) {
+        return committedEndOffset >= endOffset ? known() : null;
+    }
+
     final CoordinatorLog<R> log() {
         return log;
     }
