@@ -281,7 +281,8 @@ public final class Node {
                             NodeListeners.socketAddress(address),
                             pages.routes(
                                     directory.clusterId(),
-                                    new NodeMonitor(config, metadata, quorum, broker, this::notReady))));
+                                    new NodeMonitor(config, metadata, quorum, broker, this::notReady),
+                                    loops.clients())));
         } catch (IOException taken) {
             throw new StartupException(
                     "cannot listen on " + address + " (" + rootOf(taken) + "); free it or set metrics.listener", taken);

@@ -6,13 +6,17 @@ import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.tidemark.engine.broker.internal.config.ConfigKey;
 import io.tidemark.engine.monitor.ElectionCounter;
 import io.tidemark.engine.monitor.Scraper;
+import io.tidemark.engine.monitor.internal.kafka.KafkaPage;
+import io.tidemark.engine.monitor.internal.kafka.KafkaScrape;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.observe.HttpPage;
 import io.tidemark.engine.observe.PartitionSnapshot;
 import io.tidemark.engine.observe.Samples;
 import io.tidemark.engine.observe.StateDump;
+import io.tidemark.engine.transport.connection.ConnectionLimits;
 import io.tidemark.metadata.client.MetadataClient;
 import java.io.BufferedWriter;
 import java.io.OutputStreamWriter;
@@ -32,6 +36,7 @@ final class NodePages implements AutoCloseable {
     private final EngineMetrics metrics = new EngineMetrics(registry);
     private @Nullable Scraper scraper;
     private @Nullable JvmGcMetrics gcMetrics;
+    private volatile @Nullable KafkaPage kafkaNames;
     private volatile boolean joined;
     private volatile boolean shuttingDown;
 
@@ -40,8 +45,17 @@ final class NodePages implements AutoCloseable {
     }
 
     /** The pages by path. Call once. */
-    synchronized Map<String, Supplier<HttpPage>> routes(String clusterId, NodeMonitor node) {
+    synchronized Map<String, Supplier<HttpPage>> routes(
+            String clusterId, NodeMonitor node, ConnectionLimits connections) {
         node.metadata().addListener(new ElectionCounter(registry));
+        if (node.config().get(ConfigKey.METRICS_KAFKA_NAMES_ENABLE)) {
+            kafkaNames = new KafkaPage(
+                    node.config().nodeId(),
+                    node.config().metricsDetailLimit(),
+                    node.metadata(),
+                    metrics,
+                    connections::openByListener);
+        }
         Scraper sources = new Scraper(node.sources(), SCRAPE_LIMIT);
         scraper = sources;
         return Map.of(
@@ -77,6 +91,8 @@ final class NodePages implements AutoCloseable {
         watchJvm();
         Samples samples = sources.scrape();
         node.addStatus(samples);
+        KafkaPage kafka = kafkaNames;
+        KafkaScrape kafkaScrape = kafka == null ? null : kafka.scrape(samples);
         String meters = registry.scrape();
         return new HttpPage(200, HttpPage.PROMETHEUS, 0, stream -> {
             Writer out = new BufferedWriter(new OutputStreamWriter(stream, StandardCharsets.UTF_8));
@@ -86,6 +102,9 @@ final class NodePages implements AutoCloseable {
                             .iterator();
                     known.hasNext(); ) {
                 out.append(known.next()).append('\n');
+            }
+            if (kafkaScrape != null) {
+                kafkaScrape.writeTo(out);
             }
             out.flush();
         });

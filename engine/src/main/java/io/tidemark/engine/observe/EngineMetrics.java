@@ -11,6 +11,7 @@ import io.tidemark.engine.group.GroupBudget;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.memory.internal.Ledger;
+import io.tidemark.engine.observe.internal.TopicTraffic;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,6 +27,7 @@ public final class EngineMetrics {
     private final MeterRegistry registry;
     private final Map<Metric, MultiGauge> refreshed = new EnumMap<>(Metric.class);
     private final Map<List<String>, Counter> errors = new ConcurrentHashMap<>();
+    private final TopicTraffic traffic = new TopicTraffic();
     private final MultiGauge poolUsed;
     private final MultiGauge poolCapacity;
     private final Counter wentOffline;
@@ -63,6 +65,11 @@ public final class EngineMetrics {
     /** Where broker extensions register their metrics. */
     public MeterRegistry registry() {
         return registry;
+    }
+
+    /** A part of the metrics whose type is not public API. For Tidemark's own modules. */
+    public <T> T part(Class<T> type) {
+        return type.cast(traffic);
     }
 
     /**

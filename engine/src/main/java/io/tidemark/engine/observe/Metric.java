@@ -112,7 +112,7 @@ public enum Metric {
     SCRAPE_OMITTED(
             Section.NODE,
             "tidemark_scrape_omitted",
-            "Replicas, subscriptions, share partitions or backups left out by metrics.replica.limit or metrics.detail.limit",
+            "Replicas, subscriptions, share partitions, topics or backups left out by metrics.replica.limit or metrics.detail.limit",
             "kind"),
 
     PARTITIONS(Section.BROKER, "tidemark_partitions", "Replicas on this broker"),

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.observe;
 
+import io.tidemark.engine.observe.internal.Family;
 import java.io.IOException;
 import java.io.Writer;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ObjDoubleConsumer;
 
 /** Gauge values of one scrape. Unlike registered meters, they take no memory between scrapes and cannot go stale. */
 public final class Samples {
@@ -37,6 +39,11 @@ public final class Samples {
         other.families.forEach((metric, samples) -> family(metric).addAll(samples));
     }
 
+    /** Passes the label values and the value of each series of a metric. */
+    public void forEach(Metric metric, ObjDoubleConsumer<List<String>> series) {
+        of(metric).forEach(sample -> series.accept(sample.labels(), sample.value()));
+    }
+
     List<Sample> of(Metric metric) {
         return families.getOrDefault(metric, List.of());
     }
@@ -48,22 +55,10 @@ public final class Samples {
     /** Writes the Prometheus text format. */
     public void writeTo(Writer out) throws IOException {
         for (Metric metric : families.keySet()) {
-            String name = metric.exportedName();
-            out.write("# HELP " + name + " " + metric.help() + "\n# TYPE " + name + " " + metric.type() + "\n");
+            Family family = new Family(out, metric.exportedName(), metric.type(), metric.help(), metric.labels());
             for (Sample sample : of(metric)) {
-                out.write(name);
-                for (int i = 0; i < sample.labels().size(); i++) {
-                    out.append(i == 0 ? '{' : ',').append(metric.labels().get(i));
-                    out.append("=\"").append(escape(sample.labels().get(i))).append('"');
-                }
-                out.append(sample.labels().isEmpty() ? " " : "} ")
-                        .append(Double.toString(sample.value()))
-                        .append('\n');
+                family.write(sample.value(), sample.labels());
             }
         }
-    }
-
-    private static String escape(String value) {
-        return value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
     }
 }

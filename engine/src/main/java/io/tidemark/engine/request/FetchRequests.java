@@ -15,9 +15,22 @@ public final class FetchRequests {
 
     private final DataPath path;
 
+    /** Null for the broker's own reads. */
+    private final @Nullable TrafficCounting traffic;
+
     /** Holds no state of its own. */
     public FetchRequests(DataPath path) {
+        this(path, new TrafficCounting(path));
+    }
+
+    private FetchRequests(DataPath path, @Nullable TrafficCounting traffic) {
         this.path = path;
+        this.traffic = traffic;
+    }
+
+    /** For reads whose records do not go to a client as they are, and therefore do not count as a topic's traffic. */
+    public static FetchRequests ofBroker(DataPath path) {
+        return new FetchRequests(path, null);
     }
 
     /** A fetch that holds memory. */
@@ -115,7 +128,7 @@ public final class FetchRequests {
             out.fail(refusal);
             return REFUSED;
         }
-        FetchCall call = new FetchCall(context, request, path, lends, out);
+        FetchCall call = new FetchCall(context, request, path, lends, traffic == null ? out : traffic.fetch(out));
         ByteRateQuota quota = path.quotas().fetch();
         int delayMs = Math.min(quota.throttleMs(context), ByteRateQuota.DELAY_MAX_MS);
         if (delayMs == 0) {

@@ -50,6 +50,7 @@ public final class ProduceRequests {
     private final BatchDecoder decoder;
     private final ProducerIds producerIds;
     private final Clock clock;
+    private final TrafficCounting traffic;
 
     /** The clock supplies the timestamp of records that have none, and log append times. */
     public ProduceRequests(DataPath path, TopicSettings settings, ProducerIds producerIds, Clock clock) {
@@ -60,6 +61,7 @@ public final class ProduceRequests {
         this.decoder = new BatchDecoder(clock::wallMs, path.memory().limits().decompressedBytes());
         this.producerIds = producerIds;
         this.clock = clock;
+        this.traffic = new TrafficCounting(path);
     }
 
     /** The unacknowledged bytes at which a listener stops reading a pipelined producer, which keeps it within its share. */
@@ -150,7 +152,8 @@ public final class ProduceRequests {
     /** As {@link #produceUnpaced(RequestContext, ProduceRequest, IntPredicate, Consumer)}. */
     public void produceUnpaced(
             RequestContext context, Write write, IntPredicate mayResume, Consumer<ProduceResponse> answer) {
-        write(context, resolve(context, write.request), write, mayResume, answer);
+        TopicAccess.Resolved target = resolve(context, write.request);
+        write(context, target, write, mayResume, traffic.write(target, answer));
     }
 
     /**
@@ -190,7 +193,7 @@ public final class ProduceRequests {
                 && topic.partitions().get(key.partition()).leader() == brokerId) {
             return false;
         }
-        write(context, target, write, mayResume, answer);
+        write(context, target, write, mayResume, traffic.write(target, answer));
         return true;
     }
 
@@ -249,7 +252,8 @@ public final class ProduceRequests {
             return;
         }
         path.metrics().produced(batch.remaining());
-        Consumer<ProduceResponse> charged = charge(context, batch.remaining(), answer);
+        Consumer<ProduceResponse> charged =
+                charge(context, batch.remaining(), traffic.batch(topic.topicId(), batch, answer));
         ProduceCall call = new ProduceCall(key, batch, topics.seenBy(context), path.metrics(), lease, charged);
         if (!submit(context, topic, key, request, mayResume, call)) {
             call.release();

@@ -74,7 +74,7 @@ public final class Copiers implements AutoCloseable {
         SourceCredentials credentials = new SourceCredentials(broker.config().mirrorCredentialsDirectory());
         CopyPorts ports = new BrokerPorts(
                 imports,
-                new FetchRequests(broker.dataPath()),
+                FetchRequests.ofBroker(broker.dataPath()),
                 broker.metadata(),
                 source -> new GuardedSource(source, credentials, closer),
                 inbox::add,

@@ -36,6 +36,7 @@ public final class ConnectionLimits {
     private final MemoryLimits memory;
     private final Descriptors descriptors;
     private final Map<ConnectionKind, Integer> open = new EnumMap<>(ConnectionKind.class);
+    private final ListenerCounts listeners = new ListenerCounts();
     private final ClientBlackout blackout = new ClientBlackout();
     private final Map<InetAddress, Integer> byAddress = new HashMap<>();
     private ToIntFunction<InetAddress> addressLimits = address -> Integer.MAX_VALUE;
@@ -128,6 +129,7 @@ public final class ConnectionLimits {
         }
         InetAddress counted = address;
         count(kind, counted, 1);
+        listeners.add(connection);
         if (kind == ConnectionKind.CLIENT) {
             blackout.add(connection);
             if (shares != null) {
@@ -149,6 +151,11 @@ public final class ConnectionLimits {
                     limit);
         }
         return room;
+    }
+
+    /** The admitted connections of clients and nodes, by listener name and port, such as {@code EXTERNAL-9094}. */
+    public Map<String, Integer> openByListener() {
+        return listeners.snapshot();
     }
 
     /** Starts or stops dropping all traffic of clients. */

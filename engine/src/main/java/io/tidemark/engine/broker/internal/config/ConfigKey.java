@@ -92,12 +92,17 @@ public final class ConfigKey {
             "metrics.detail.limit",
             "2000",
             number(0, 100_000),
-            "Most mirror partitions, backed-up topics and pairs of group and topic that get their own metric series on a node. Totals cover everything.");
+            "Most mirror partitions, backed-up topics, topics with Kafka's traffic metrics and pairs of group and topic that get their own metric series on a node. Totals cover everything.");
     public static final Setting<Long> METRICS_REPLICA_LIMIT = ALL.define(
             "metrics.replica.limit",
             "-1",
             number(-1, 100_000),
             "Most replicas that get their own metric series on a node; -1 for all. Totals cover everything.");
+    public static final Setting<Boolean> METRICS_KAFKA_NAMES_ENABLE = ALL.define(
+            "metrics.kafka.names.enable",
+            "false",
+            ValueType.BOOLEAN,
+            "Whether /metrics also has Kafka's broker metrics, under the names that Strimzi's dashboards and alerts use.");
     static final Setting<Path> LOG_DIRS = ALL.define(
             "log.dirs",
             null,

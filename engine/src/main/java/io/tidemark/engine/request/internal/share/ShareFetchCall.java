@@ -9,6 +9,7 @@ import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSPECIFIED;
 import static io.tidemark.v1.ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_RENEW;
 
 import io.tidemark.engine.group.internal.share.SharePartition;
+import io.tidemark.engine.observe.internal.TopicTraffic;
 import io.tidemark.engine.request.ByteRateQuota;
 import io.tidemark.engine.request.PartitionRef;
 import io.tidemark.engine.request.Permission;
@@ -396,6 +397,13 @@ final class ShareFetchCall {
             }
             if (part.isInRequest || result.getError() != ERROR_CODE_UNSPECIFIED || result.getAcquiredCount() > 0) {
                 response.addPartitions(result);
+            }
+            if (result.getAcquiredCount() > 0) {
+                TopicTraffic traffic = parts.path().metrics().part(TopicTraffic.class);
+                traffic.add(
+                        part.id.key().topicId(),
+                        TopicTraffic.Kind.BYTES_OUT,
+                        result.build().getSerializedSize());
             }
         }
         return response.build();

@@ -51,7 +51,7 @@ public record ShareParts(
 
     /** Reads that no quota counts. A share fetch may read more than it acquires, and is charged for what it delivers. */
     FetchRequests unmeteredReads() {
-        return new FetchRequests(new DataPath(
+        return FetchRequests.ofBroker(new DataPath(
                 path.directory(),
                 path.image(),
                 path.authorizer(),
