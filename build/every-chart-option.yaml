@@ -4,7 +4,7 @@ rackFrom: node
 tls: {enabled: true, certManager: true}
 external: {enabled: true, host: "kafka-{id}.example.com", tlsSecret: public, sourceRanges: [192.0.2.0/24]}
 tier: {url: "s3://logs/tier", envSecret: tier, serviceAccountAnnotations: {example.com/role: tier}}
-monitoring: {podMonitor: true, rules: "groups: [{name: none}]", labels: {release: prometheus}}
+monitoring: {podMonitor: true, kafkaCompatible: true, rules: "groups: [{name: none}]", labels: {release: prometheus}}
 backup:
   enabled: true
   repository: /backup/main

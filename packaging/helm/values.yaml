@@ -94,6 +94,8 @@ monitoring:
   # --set-file monitoring.rules=packaging/prometheus/tidemark-rules.yml, for one release per Prometheus.
   rules: ""
   labels: {}
+  # For Strimzi's dashboard and alerts, and for Burrow. See docs/operations/kafka-monitoring.md.
+  kafkaCompatible: false
 
 # A continuous backup. See docs/operations/backup.md.
 backup:

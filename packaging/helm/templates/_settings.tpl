@@ -31,6 +31,10 @@ auto.create.topics.enable: "true"
 default.replication.factor: "{{ min 3 (int $values.replicas) }}"
 balancer.mode: balance
 quorum.auto.replace: "true"
+{{- if $values.monitoring.kafkaCompatible }}
+metrics.kafka.names.enable: "true"
+kafka.offsets.format.enable: "true"
+{{- end }}
 {{- if $values.tls.enabled }}
 ssl.certificate.location: /etc/tidemark/tls/node-{{ last . }}.crt
 ssl.key.location: /etc/tidemark/tls/node-{{ last . }}.key

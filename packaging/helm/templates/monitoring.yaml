@@ -18,6 +18,12 @@ spec:
         - {targetLabel: job, replacement: {{ $job }}}
         - {targetLabel: cluster, replacement: "{{ $.Release.Namespace }}/{{ $.Release.Name }}"}
         - {targetLabel: instance, sourceLabels: [__meta_kubernetes_pod_name]}
+        {{- if and $.Values.monitoring.kafkaCompatible (eq $job "tidemark") }}
+        - {targetLabel: strimzi_io_cluster, replacement: {{ quote $.Release.Name }}}
+        - {targetLabel: strimzi_io_name, replacement: "{{ $.Release.Name }}-kafka"}
+        - {targetLabel: kubernetes_pod_name, sourceLabels: [__meta_kubernetes_pod_name]}
+        - {targetLabel: container, replacement: kafka}
+        {{- end }}
     {{- end }}
 {{- end }}
 {{- if .Values.monitoring.rules }}
