@@ -10,11 +10,15 @@ import io.tidemark.client.consumer.Consumer;
 import io.tidemark.engine.group.GroupRecord;
 import io.tidemark.engine.group.GroupRecordCodec;
 import io.tidemark.testkit.EmbeddedCluster;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -107,6 +111,30 @@ class KafkaOffsetsFormatTest {
                     .anyMatch(GroupRecord.Pending.class::isInstance));
             producer.abortTransaction();
         }
+    }
+
+    @Test
+    void anOlderMonitorGetsTheLatestOffsetWithVersionZeroButNoLookupByTime() throws IOException {
+        String[] address = CLUSTER.kafkaAddress(1).split(":", 2);
+        try (Socket socket = new Socket(address[0], Integer.parseInt(address[1]))) {
+            await().until(() -> listOffsets(socket, -1).equals("0000" + "00000001" + "0000000000000000"));
+            assertThat(listOffsets(socket, 1_000)).isEqualTo("0023" + "00000000");
+        }
+    }
+
+    /** The error code and the array of offsets, in hexadecimal. */
+    private static String listOffsets(Socket socket, long timestamp) throws IOException {
+        String partition = "00000001" + "00066f7264657273" + "00000001" + "00000000";
+        byte[] request = HexFormat.of()
+                .parseHex("00020000" + "00000009" + "ffff" + "ffffffff" + partition
+                        + HexFormat.of().toHexDigits(timestamp) + "00000001");
+        socket.getOutputStream()
+                .write(ByteBuffer.allocate(Integer.BYTES + request.length)
+                        .putInt(request.length)
+                        .put(request)
+                        .array());
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        return HexFormat.of().formatHex(in.readNBytes(in.readInt())).replaceFirst("^00000009" + partition, "");
     }
 
     private static KafkaConsumer<byte[], byte[]> consumer(Map<String, String> own) {

@@ -58,7 +58,12 @@ public final class DataApis {
                 KafkaApi.of(ApiKeys.FETCH, 4, 18, FetchRequestData.class, fetch::fetch),
                 KafkaApi.of(ApiKeys.SHARE_FETCH, 1, 2, ShareFetchRequestData.class, shares::fetch),
                 KafkaApi.of(ApiKeys.SHARE_ACKNOWLEDGE, 1, 2, ShareAcknowledgeRequestData.class, shares::acknowledge),
-                KafkaApi.of(ApiKeys.LIST_OFFSETS, 1, 11, ListOffsetsRequestData.class, offsets::listOffsets),
+                KafkaApi.of(
+                        ApiKeys.LIST_OFFSETS,
+                        OffsetsTopicFetches.isEnabled(broker) ? 0 : 1,
+                        11,
+                        ListOffsetsRequestData.class,
+                        offsets::listOffsets),
                 KafkaApi.of(
                         ApiKeys.OFFSET_FOR_LEADER_EPOCH,
                         2,

@@ -41,8 +41,8 @@ final class OffsetApis {
 
     /** The version that introduced each special timestamp. */
     private static final Map<Long, Integer> SPECIAL_TIMESTAMPS = Map.of(
-            ListOffsetsRequest.LATEST_TIMESTAMP, 1,
-            ListOffsetsRequest.EARLIEST_TIMESTAMP, 1,
+            ListOffsetsRequest.LATEST_TIMESTAMP, 0,
+            ListOffsetsRequest.EARLIEST_TIMESTAMP, 0,
             ListOffsetsRequest.MAX_TIMESTAMP, 7,
             ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP, 8,
             ListOffsetsRequest.LATEST_TIERED_TIMESTAMP, 9,
@@ -114,7 +114,8 @@ final class OffsetApis {
         if (error != Errors.TOPIC_AUTHORIZATION_FAILED && isRepeated) {
             error = Errors.INVALID_REQUEST;
         } else if (error != Errors.TOPIC_AUTHORIZATION_FAILED
-                && timestamp < 0
+                // In version 0 a time selects segments, not a record.
+                && (timestamp < 0 || version == 0)
                 && version < SPECIAL_TIMESTAMPS.getOrDefault(timestamp, Integer.MAX_VALUE)) {
             error = Errors.UNSUPPORTED_VERSION;
         }

@@ -58,8 +58,11 @@ final class OffsetsTopicFetches {
         this.broker = broker;
         this.path = broker.dataPath();
         this.fetches = fetches;
-        this.isEnabled =
-                Boolean.parseBoolean(broker.config().effective().get(ConfigKey.KAFKA_OFFSETS_FORMAT_ENABLE.name()));
+        this.isEnabled = isEnabled(broker);
+    }
+
+    static boolean isEnabled(BrokerContext broker) {
+        return Boolean.parseBoolean(broker.config().effective().get(ConfigKey.KAFKA_OFFSETS_FORMAT_ENABLE.name()));
     }
 
     /** Also if the topic does not exist yet, since it may when the engine reads. */

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
@@ -47,6 +48,12 @@ final class WireCodec {
             RequestHeaderData header = new RequestHeaderData(in, api.key().requestHeaderVersion(version));
             ByteBuffer bodyBytes = in.buffer().slice();
             ApiMessage body = api.key().messageType.newRequest();
+            if (OldListOffsets.matches(api.key(), version)) {
+                ByteBuffer upgraded = OldListOffsets.upgradeRequest(bodyBytes);
+                WeighingReader rest = new WeighingReader(api.key(), upgraded.duplicate(), limitBytes);
+                body.read(rest, OldListOffsets.PARSED_VERSION);
+                return new Request(header, body, upgraded, in.weightBytes() + rest.weightBytes());
+            }
             body.read(in, version);
             return new Request(header, body, bodyBytes, in.weightBytes());
         } catch (RuntimeException malformed) {
@@ -66,7 +73,8 @@ final class WireCodec {
     /** The response that gives every entry of a request the same error. */
     static ApiMessage errorResponse(ApiKeys key, short version, ByteBuffer bodyBytes, Throwable error) {
         try {
-            AbstractResponse response = AbstractRequest.parseRequest(key, version, new ByteBufferAccessor(bodyBytes))
+            short parsed = OldListOffsets.matches(key, version) ? OldListOffsets.PARSED_VERSION : version;
+            AbstractResponse response = AbstractRequest.parseRequest(key, parsed, new ByteBufferAccessor(bodyBytes))
                     .request
                     .getErrorResponse(error);
             return response.data();
@@ -78,6 +86,11 @@ final class WireCodec {
     /** The response's frame, with its length prefix. */
     static ByteBuf encode(int correlationId, short version, ApiMessage body, long limitBytes, Channel channel) {
         ApiKeys key = ApiKeys.forId(body.apiKey());
+        if (OldListOffsets.matches(key, version)) {
+            ByteBuffer old = OldListOffsets.encodeResponse(correlationId, (ListOffsetsResponseData) body);
+            checkSize(key, old.remaining(), limitBytes);
+            return channel.alloc().ioBuffer(old.remaining(), old.remaining()).writeBytes(old);
+        }
         ResponseHeaderData header = new ResponseHeaderData().setCorrelationId(correlationId);
         short headerVersion = key.responseHeaderVersion(version);
         ObjectSerializationCache cache = new ObjectSerializationCache();
