@@ -36,11 +36,10 @@ safeStopSeconds: 120
 scaleDownSeconds: 3600
 
 # The source of broker.rack.
-#   auto: pod on Kubernetes 1.35 and newer, and node before; a node without a zone gives no rack
 #   pod:  the pod's zone label, which Kubernetes 1.35 and newer copy from its node
 #   node: an init container reads the node's label, which needs a ClusterRole
 #   none: no racks
-rackFrom: auto
+rackFrom: pod
 # The scheduler prefers to spread the voters across zones. If this is true, a voter waits instead of sharing a zone needlessly.
 requireVoterSpread: false
 # Gives each pod the name POD.RELEASE-pods, which Tidemark does not need. Fixed at installation, like storage.

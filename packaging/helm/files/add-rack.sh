@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
-# add-rack.sh FILE COPY node|auto
 # Copies a pod's properties file and adds the zone of its Kubernetes node as the rack. The image has no HTTP client but openssl.
 set -euo pipefail
 
@@ -19,11 +18,8 @@ if [[ $response != HTTP/1.?' 200 '* ]]; then
     echo "cannot read the node $NODE_NAME (${response%%$'\r'*}); check the chart's ClusterRoleBinding, or change rackFrom" >&2
     exit 1
 fi
-rack=''
-if [[ $response =~ \"topology\.kubernetes\.io/zone\":\ *\"([^\"]+)\" ]]; then
-    rack=broker.rack=${BASH_REMATCH[1]}
-elif [ "$3" = node ]; then
+if ! [[ $response =~ \"topology\.kubernetes\.io/zone\":\ *\"([^\"]+)\" ]]; then
     echo "the node $NODE_NAME has no label topology.kubernetes.io/zone; add it, or set rackFrom=none" >&2
     exit 1
 fi
-{ cat "$1"; echo "$rack"; } > "$2"
+{ cat "$1"; echo "broker.rack=${BASH_REMATCH[1]}"; } > "$2"

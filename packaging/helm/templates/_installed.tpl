@@ -50,15 +50,3 @@
 {{- end }}
 {{- toJson $found }}
 {{- end }}
-
-{{/* The value rackFrom, with "auto" resolved. An installation that reads the pod's label keeps doing so, and needs no new permission. */}}
-{{- define "tidemark.rackFrom" -}}
-{{- if ne .Values.rackFrom "auto" }}
-  {{- .Values.rackFrom }}
-{{- else if semverCompare ">=1.35.0-0" .Capabilities.KubeVersion.Version -}}
-  pod
-{{- else }}
-  {{- $pod := lookup "apps/v1" "StatefulSet" .Release.Namespace .Release.Name | dig "spec" "template" dict }}
-  {{- toJson $pod | contains "TIDEMARK_BROKER_RACK" | ternary "pod" "node" }}
-{{- end }}
-{{- end }}

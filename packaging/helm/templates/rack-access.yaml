@@ -1,4 +1,4 @@
-{{- if eq (include "tidemark.rackFrom" .) "node" }}
+{{- if eq .Values.rackFrom "node" }}
 {{- $role := printf "tidemark:%s:%s" .Release.Namespace .Release.Name -}}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

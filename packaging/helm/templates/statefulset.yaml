@@ -1,6 +1,5 @@
 {{- $labels := include "tidemark.labels" (list . "node") | fromYaml }}
-{{- $rackFrom := include "tidemark.rackFrom" . }}
-{{- $readsNode := eq $rackFrom "node" }}
+{{- $readsNode := eq .Values.rackFrom "node" }}
 {{- $configPrefix := include "tidemark.configPrefix" . }}
 {{- $voters := list }}
 {{- range $id := until (int .Values.voters) }}
@@ -74,7 +73,7 @@ spec:
         - name: rack
           {{- include "tidemark.container" . | nindent 10 }}
           command: [bash, -c, {{ .Files.Get "files/add-rack.sh" | toJson | replace "$" "$$" }}, add-rack.sh]
-          args: [{{ quote $file }}, /tmp/node.properties, {{ .Values.rackFrom }}]
+          args: [{{ quote $file }}, /tmp/node.properties]
           resources: {{ toJson .Values.resources }}
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
@@ -90,7 +89,7 @@ spec:
           resources: {{ toJson .Values.resources }}
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
-            {{- if eq $rackFrom "pod" }}
+            {{- if eq .Values.rackFrom "pod" }}
             - name: TIDEMARK_BROKER_RACK
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
             {{- end }}

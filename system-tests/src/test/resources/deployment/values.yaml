@@ -1,7 +1,6 @@
 # Five nodes, Kubernetes and the clients share as few as two cores.
 image: localhost/tidemark:latest
 imagePullPolicy: Never
-rackFrom: pod
 onePodPerHost: false
 maxReplicas: 6
 storage: {size: 1Gi}

@@ -136,13 +136,11 @@ class ChartTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1.27.3, add-rack.sh", "v1.34.1-eks-1, add-rack.sh", "v1.35.0-gke.1, TIDEMARK_BROKER_RACK"})
-    void theSourceOfTheRackFollowsTheVersion(String version, String source) throws Exception {
-        String pods = render("statefulset", "--kube-version", version);
-
-        assertThat(List.of("add-rack.sh", "TIDEMARK_BROKER_RACK"))
-                .filteredOn(pods::contains)
-                .containsExactly(source);
+    @CsvSource({"1.27.3", "v1.34.1-eks-1", "v1.35.0-gke.1"})
+    void theDefaultsNeedNoRightOutsideTheNamespace(String version) throws Exception {
+        assertThat(template("--kube-version", version).output())
+                .contains("TIDEMARK_BROKER_RACK")
+                .doesNotContain("ClusterRole", "automountServiceAccountToken: true");
     }
 
     @Test
