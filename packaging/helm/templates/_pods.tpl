@@ -18,13 +18,18 @@ securityContext:
   capabilities: {drop: [ALL]}
 {{- end }}
 
+{{- define "tidemark.clientProperties" -}}
+ssl.ca.location=/etc/tidemark/client/node-ca.crt
+ssl.certificate.location=/etc/tidemark/client/admin.crt
+ssl.key.location=/etc/tidemark/client/admin.key
+{{- end }}
+
 {{/* Takes (list $ component). A tool's pod carries its client settings, because a hook runs before any other resource exists. */}}
 {{- define "tidemark.toolMetadata" -}}
 {{- $values := (first .).Values -}}
 {{- $own := dict -}}
 {{- if $values.tls.enabled -}}
-  {{- $_ := set $own "tidemark/client" (join "\n" (list "ssl.ca.location=/etc/tidemark/client/node-ca.crt"
-    "ssl.certificate.location=/etc/tidemark/client/admin.crt" "ssl.key.location=/etc/tidemark/client/admin.key")) -}}
+  {{- $_ := set $own "tidemark/client" (include "tidemark.clientProperties" .) -}}
 {{- end -}}
 labels: {{ include "tidemark.labels" . | fromYaml | toJson }}
 annotations: {{ merge $own (default dict $values.toolPodAnnotations) | toJson }}

@@ -6,9 +6,21 @@
     {{- $_ := unset $maps $name }}
   {{- end }}
 {{- end }}
+{{- /* Chart 0.3.0's pods and its users' own read the ConfigMap with the release's name. It stays as it is while a node mounts it. */}}
+{{- $copy := dict }}
+{{- if not (hasKey $maps .Release.Name) }}
+  {{- $_ := set $maps .Release.Name $copy }}
+{{- end }}
+{{- if .Values.tls.enabled }}
+  {{- $_ := set $copy "client.properties" (include "tidemark.clientProperties" .) }}
+{{- end }}
+{{- if eq .Values.rackFrom "node" }}
+  {{- $_ := set $copy "add-rack.sh" (.Files.Get "files/add-rack.sh") }}
+{{- end }}
 {{- range $id := until (int .Values.replicas) }}
   {{- $file := dict (printf "%s-%d.properties" $.Release.Name $id) (include "tidemark.properties" (list $ $id)) }}
   {{- $_ := set $maps (printf "%s-%d" $prefix $id) $file }}
+  {{- $_ := merge $copy $file }}
 {{- end }}
 {{- range $name, $data := $maps }}
 ---

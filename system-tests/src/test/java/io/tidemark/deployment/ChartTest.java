@@ -144,6 +144,16 @@ class ChartTest {
     }
 
     @Test
+    void theConfigMapWithTheReleasesNameKeepsItsFilesAndNoNodeMountsIt() throws Exception {
+        assertThat(render("configmap", "--set", "tls.enabled=true").split("---", -1))
+                .filteredOn(resource -> resource.contains("name: \"tm\""))
+                .singleElement()
+                .asString()
+                .contains("client.properties: |", "tm-0.properties: |", "tm-2.properties: |");
+        assertThat(render("statefulset")).doesNotContainPattern("configMap: \\{name: tm[,}]");
+    }
+
+    @Test
     void everyPodButTheNodesGetsTheToolAnnotations() throws Exception {
         String all = template("--values", "build/every-chart-option.yaml").output();
 
