@@ -115,9 +115,9 @@ final class GroupLags {
 
     private GroupLag lag(TopicPartition partition, CommittedOffset offset) {
         long first = first(partition);
-        long end = end(partition);
-        // Transaction markers and aborted records alone are no lag.
+        // Transaction markers and aborted records alone are no lag, also for callers that subtract the offsets.
         boolean isRead = emptyUntil.containsKey(partition);
+        long end = isRead ? Math.min(first, end(partition)) : end(partition);
         long unfinished = isRead ? 0 : ShareStates.lag(first, offset.getShare(), end);
         return new GroupLag(
                 offset.getOffset(),

@@ -111,8 +111,7 @@ final class GroupViews {
         lags.forEach((partition, lag) -> {
             lag.lagMs().ifPresent(ms -> ages.put(partition, ms));
             // This end excludes trailing transaction markers.
-            long markers = lag.records() == 0 && lag.lagMs().orElse(-1) == 0 ? lag.finished() : 0;
-            ranges.put(partition, new OffsetRange(lag.logStartOffset(), lag.endOffset() - markers));
+            ranges.put(partition, new OffsetRange(lag.logStartOffset(), lag.endOffset()));
         });
         List<CommittedOffset> others = committed(group)
                 .filter(offset -> !lags.containsKey(partitionOf(offset)))

@@ -59,7 +59,7 @@ class TrueLagTest {
 
             producer.abort();
             await().untilAsserted(
-                            () -> assertThat(lagAt("held", 1)).isEqualTo(new GroupLag(1, 0, 5, OptionalLong.of(0), 4)));
+                            () -> assertThat(lagAt("held", 1)).isEqualTo(new GroupLag(1, 0, 1, OptionalLong.of(0))));
         }
     }
 
