@@ -57,7 +57,7 @@ final class BrokerCheckup {
         }
         weakWrites.add(report);
         tiers.add(report);
-        DiskCheckup.check(report, cluster).ifPresent(findings::add);
+        findings.addAll(DiskCheckup.check(report, cluster));
     }
 
     /** Compares the brokers with each other, not with this machine, whose clock may be the wrong one. */

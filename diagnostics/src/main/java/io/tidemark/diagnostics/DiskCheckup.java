@@ -28,10 +28,7 @@ final class DiskCheckup {
         List<Finding> findings = new ArrayList<>();
         for (BrokerDescription broker : cluster.getBrokersList()) {
             if (!broker.getFenced()) {
-                report(admin, broker)
-                        .flatMap(report -> check(report, cluster))
-                        .filter(finding -> finding.code() == FindingCode.BROKER_DISK_FULL)
-                        .ifPresent(findings::add);
+                report(admin, broker).flatMap(report -> full(report, cluster)).ifPresent(findings::add);
             }
         }
         return findings;
@@ -53,25 +50,44 @@ final class DiskCheckup {
         }
     }
 
+    /** A full disk is also low, so that an alert on the warning's code does not end when the disk fills. */
+    static List<Finding> check(DescribeReplicasResponse report, DescribeClusterResponse cluster) {
+        List<Finding> findings = new ArrayList<>();
+        full(report, cluster).ifPresent(findings::add);
+        if (leftBytes(report) < report.getDiskTotalBytes() * LEFT_LEAST) {
+            findings.add(finding(
+                    FindingCode.BROKER_DISK_LOW,
+                    report,
+                    "a full disk rejects writes",
+                    "free or add space, or shorten retention"));
+        }
+        return findings;
+    }
+
     /** A broker that refuses writes usually has a few bytes left, because the refused batch was larger. */
-    static Optional<Finding> check(DescribeReplicasResponse report, DescribeClusterResponse cluster) {
-        long leftBytes = Math.max(0, report.getDiskUsableBytes() - report.getDiskHeadroomBytes());
-        long totalBytes = report.getDiskTotalBytes();
-        boolean isFull = leftBytes < cluster.getMaxMessageBytes() + ALLOCATION_SLACK_BYTES;
-        if (totalBytes <= 0 || (!isFull && leftBytes >= totalBytes * LEFT_LEAST)) {
+    private static Optional<Finding> full(DescribeReplicasResponse report, DescribeClusterResponse cluster) {
+        if (report.getDiskTotalBytes() <= 0
+                || leftBytes(report) >= cluster.getMaxMessageBytes() + ALLOCATION_SLACK_BYTES) {
             return Optional.empty();
         }
-        return Optional.of(new Finding(
-                isFull ? FindingCode.BROKER_DISK_FULL : FindingCode.BROKER_DISK_LOW,
-                Resource.broker(report.getBrokerId()),
-                String.format(
-                        Locale.ROOT,
-                        "has %.1f of %.1f GB of disk space left: %s",
-                        leftBytes / 1e9,
-                        totalBytes / 1e9,
-                        isFull ? "the disk is full, and the broker rejects writes" : "a full disk rejects writes"),
-                isFull
-                        ? "trim or delete a topic, lower its retention, or grow the volume"
-                        : "free or add space, or shorten retention"));
+        return Optional.of(finding(
+                FindingCode.BROKER_DISK_FULL,
+                report,
+                "the disk is full, and the broker rejects writes",
+                "trim or delete a topic, lower its retention, or grow the volume"));
+    }
+
+    private static long leftBytes(DescribeReplicasResponse report) {
+        return Math.max(0, report.getDiskUsableBytes() - report.getDiskHeadroomBytes());
+    }
+
+    private static Finding finding(FindingCode code, DescribeReplicasResponse report, String effect, String remedy) {
+        String summary = String.format(
+                Locale.ROOT,
+                "has %.1f of %.1f GB of disk space left: %s",
+                leftBytes(report) / 1e9,
+                report.getDiskTotalBytes() / 1e9,
+                effect);
+        return new Finding(code, Resource.broker(report.getBrokerId()), summary, remedy);
     }
 }

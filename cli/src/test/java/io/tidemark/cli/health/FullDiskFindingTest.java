@@ -36,6 +36,12 @@ class FullDiskFindingTest {
     }
 
     @Test
+    void aFullDiskKeepsTheWarningThatScriptsWatch() {
+        assertThat(CommandRun.of(withSpace(0), "doctor", "orders").out())
+                .containsPattern("warning +broker 1: .* a full disk rejects writes");
+    }
+
+    @Test
     void aDiskThatIsOnlyLowIsAWarning() {
         CommandRun doctor = CommandRun.of(withSpace(20 << 20), "doctor", "orders");
 
