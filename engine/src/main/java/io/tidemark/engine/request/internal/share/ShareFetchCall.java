@@ -398,8 +398,8 @@ final class ShareFetchCall {
             if (part.isInRequest || result.getError() != ERROR_CODE_UNSPECIFIED || result.getAcquiredCount() > 0) {
                 response.addPartitions(result);
             }
-            if (result.getAcquiredCount() > 0) {
-                TopicTraffic traffic = parts.path().metrics().part(TopicTraffic.class);
+            TopicTraffic traffic = parts.path().metrics().part(TopicTraffic.class);
+            if (traffic.isEnabled() && result.getAcquiredCount() > 0) {
                 traffic.add(
                         part.id.key().topicId(),
                         TopicTraffic.Kind.BYTES_OUT,
