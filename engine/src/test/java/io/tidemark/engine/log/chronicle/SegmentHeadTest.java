@@ -61,7 +61,7 @@ class SegmentHeadTest {
             excerpts(log.files()).forEach((index, excerpt) -> {
                 nowMs.set(1000L * new SegmentCycle().toCycle(index));
                 try (DocumentContext document = appender.writingDocument()) {
-                    requireNonNull(document.wire()).bytes().write(excerpt.array());
+                    requireNonNull(document.wire()).bytes().writeSome(excerpt);
                 }
             });
         }

@@ -267,7 +267,7 @@ public final class LogAppender implements Closeable {
     private void openIfNeeded(boolean rolls) throws IOException {
         Segment open = current;
         if (writer == null
-                && !(rolls || open == null
+                && !((rolls || open == null)
                         ? ClosedQueue.startsSegment(state, lastNumber)
                         : open.number() == lastNumber && ClosedQueue.takes(open))) {
             openWriter(true);
