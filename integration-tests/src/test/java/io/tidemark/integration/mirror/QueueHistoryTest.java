@@ -254,6 +254,8 @@ class QueueHistoryTest {
                     copied = accepted;
                 }
                 case RESTORE -> {
+                    // A single backup run waits for the transactions that were open at its start.
+                    setStuck(false);
                     backUp();
                     try (RestoreTarget target = RestoreTarget.connect(WEST.cluster.clientConfig())) {
                         RestoreOptions options = RestoreOptions.defaults().withTopics(Pattern.compile(queue + ".*"));

@@ -32,7 +32,8 @@ class ShareMutantsTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("mutants")
     void theTestFailsOnlyOnTheMutant(String test, Site site) throws Exception {
-        assertThat(MutatedTests.passes(new Mutant("none", "none", List.of()), test)).isTrue();
+        assertThat(MutatedTests.passes(new Mutant("none", "none", List.of()), test))
+                .isTrue();
         assertThat(MutatedTests.passes(new Mutant("share-" + site.method(), ShareMutants.GUARD, List.of(site)), test))
                 .isFalse();
     }
