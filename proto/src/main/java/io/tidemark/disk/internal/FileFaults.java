@@ -1,20 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.disk.internal;
 
-import java.io.FileNotFoundException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Explains the failure of an operation in a node's data directory. Java's message is often only the path. */
 public final class FileFaults {
     private static final int CAUSES_MAX = 16;
     private static final String DENIED = "Permission denied";
     private static final String READ_ONLY = "Read-only file system";
-    /** The message of the classes in {@code java.io}. */
-    private static final Pattern PATH_AND_REASON = Pattern.compile("(.*) \\((.*)\\)");
 
     private FileFaults() {}
 
@@ -35,9 +30,6 @@ public final class FileFaults {
             if (cause instanceof FileSystemException file) {
                 String reason = cause instanceof AccessDeniedException ? DENIED : String.valueOf(file.getReason());
                 found = refusal(String.valueOf(file.getFile()), reason);
-            } else if (cause instanceof FileNotFoundException) {
-                Matcher parts = PATH_AND_REASON.matcher(String.valueOf(cause.getMessage()));
-                found = parts.matches() ? refusal(parts.group(1), parts.group(2)) : found;
             }
         }
         return found;
