@@ -28,6 +28,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.TableChanges;
 import io.tidemark.metadata.image.Tables;
 import io.tidemark.wire.ReservedNames;
+import io.tidemark.wire.internal.LogForks;
 import java.util.Map;
 import java.util.Set;
 
@@ -104,7 +105,8 @@ class ArchitectureTest {
                             "java.nio",
                             "org.jspecify..")
                     .or(equivalentTo(Account.class))
-                    .or(equivalentTo(Budget.class)));
+                    .or(equivalentTo(Budget.class))
+                    .or(equivalentTo(LogForks.class)));
 
     @ArchTest
     static final ArchRule pureCodeNeverSeesTheLedgerOfTheProcess =

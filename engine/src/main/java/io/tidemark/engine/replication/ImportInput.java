@@ -2,6 +2,7 @@
 package io.tidemark.engine.replication;
 
 import io.tidemark.record.StampedBatch;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -65,7 +66,7 @@ public sealed interface ImportInput {
                     completeUntilMs,
                     reorderUntilMs,
                     deadlineMs,
-                    Set.of());
+                    Collections.emptySet());
         }
     }
 

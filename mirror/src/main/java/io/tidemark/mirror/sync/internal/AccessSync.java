@@ -303,7 +303,7 @@ public final class AccessSync {
                     : !followed.contains(owner) || wantedAcls.contains(acl)) {
                 continue;
             }
-            for (String user : isForEveryone ? followed : Set.of(owner)) {
+            for (String user : isForEveryone ? followed : List.of(owner)) {
                 List<ByteString> revoked = originals.revokedCopies(acl, user);
                 if (!revoked.isEmpty() && originals.mayRemove(acl)) {
                     obsoleteAcls.add(acl);
