@@ -25,6 +25,8 @@ import io.tidemark.v1.Isolation;
 import io.tidemark.v1.PartitionTruncation;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TransferInfo;
+import io.tidemark.wire.ReservedNames;
+import io.tidemark.wire.internal.LogForks;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
@@ -77,7 +79,6 @@ final class PartitionRead {
         this.readsCommitted = options.getIsolation() != Isolation.ISOLATION_READ_UNCOMMITTED;
         this.isRaw = options.getRawBatches();
         this.wanted = wanted;
-        this.nearReplicas = nearReplicas;
         this.topics = topics.seenBy(context);
         TopicAccess.Resolved target = topics.resolve(
                 context,
@@ -85,6 +86,8 @@ final class PartitionRead {
                 new PartitionRef(wanted.getTopic(), wanted.getTopicId(), wanted.getPartition()));
         this.key = target.key();
         this.topicName = target.topic() == null ? "" : target.topic().name();
+        // Only the leader has the coordinator, from which Kafka's format of this topic takes a group's members.
+        this.nearReplicas = topicName.equals(ReservedNames.OFFSETS_TOPIC) ? List.of() : nearReplicas;
         this.refusal = refusalOf(context, target);
         this.ignoresCut = transfer
                 && !wanted.getOwner().isEmpty()
@@ -116,10 +119,15 @@ final class PartitionRead {
             return null;
         }
         PartitionTruncation truncation = topic.status().getTruncations(wanted.getPartition());
-        return fetchOffset() > truncation.getOffset() && wanted.getLastFetchedEpoch() < truncation.getLeaderEpoch()
+        // Only the last truncation is recorded, and the consumer may have missed earlier ones.
+        long forkOffset =
+                LogForks.sharedEnd(topic.status().getForksList(), wanted.getPartition(), wanted.getLastFetchedEpoch());
+        long keptEnd =
+                forkOffset == LogForks.PENDING ? truncation.getOffset() : Math.min(forkOffset, truncation.getOffset());
+        return fetchOffset() > keptEnd && wanted.getLastFetchedEpoch() < truncation.getLeaderEpoch()
                 ? new Refusal(
                         ErrorCode.ERROR_CODE_INVALID_REQUEST,
-                        "a failback has replaced the records that were read from offset " + truncation.getOffset()
+                        "a failback has replaced the records that were read from offset " + keptEnd
                                 + " on; seek to that offset to read the new ones")
                 : null;
     }

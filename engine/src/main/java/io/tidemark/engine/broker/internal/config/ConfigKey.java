@@ -53,6 +53,11 @@ public final class ConfigKey {
             "true",
             ValueType.BOOLEAN,
             "Whether a broker serves Kafka's protocol as well as gRPC at the address of listeners.");
+    public static final Setting<Boolean> KAFKA_OFFSETS_FORMAT_ENABLE = ALL.define(
+            "kafka.offsets.format.enable",
+            "false",
+            ValueType.BOOLEAN,
+            "Whether Kafka clients fetch __consumer_offsets in Kafka's record format, as Burrow needs. The stored records do not change.");
     public static final Setting<Optional<Endpoint>> KAFKA_LISTENER = ALL.define(
             "kafka.listener",
             "",
@@ -87,12 +92,17 @@ public final class ConfigKey {
             "metrics.detail.limit",
             "2000",
             number(0, 100_000),
-            "Most mirror partitions, backed-up topics and pairs of group and topic that get their own metric series on a node. Totals cover everything.");
+            "Most mirror partitions, backed-up topics, topics with Kafka's traffic metrics and pairs of group and topic that get their own metric series on a node. Totals cover everything.");
     public static final Setting<Long> METRICS_REPLICA_LIMIT = ALL.define(
             "metrics.replica.limit",
             "-1",
             number(-1, 100_000),
             "Most replicas that get their own metric series on a node; -1 for all. Totals cover everything.");
+    public static final Setting<Boolean> METRICS_KAFKA_NAMES_ENABLE = ALL.define(
+            "metrics.kafka.names.enable",
+            "false",
+            ValueType.BOOLEAN,
+            "Whether /metrics also has Kafka's broker metrics, under the names that Strimzi's dashboards and alerts use.");
     static final Setting<Path> LOG_DIRS = ALL.define(
             "log.dirs",
             null,
@@ -245,6 +255,11 @@ public final class ConfigKey {
             "1200",
             millis(75, 120_000),
             "Upper bound of the randomized election timeout; at least 1.5 times the minimum.");
+    public static final Setting<Long> QUORUM_SNAPSHOT_INTERVAL_ENTRIES = ALL.define(
+            "quorum.snapshot.interval.entries",
+            "20000",
+            number(100, 1_000_000),
+            "Metadata log entries between snapshots. With fewer, a voter keeps less history, and sends the whole metadata to a lagging node sooner.");
     public static final Setting<Long> CONTROLLED_SHUTDOWN_TIMEOUT_MS = ALL.define(
             "controlled.shutdown.timeout.ms",
             "10000",

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.diagnostics;
+
+import io.tidemark.client.TidemarkException;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.v1.BrokerDescription;
+import io.tidemark.v1.DescribeClusterResponse;
+import io.tidemark.v1.DescribeReplicasResponse;
+import io.tidemark.wire.ReservedNames;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Checks the space that brokers have left for records. */
+final class DiskCheckup {
+    private static final double LEFT_LEAST = 0.05;
+
+    /** A log allocates more than the batch: its framing, and the rest of the last block. */
+    private static final long ALLOCATION_SLACK_BYTES = 256 << 10;
+
+    private DiskCheckup() {}
+
+    /** Queries the unfenced brokers, and reports the full disks of those that respond. */
+    static List<Finding> fullDisks(Admin admin, DescribeClusterResponse cluster) {
+        List<Finding> findings = new ArrayList<>();
+        for (BrokerDescription broker : cluster.getBrokersList()) {
+            if (!broker.getFenced()) {
+                report(admin, broker).flatMap(report -> full(report, cluster)).ifPresent(findings::add);
+            }
+        }
+        return findings;
+    }
+
+    static Set<Resource> fullBrokers(List<Finding> findings) {
+        return findings.stream()
+                .filter(finding -> finding.code() == FindingCode.BROKER_DISK_FULL)
+                .map(Finding::resource)
+                .collect(Collectors.toSet());
+    }
+
+    private static Optional<DescribeReplicasResponse> report(Admin admin, BrokerDescription broker) {
+        try {
+            // Naming a topic keeps the response small.
+            return Optional.of(admin.describeReplicas(broker, List.of(ReservedNames.OFFSETS_TOPIC)));
+        } catch (TidemarkException unreachable) {
+            return Optional.empty();
+        }
+    }
+
+    /** A full disk is also low, so that an alert on the warning's code does not end when the disk fills. */
+    static List<Finding> check(DescribeReplicasResponse report, DescribeClusterResponse cluster) {
+        List<Finding> findings = new ArrayList<>();
+        full(report, cluster).ifPresent(findings::add);
+        if (leftBytes(report) < report.getDiskTotalBytes() * LEFT_LEAST) {
+            findings.add(finding(
+                    FindingCode.BROKER_DISK_LOW,
+                    report,
+                    "a full disk rejects writes",
+                    "free or add space, or shorten retention"));
+        }
+        return findings;
+    }
+
+    /** A broker that refuses writes usually has a few bytes left, because the refused batch was larger. */
+    private static Optional<Finding> full(DescribeReplicasResponse report, DescribeClusterResponse cluster) {
+        if (report.getDiskTotalBytes() <= 0
+                || leftBytes(report) >= cluster.getMaxMessageBytes() + ALLOCATION_SLACK_BYTES) {
+            return Optional.empty();
+        }
+        return Optional.of(finding(
+                FindingCode.BROKER_DISK_FULL,
+                report,
+                "the disk is full, and the broker rejects writes",
+                "trim or delete a topic, lower its retention, or grow the volume"));
+    }
+
+    private static long leftBytes(DescribeReplicasResponse report) {
+        return Math.max(0, report.getDiskUsableBytes() - report.getDiskHeadroomBytes());
+    }
+
+    private static Finding finding(FindingCode code, DescribeReplicasResponse report, String effect, String remedy) {
+        String summary = String.format(
+                Locale.ROOT,
+                "has %.1f of %.1f GB of disk space left: %s",
+                leftBytes(report) / 1e9,
+                report.getDiskTotalBytes() / 1e9,
+                effect);
+        return new Finding(code, Resource.broker(report.getBrokerId()), summary, remedy);
+    }
+}
