@@ -8,6 +8,7 @@ import io.tidemark.engine.runtime.internal.fetch.FetchedBatches;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Endpoint;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -83,6 +84,8 @@ final class ReplicaFetcher {
             return;
         }
         long nowMs = clock.monotonicMs();
+        // An earlier leader would drop such a follower from the ISR when its topic becomes flushed.
+        boolean mayWaitLong = image.get().featureLevel() >= FeatureLevel.IDLE_FETCHES;
         Map<Integer, List<PartitionFetch>> fetches = new TreeMap<>();
         Iterator<Map.Entry<PartitionKey, Effect.SendFetch>> gathered =
                 unsent.entrySet().iterator();
@@ -96,7 +99,7 @@ final class ReplicaFetcher {
                 continue;
             }
             lookAtMs.remove(key);
-            fetches.computeIfAbsent(idle.onSend(key, next.getValue()), waits -> new ArrayList<>())
+            fetches.computeIfAbsent(mayWaitLong ? idle.onSend(key, next.getValue()) : 1, waits -> new ArrayList<>())
                     .add(new PartitionFetch(key, next.getValue()));
             open.put(key, next.getValue().fetchId());
             gathered.remove();

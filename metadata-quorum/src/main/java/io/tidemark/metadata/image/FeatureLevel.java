@@ -104,6 +104,9 @@ public final class FeatureLevel {
     /** A link's cut has the log ends that it needs. */
     public static final int CUT_ENDS = 11;
 
+    /** The fetches of idle partitions may be parked for longer than a follower may lag. */
+    public static final int IDLE_FETCHES = 11;
+
     /** Links copy passwords, quotas and ACLs of every type, and the quorum records prunes. */
     public static final int STANDBY_ACCESS = 11;
 
