@@ -40,9 +40,16 @@ final class TestNodes implements AutoCloseable {
     private final Map<Integer, Node> running = new TreeMap<>();
     private final Queue<String> fatal = new ConcurrentLinkedQueue<>();
     private final Map<Integer, Path> disks = new TreeMap<>();
+    private final Map<String, String> settings;
 
     TestNodes(Path root) {
+        this(root, Map.of());
+    }
+
+    /** With more settings for every node. */
+    TestNodes(Path root, Map<String, String> settings) {
         this.root = root;
+        this.settings = settings;
     }
 
     /** Gives each node a new, empty data directory. */
@@ -62,7 +69,7 @@ final class TestNodes implements AutoCloseable {
         for (int id : ids) {
             running.put(
                     id,
-                    Node.start(NodeConfig.load(config(id), Map.of(), Map.of()), (reason, cause) -> fatal.add(reason)));
+                    Node.start(NodeConfig.load(config(id), Map.of(), settings), (reason, cause) -> fatal.add(reason)));
         }
     }
 

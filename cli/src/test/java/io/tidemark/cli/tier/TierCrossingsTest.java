@@ -163,7 +163,7 @@ class TierCrossingsTest {
     }
 
     @Test
-    void aClusterOnOldDisksDeletesNothingUntilTheOtherHeartbeatIsRemoved() throws IOException {
+    void aClusterOnOldDisksDeletesNothingUntilTheHoldIsRemoved() throws IOException {
         try (Site site = new Site(store)) {
             site.run(0, "topic create orders --partitions 1" + Site.TIERED);
             site.write("orders", "a", 40);
@@ -172,8 +172,12 @@ class TierCrossingsTest {
             String snapshot = directory.resolve("snapshot").toString();
             site.whileStopped(
                     () -> assertThat(shell("cp", "-a", data, snapshot)).isTrue());
-            List<Path> known = heartbeats();
-            Site.eventually(() -> assertThat(heartbeats()).isNotEmpty().doesNotContainAnyElementsOf(known));
+            Path heartbeat = find("heartbeat");
+            String known = Files.readString(heartbeat).substring(0, 19);
+            // The first new one may have been committed before the snapshot.
+            Site.eventually(
+                    () -> assertThat(Long.parseLong(Files.readString(heartbeat).substring(0, 19)))
+                            .isGreaterThan(Long.parseLong(known) + 1));
             site.whileStopped(() -> assertThat(shell("rm", "-r", data) && shell("mv", snapshot, data))
                     .isTrue());
             Path oldest = site.objects(store, "orders").get(0);
@@ -182,20 +186,19 @@ class TierCrossingsTest {
             Site.eventually(() -> assertThat(site.run("doctor orders").out()).contains("did not write"));
             assertThat(oldest).exists();
 
-            Site.eventually(() -> {
-                for (Path heartbeat : heartbeats()) {
-                    Files.deleteIfExists(heartbeat);
-                }
-                assertThat(site.objects(store, "orders")).isEmpty();
-            });
+            Site.eventually(() -> Files.delete(find("shared")));
+            Site.eventually(() -> assertThat(site.objects(store, "orders")).isEmpty());
             assertThat(site.run("doctor orders").out()).doesNotContain("did not write");
         }
     }
 
-    private List<Path> heartbeats() throws IOException {
-        try (Stream<Path> files = Files.walk(store)) {
-            return files.filter(file -> file.toString().contains("/heartbeats/"))
-                    .toList();
+    /** An object of the cluster as a whole. */
+    private Path find(String name) throws IOException {
+        try (Stream<Path> tiers = Files.list(store)) {
+            return tiers.map(tier -> tier.resolve(name))
+                    .filter(Files::exists)
+                    .findAny()
+                    .orElseThrow();
         }
     }
 

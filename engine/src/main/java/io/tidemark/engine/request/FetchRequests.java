@@ -2,7 +2,6 @@
 package io.tidemark.engine.request;
 
 import io.tidemark.engine.memory.MemoryPool;
-import io.tidemark.engine.runtime.internal.tier.TierRead;
 import io.tidemark.v1.FetchPartition;
 import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchResponse;
@@ -82,7 +81,19 @@ public final class FetchRequests {
 
     /** Starts a fetch; {@code out} may be called before this returns. */
     public Fetch fetch(RequestContext context, FetchRequest request, Responder<FetchResponse> out) {
-        return start(context, request, false, out instanceof TierRead.Polling, new Responder<>() {
+        return copy(context, request, false, out);
+    }
+
+    /**
+     * As {@link #fetch}, for a caller that repeats its fetch anyway. A partition whose records must first be loaded from tiered storage
+     * returns none, instead of delaying the response.
+     */
+    public Fetch poll(RequestContext context, FetchRequest request, Responder<FetchResponse> out) {
+        return copy(context, request, true, out);
+    }
+
+    private Fetch copy(RequestContext context, FetchRequest request, boolean polls, Responder<FetchResponse> out) {
+        return start(context, request, false, polls, new Responder<>() {
             @Override
             public void respond(LentResponse<FetchResponse> response) {
                 out.respond(response.message());

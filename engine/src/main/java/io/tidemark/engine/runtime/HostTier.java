@@ -125,8 +125,13 @@ final class HostTier {
                 .setBacklogBytes(hasBacklog ? Math.max(RecordBatch.HEADER_BYTES, log.sizeBytesFrom(endOffset)) : 0)
                 .setOverdueMs(leader == null ? 0 : leader.overdueMs(nowMs))
                 .setDeletionHold(leader == null ? "" : service.deletionHold(host.key))
-                .setError(leader == null || leader.error().isEmpty() ? reads.error(nowMs) : leader.error())
+                .setError(error(nowMs))
                 .build();
+    }
+
+    private String error(long nowMs) {
+        String error = leader == null || leader.error().isEmpty() ? reads.error(nowMs) : leader.error();
+        return error.isEmpty() ? service.heartbeatFailure() : error;
     }
 
     private void resign() {

@@ -41,6 +41,7 @@ final class TierLeader {
     private final TierService service;
     private final TierInputs core;
     private final int leaderEpoch;
+    private final HeadWriter head;
     private @Nullable Running running;
     private boolean needsCheck = true;
     private boolean hasChecked;
@@ -50,7 +51,7 @@ final class TierLeader {
 
     private long oldestVersion = -1;
 
-    /** The row's start when the last upload began. Mounts learn the start from the store. */
+    /** The row's start when the last upload began. Takeovers learn the start from the store. */
     private long publishedStart = -1;
 
     private long expiredOffset;
@@ -82,6 +83,7 @@ final class TierLeader {
         this.service = service;
         this.core = core;
         this.leaderEpoch = host.replica.leaderEpoch();
+        this.head = new HeadWriter(host, service);
     }
 
     boolean isCurrent() {
@@ -93,7 +95,7 @@ final class TierLeader {
     }
 
     String error() {
-        return error;
+        return error.isEmpty() ? head.error() : error;
     }
 
     long overdueMs(long nowMs) {
@@ -156,6 +158,9 @@ final class TierLeader {
         commitStart(row, nowMs);
         if (row.getClosed()) {
             return;
+        }
+        if (hasChecked) {
+            head.check(row.getContent(), nowMs);
         }
         TierPolicy.Upload upload = dueUpload(row, policy, nowMs);
         if (nowMs < retryMs) {

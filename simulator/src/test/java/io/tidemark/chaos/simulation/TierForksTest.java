@@ -6,9 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.chaos.simulation.TieredCluster.Partition;
 import io.tidemark.chaos.simulation.cluster.World;
-import io.tidemark.engine.tier.internal.Heartbeats;
+import io.tidemark.engine.tier.internal.Heartbeat;
 import io.tidemark.metadata.command.ClusterCommand;
-import io.tidemark.metadata.image.internal.Tiers;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,7 +43,7 @@ class TierForksTest {
 
         assertThat(kept.objects()).containsAll(objects);
         assertThat(kept.read(0, 20)).hasSize(10);
-        assertThat(kept.status().getDeletionHold()).contains(Heartbeats.prefix("simulated"));
+        assertThat(kept.status().getDeletionHold()).contains(Heartbeat.sharedKey("simulated"));
     }
 
     @Tag("full")
@@ -87,7 +86,7 @@ class TierForksTest {
 
     @Tag("full")
     @Test
-    void theOriginalTakesNoRootOfACopyAndDeletesAgainOnceItsHeartbeatIsRemoved() {
+    void theOriginalTakesNoRootOfACopyAndDeletesAgainOnceTheHoldIsRemoved() {
         startCopy(true);
         copied.tierUntil(30);
         copied.deleteBefore(10);
@@ -96,9 +95,7 @@ class TierForksTest {
         original.pass(SWEEPS_MS);
         assertThat(kept.status().getDeletionHold()).isNotEmpty();
 
-        Tiers.identity(original.image())
-                .getForeignHeartbeatsList()
-                .forEach(name -> original.store.delete(Heartbeats.prefix("simulated") + name));
+        original.store.delete(Heartbeat.sharedKey("simulated"));
         kept.failOver(1_000);
         original.pass(SWEEPS_MS);
 
@@ -127,6 +124,36 @@ class TierForksTest {
         kept.awaitTiered(30);
 
         assertThat(kept.read(0, 30)).isEqualTo(written);
+    }
+
+    @Tag("full")
+    @Test
+    void aCopyThatCannotWriteHeartbeatsDeletesNothingAndSaysWhy() {
+        List<String> objects = kept.objects();
+        copy.store.deny(Heartbeat.key("simulated")::equals);
+        startCopy(false);
+
+        copied.deleteBefore(20);
+        copy.pass(SWEEPS_MS);
+
+        assertThat(kept.objects()).containsAll(objects);
+        assertThat(copied.status().getError()).contains("cannot write the object simulated/heartbeat");
+    }
+
+    @Tag("full")
+    @Test
+    void anOriginalThatRestsOnAVersionedStoreStillShowsItselfToACopy() {
+        for (TieredCluster cluster : List.of(original, copy)) {
+            cluster.store.keepVersions();
+            cluster.pass(SWEEPS_MS);
+        }
+        List<String> objects = kept.objects();
+        startCopy(true);
+
+        copy.submit(new ClusterCommand.DeleteTopic(copied.key.topicId()));
+        copy.pass(SWEEPS_MS);
+
+        assertThat(kept.objects()).containsAll(objects);
     }
 
     private void startCopy(boolean together) {

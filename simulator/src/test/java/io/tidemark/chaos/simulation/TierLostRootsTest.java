@@ -5,8 +5,7 @@ import static io.tidemark.chaos.simulation.TieredCluster.EAGER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.chaos.simulation.TieredCluster.Partition;
-import io.tidemark.engine.tier.internal.Heartbeats;
-import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.engine.tier.internal.Heartbeat;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,9 +28,7 @@ class TierLostRootsTest {
         orders.failOver(120_000);
         cluster.pass(6 * SimTier.DELETE_DELAY_MS);
         cluster.store.setLatencyMs(20);
-        Tiers.identity(cluster.image())
-                .getForeignHeartbeatsList()
-                .forEach(name -> cluster.store.delete(Heartbeats.prefix("simulated") + name));
+        cluster.store.delete(Heartbeat.sharedKey("simulated"));
         cluster.pass(5 * SimTier.DELETE_DELAY_MS);
 
         orders.configure(EAGER, "remote.log.copy.disable=false");

@@ -136,7 +136,7 @@ class TierReplicasTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/data-", "/root-"})
+    @ValueSource(strings = {"/data-", "/root-", "/head"})
     void anIdlePartitionFinishesAnUploadWhoseLeaderWasKilledAfterWriting(String kind) {
         Partition orders = cluster.tiered("orders", "local.retention.ms=2000");
         Machine leader = orders.leader().machine();

@@ -80,6 +80,28 @@ class TierRetentionTest {
                 () -> cluster.tier.model.garbage().isEmpty());
     }
 
+    @Tag("full")
+    @Test
+    void retentionThatOvertakesAReaderAndAnUploadLeavesNothingStuck() {
+        Partition orders = cluster.tiered("orders", EAGER);
+        orders.tierUntil(40);
+        cluster.store.setLatencyMs(16_000);
+        orders.writeUntil(80);
+        cluster.pass(1_000);
+        CompletableFuture<FetchResponse> overtaken = SimTier.fetch(
+                orders.leader(), SimTier.rawRead(orders.key, 2, 30_000).build());
+
+        orders.configure("retention.ms=500");
+
+        assertThat(cluster.await(overtaken).getPartitions(0).getError())
+                .isEqualTo(ErrorCode.ERROR_CODE_OFFSET_OUT_OF_RANGE);
+        cluster.await("the tier is empty", () -> orders.earliest() == 80);
+        cluster.store.setLatencyMs(20);
+        orders.configure("retention.ms=-1");
+        orders.tierUntil(100);
+        assertThat(orders.read(80, 100)).hasSize(10);
+    }
+
     @Test
     void timestampsFromTheFutureKeepNeitherSegmentsNorObjects() {
         Partition orders = cluster.tiered("orders", EAGER, "retention.ms=6000");

@@ -8,6 +8,7 @@ import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
@@ -59,13 +60,29 @@ public final class MarkedStore implements TierStore {
         requireMarker();
     }
 
-    /** Overwrites the one kind of object that changes: the owner of a prefix. */
-    void replace(String key, byte[] content) throws TierException {
+    @Override
+    public void replace(String key, byte[] content) throws TierException {
+        if (isInDoubt) {
+            requireMarker();
+        }
         try {
             objects.replace(key, content);
         } catch (StoreException e) {
             throw unavailable(e);
         }
+        requireMarker();
+    }
+
+    @Override
+    public boolean keepsVersions() {
+        return objects.keepsDeletedVersions();
+    }
+
+    /** A store shows that it keeps versions only when an object is deleted. */
+    void probeVersions() throws TierException {
+        String probe = tierId + "/probe";
+        replace(probe, new byte[1]);
+        delete(probe);
     }
 
     @Override
@@ -126,19 +143,19 @@ public final class MarkedStore implements TierStore {
         }
     }
 
-    /** How long ago an object was written, by the store's own clock and to a second; 0 if it is gone. */
-    long ageMs(String key) throws TierException {
-        String probe = tierId + "/clock";
-        replace(probe, new byte[1]);
+    /** How much later one object was written than another, by the store's own clock and to a second; 0 if it lists only one. */
+    long msBetween(String earlierKey, String laterKey) throws TierException {
+        OptionalLong earlier = modifiedMs(earlierKey);
+        OptionalLong later = modifiedMs(laterKey);
+        return earlier.isEmpty() || later.isEmpty() ? 0 : Math.max(0, later.getAsLong() - earlier.getAsLong());
+    }
+
+    private OptionalLong modifiedMs(String key) throws TierException {
         try {
-            List<ObjectStore.Entry> now =
-                    objects.list(probe, null, ObjectStore.PAGE_MAX).entries();
-            List<ObjectStore.Entry> then =
-                    objects.list(key, null, ObjectStore.PAGE_MAX).entries();
-            objects.delete(probe);
-            return now.isEmpty() || then.isEmpty()
-                    ? 0
-                    : Math.max(0, now.get(0).modifiedMs() - then.get(0).modifiedMs());
+            return objects.list(key, null, ObjectStore.PAGE_MAX).entries().stream()
+                    .filter(entry -> entry.key().equals(key))
+                    .mapToLong(ObjectStore.Entry::modifiedMs)
+                    .findFirst();
         } catch (StoreException e) {
             throw unavailable(e);
         }

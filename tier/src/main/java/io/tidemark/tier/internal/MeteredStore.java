@@ -2,7 +2,6 @@
 package io.tidemark.tier.internal;
 
 import io.tidemark.engine.tier.internal.TierException;
-import io.tidemark.engine.tier.internal.TierKey;
 import io.tidemark.engine.tier.internal.TierStore;
 
 /** Applies a broker's rate limits to its store, and counts bytes and failures. Thread-safe. */
@@ -23,16 +22,27 @@ final class MeteredStore implements TierStore {
         this.metrics = metrics;
     }
 
-    /** Only a partition's objects wait. Behind them, a heartbeat would be so late that the cluster passes for a stopped one. */
     @Override
     public void put(String key, byte[] content) throws TierException {
-        if (TierKey.parse(key) != null) {
-            uploads.await(content.length);
-        }
+        uploads.await(content.length);
         metrics.uploaded(observed(() -> {
             store.put(key, content);
             return content.length;
         }));
+    }
+
+    /** Behind throttled uploads, a heartbeat would be so late that the cluster passes for a stopped one. */
+    @Override
+    public void replace(String key, byte[] content) throws TierException {
+        metrics.uploaded(observed(() -> {
+            store.replace(key, content);
+            return content.length;
+        }));
+    }
+
+    @Override
+    public boolean keepsVersions() {
+        return store.keepsVersions();
     }
 
     /** Roots and owners are small, and uploads need them, so they do not wait behind consumers. */

@@ -4,9 +4,9 @@ package io.tidemark.tier.internal;
 import com.google.protobuf.ByteString;
 import io.tidemark.client.admin.internal.TierClient;
 import io.tidemark.engine.broker.BrokerContext;
+import io.tidemark.engine.tier.internal.Head;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierKey;
-import io.tidemark.engine.tier.internal.TierTree;
 import io.tidemark.metadata.command.internal.tier.TierCommands;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Points read-only topics at the newest roots of other topics. It writes nothing to the store. */
+/** Points read-only topics at the committed roots of other topics. It writes nothing to the store. */
 final class Mounts {
     private static final Logger LOG = LoggerFactory.getLogger(Mounts.class);
 
@@ -36,12 +36,10 @@ final class Mounts {
 
     private final BrokerContext broker;
     private final MarkedStore store;
-    private final TierTree tree;
 
     Mounts(BrokerContext broker, MarkedStore store) {
         this.broker = broker;
         this.store = store;
-        this.tree = new TierTree(store);
     }
 
     void mount(MountTierRequest request) throws TierException, InterruptedException {
@@ -95,18 +93,15 @@ final class Mounts {
         return partition != null && partition.leader() == broker.config().nodeId();
     }
 
-    /** Empty if the row is current. A source without roots has uploaded nothing, or has deleted everything. */
+    /** Empty if the row is current. A source without a head has committed nothing, or has deleted everything. */
     private Optional<AdoptedPartition> next(TierRecord row, String prefix) throws TierException {
-        List<TierKey> roots = tree.roots(prefix);
-        String rootKey = roots.isEmpty() ? "" : roots.get(0).toString();
         TierContent current = row.getContent();
-        if (row.getMounted() && rootKey.equals(current.getRootKey())) {
-            return Optional.empty();
+        TierContent content = new Head(store, prefix).read();
+        if (content == null) {
+            boolean hasRoot = !current.getRootKey().isEmpty() && store.find(current.getRootKey()) != null;
+            content = hasRoot ? current : Tiers.emptyAt(current.getEndOffset());
         }
-        TierContent content =
-                roots.isEmpty() ? Tiers.emptyAt(current.getEndOffset()) : tree.content(rootKey, Long.MAX_VALUE);
-        // The root that was adopted before may not have been committed. Offsets that readers have seen are never taken
-        // back.
+        // A failback lowers the source's end. Offsets that readers have seen are never taken back.
         if (content.getEndOffset() < current.getEndOffset()
                 || (row.getMounted()
                         && Tiers.from(content, current.getStartOffset()).equals(current))) {

@@ -2,11 +2,12 @@
 package io.tidemark.tier.internal;
 
 import io.tidemark.client.metadata.MonotonicClock;
-import io.tidemark.engine.tier.internal.Heartbeats;
+import io.tidemark.engine.tier.internal.Heartbeat;
 import io.tidemark.engine.tier.internal.TierException;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 
 /** Tells from their heartbeats whether other clusters in a location still run. One thread at a time; its calls block. */
 final class OtherClusters {
@@ -18,34 +19,32 @@ final class OtherClusters {
     /** By tier id: until when it counts as running without another wait, since a restore sends many requests. */
     private final Map<String, Long> runsUntilMs = new HashMap<>();
 
-    /** Waits for the cluster's next heartbeat, or until its last one is three periods old. */
-    boolean isRunning(MarkedStore store, String tierId) throws TierException, InterruptedException {
+    /** By tier id: the heartbeat that no other has followed in time. */
+    private final Map<String, Heartbeat> silent = new HashMap<>();
+
+    /** Calls the cluster, and waits for the heartbeat after the given one until it is three periods late. */
+    boolean isRunning(MarkedStore store, String tierId, Heartbeat last) throws TierException, InterruptedException {
         runsUntilMs.values().removeIf(untilMs -> untilMs <= MonotonicClock.nowMs());
-        if (runsUntilMs.containsKey(tierId)) {
-            return true;
+        if (runsUntilMs.containsKey(tierId) || last.equals(silent.get(tierId))) {
+            return runsUntilMs.containsKey(tierId);
         }
-        List<String> names = Heartbeats.list(store, tierId);
-        if (names.isEmpty()) {
-            return false;
-        }
-        String newest = names.get(names.size() - 1);
-        long periodMs = Heartbeats.periodMs(newest);
-        long ageMs = store.ageMs(Heartbeats.prefix(tierId) + newest) - ROUNDING_MS;
-        long silentMs = MonotonicClock.nowMs() + SILENT_PERIODS * periodMs - ageMs;
-        while (MonotonicClock.nowMs() < silentMs) {
-            Thread.sleep(Math.max(10, periodMs / 10));
-            if (!names.containsAll(Heartbeats.list(store, tierId))) {
-                runsUntilMs.put(tierId, MonotonicClock.nowMs() + periodMs);
+        String call = Heartbeat.callKey(tierId);
+        store.replace(call, UUID.randomUUID().toString().getBytes(StandardCharsets.UTF_8));
+        long calledMs = MonotonicClock.nowMs();
+        long ageMs = store.msBetween(Heartbeat.key(tierId), call) - ROUNDING_MS;
+        long dueInMs = Math.min(last.periodMs(), last.intervalMs() - ageMs);
+        long silentMs = calledMs + dueInMs + (SILENT_PERIODS - 1) * last.periodMs();
+        while (true) {
+            boolean isLate = MonotonicClock.nowMs() >= silentMs;
+            if (!last.equals(Heartbeat.read(store, tierId))) {
+                runsUntilMs.put(tierId, MonotonicClock.nowMs() + last.periodMs());
                 return true;
             }
-        }
-        return false;
-    }
-
-    /** Removes the heartbeats of a cluster that has stopped, so that a later one shows that it has run again. */
-    void forget(MarkedStore store, String tierId) throws TierException {
-        for (String name : Heartbeats.list(store, tierId)) {
-            store.delete(Heartbeats.prefix(tierId) + name);
+            if (isLate) {
+                silent.put(tierId, last);
+                return false;
+            }
+            Thread.sleep(Math.max(10, last.periodMs() / 20));
         }
     }
 }

@@ -144,6 +144,7 @@ final class StoreConnection implements AutoCloseable {
             rejection.complete("");
             MarkedStore store = new MarkedStore(opened, identify(opened));
             store.requireMarker();
+            probeVersions(store);
             attach(store);
             LOG.info("Tiered storage uses {}/{}", opened.location(), store.tierId());
             return true;
@@ -160,6 +161,18 @@ final class StoreConnection implements AutoCloseable {
             port.explain(reason);
             metrics.storeResponded(false);
             return false;
+        }
+    }
+
+    private static void probeVersions(MarkedStore store) {
+        try {
+            store.probeVersions();
+        } catch (TierException e) {
+            LOG.warn("Failed to write and delete an object in the store of tiered storage: {}", e.getMessage());
+            return;
+        }
+        if (store.keepsVersions()) {
+            LOG.info("The store of tiered storage keeps versions; retention frees space only if a rule expires them");
         }
     }
 

@@ -2,7 +2,9 @@
 package io.tidemark.tier.internal;
 
 import io.tidemark.client.admin.internal.TierClient;
+import io.tidemark.engine.tier.internal.Heartbeat;
 import io.tidemark.engine.tier.internal.IndexCache;
+import io.tidemark.engine.tier.internal.Owner;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierKey;
 import io.tidemark.engine.tier.internal.TierTree;
@@ -20,8 +22,10 @@ import io.tidemark.v1.TierRange;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -38,11 +42,14 @@ final class Takeover {
 
     private static final int PREFIXES_MAX = 16;
 
+    /** Beyond a heartbeat's interval, a root may be this much later: the clocks of brokers differ, and one may die first. */
+    private static final long UNWATCHED_MAX_MS = 60_000;
+
     private final MarkedStore store;
     private final ClusterImage image;
     private final TakeOverTierRequest request;
     private final OtherClusters others;
-    private final Set<String> stopped = new HashSet<>();
+    private final Map<String, Optional<Heartbeat>> heartbeats = new HashMap<>();
     private final TierTree tree;
     private final AdoptTier.Builder adoption = AdoptTier.newBuilder();
 
@@ -122,11 +129,9 @@ final class Takeover {
                 return obstacle("its objects belong to " + user);
             }
         }
-        for (String prefix : prefixes) {
-            if (!hasStopped(TierKey.tierId(prefix))) {
-                return obstacle(
-                        "the cluster with the tier id " + TierKey.tierId(prefix) + " still runs and needs its objects");
-            }
+        String doubt = whyItMayRun(root, prefixes);
+        if (doubt != null) {
+            return obstacle(doubt);
         }
         // A former owner that was only silent stops deleting now, so the objects are counted afterwards.
         for (String prefix : adopts() ? prefixes : Set.<String>of()) {
@@ -147,14 +152,34 @@ final class Takeover {
                 .build();
     }
 
-    private boolean hasStopped(String tierId) throws TierException, InterruptedException {
-        if (!stopped.contains(tierId) && !others.isRunning(store, tierId)) {
-            stopped.add(tierId);
-            if (adopts()) {
-                others.forget(store, tierId);
+    /** Silence counts only from a cluster whose heartbeats worked as long as its uploads did. */
+    private @Nullable String whyItMayRun(TierKey root, Set<String> prefixes)
+            throws TierException, InterruptedException {
+        for (String prefix : prefixes) {
+            Optional<Heartbeat> last = heartbeat(prefix);
+            if (last.isPresent() && others.isRunning(store, TierKey.tierId(prefix), last.get())) {
+                return "the cluster with the tier id " + TierKey.tierId(prefix) + " still runs and needs its objects";
             }
         }
-        return stopped.contains(tierId);
+        long uploadedMs = tree.root(root.toString()).getWrittenMs();
+        boolean wasWatched = heartbeat(root.prefix())
+                .filter(last -> uploadedMs <= last.writtenMs() + last.intervalMs() + UNWATCHED_MAX_MS)
+                .isPresent();
+        return wasWatched
+                ? null
+                : "the object " + Heartbeat.key(TierKey.tierId(root.prefix()))
+                        + " is missing or older than the last upload, so nothing shows that its cluster has stopped";
+    }
+
+    /** That of the cluster that wrote a prefix, as this request first found it. */
+    private Optional<Heartbeat> heartbeat(String prefix) throws TierException {
+        String tierId = TierKey.tierId(prefix);
+        Optional<Heartbeat> last = heartbeats.get(tierId);
+        if (last == null) {
+            last = Optional.ofNullable(Heartbeat.read(store, tierId));
+            heartbeats.put(tierId, last);
+        }
+        return last;
     }
 
     private boolean adopts() {
@@ -173,30 +198,25 @@ final class Takeover {
         if (isAdopted) {
             return "an earlier restore in this cluster";
         }
-        String owner = owner(prefix);
-        return owner == null || owner.equals(store.tierId()) || owner.equals(sourceTierId)
+        Owner owner = Owner.read(store, prefix);
+        return owner == null
+                        || owner.tierId().equals(store.tierId())
+                        || owner.tierId().equals(sourceTierId)
                 ? null
-                : "an earlier restore in the cluster with the tier id " + owner;
+                : "an earlier restore in the cluster with the tier id " + owner.tierId();
     }
 
     /** Of two clusters that claim an unowned prefix at once, only one creates the object. */
     private void claim(String prefix, String sourceTierId) throws TierException {
-        byte[] id = store.tierId().getBytes(StandardCharsets.UTF_8);
-        if (sourceTierId.equals(owner(prefix))) {
-            store.replace(prefix + TierKey.OWNER, id);
+        Owner before = Owner.read(store, prefix);
+        String last = before != null
+                ? before.lastHeartbeat()
+                : heartbeat(prefix).map(Heartbeat::toString).orElse("");
+        byte[] owner = new Owner(store.tierId(), last).toString().getBytes(StandardCharsets.UTF_8);
+        if (before != null && before.tierId().equals(sourceTierId)) {
+            store.replace(Owner.key(prefix), owner);
         } else {
-            store.put(prefix + TierKey.OWNER, id);
-        }
-    }
-
-    private @Nullable String owner(String prefix) throws TierException {
-        try {
-            return new String(store.get(prefix + TierKey.OWNER), StandardCharsets.UTF_8);
-        } catch (TierException e) {
-            if (e.kind() != TierException.Kind.MISSING) {
-                throw e;
-            }
-            return null;
+            store.put(Owner.key(prefix), owner);
         }
     }
 

@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.engine.runtime.internal.tier.TierPort;
 import io.tidemark.engine.runtime.internal.tier.TierSetup;
-import io.tidemark.engine.tier.internal.Heartbeats;
+import io.tidemark.engine.tier.internal.Heartbeat;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierKey;
 import io.tidemark.engine.tier.internal.TierStore;
@@ -29,7 +29,7 @@ class MeteredStoreTest {
                     new TierMetrics(new SimpleMeterRegistry(), new IdlePort(), new TierSetup.Sizes(1, 1, 1, 1)));
 
             store.put(new TierKey("t/topic/0/", TierKey.Kind.DATA, 1, 1, 1).toString(), new byte[2_000]);
-            store.put(Heartbeats.prefix("t") + "1", new byte[50]);
+            store.replace(Heartbeat.key("t"), new byte[50]);
         }
 
         assertThat(uploads.reserve(0)).as("the queue has only the data object").isEqualTo(1_000);

@@ -5,7 +5,6 @@ import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.TierContent;
 import io.tidemark.v1.TierExtent;
 import io.tidemark.v1.TierRecord;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +26,33 @@ public record Garbage(TierStore store, TierTree tree, String tierId) {
         if (current.getVersion() != row.getVersion()) {
             reach(current, reached);
         }
-        deleteOwn(row, key -> isReleased(key, row) && !reached.contains(key.toString()));
+        if (owns(row)) {
+            Predicate<TierKey> isGarbage = key -> isReleased(key, row) && !reached.contains(key.toString());
+            repairHead(current, isGarbage);
+            delete(prefix(row), isGarbage);
+        }
         deleteAdopted(row, startOffset);
+    }
+
+    /** A deposed leader's write can arrive late, and a closed row has no leader that writes its head. */
+    private void repairHead(TierRecord current, Predicate<TierKey> isGarbage) throws TierException {
+        Head head = new Head(store, prefix(current));
+        try {
+            TierContent published = head.read();
+            TierKey root = published == null ? null : TierKey.parse(published.getRootKey());
+            if (published == null || (root != null && root.prefix().equals(head.prefix()) && !isGarbage.test(root))) {
+                return;
+            }
+        } catch (TierException failed) {
+            if (failed.kind() != TierException.Kind.CORRUPT) {
+                throw failed;
+            }
+        }
+        if (current.getContent().getRootKey().isEmpty()) {
+            store.delete(head.key());
+        } else {
+            head.publish(current.getContent());
+        }
     }
 
     /** Adds the keys that a row's root lists, and returns the offset at which that root starts. */
@@ -60,53 +84,67 @@ public record Garbage(TierStore store, TierTree tree, String tierId) {
     /** Deletes every object of a purged topic's partition, and returns whether there was any or one has to wait. */
     public boolean purge(TierRecord row) throws TierException {
         boolean waits = deleteAdopted(row, Long.MAX_VALUE);
-        return deleteOwn(row, key -> true) || waits;
+        if (!owns(row)) {
+            return waits;
+        }
+        store.delete(new Head(store, prefix(row)).key());
+        return delete(prefix(row), key -> true) || waits;
     }
 
     /** Why some of a row's garbage is not deleted, and what to do; empty if all of it is. */
     public String hold(TierRecord row) throws TierException {
-        String own = TierKey.prefix(tierId, Tiers.key(row));
-        String owner = owner(store, own);
-        if (owner != null && !owner.equals(tierId)) {
-            return "the object " + own + TierKey.OWNER + " gives the objects to the cluster with the tier id " + owner
+        Owner owner = Owner.read(store, prefix(row));
+        if (owner != null && !owner.tierId().equals(tierId)) {
+            return "the object " + Owner.key(prefix(row)) + " gives the objects to the cluster with the tier id "
+                    + owner.tierId()
                     + ", which restored the topic with --from-tier and may delete records that this cluster still"
                     + " serves; stop using this topic here, or remove that object if that cluster is gone";
         }
+        String returned = returnedTierId(row);
+        return returned == null
+                ? ""
+                : "the cluster whose objects were taken over has run again and may need them; once it is gone"
+                        + " permanently, remove the object " + Heartbeat.key(returned);
+    }
+
+    /** A cluster that returns may need the objects under every prefix, because it may have taken some over itself. */
+    private @Nullable String returnedTierId(TierRecord row) throws TierException {
         for (String prefix : row.getAdoptedPrefixesList()) {
-            if (hasReturned(prefix)) {
-                return "the cluster whose objects were taken over has run again and may need them; once it is gone"
-                        + " permanently, remove the objects under " + Heartbeats.prefix(TierKey.tierId(prefix));
+            Owner owner = adopter(row, prefix);
+            if (owner != null && owner.isContested(store, prefix)) {
+                return TierKey.tierId(prefix);
             }
         }
-        return "";
+        return null;
     }
 
-    /** A takeover removes the heartbeats of the cluster that it has found stopped. */
-    private boolean hasReturned(String adoptedPrefix) throws TierException {
-        return !Heartbeats.list(store, TierKey.tierId(adoptedPrefix)).isEmpty();
+    /** Null unless this cluster has taken the prefix over, and still owns it. */
+    private @Nullable Owner adopter(TierRecord row, String prefix) throws TierException {
+        Owner owner = row.getMounted() ? null : Owner.read(store, prefix);
+        return owner != null && owner.tierId().equals(tierId) ? owner : null;
     }
 
-    private boolean deleteOwn(TierRecord row, Predicate<TierKey> isGarbage) throws TierException {
-        String prefix = TierKey.prefix(tierId, Tiers.key(row));
-        String owner = owner(store, prefix);
-        return (owner == null || owner.equals(tierId)) && delete(prefix, isGarbage);
+    private String prefix(TierRecord row) {
+        return TierKey.prefix(tierId, Tiers.key(row));
+    }
+
+    private boolean owns(TierRecord row) throws TierException {
+        Owner owner = Owner.read(store, prefix(row));
+        return owner == null || owner.tierId().equals(tierId);
     }
 
     /** The other cluster may hold later records than those that were adopted, so only adopted ones go. Returns whether any wait. */
     private boolean deleteAdopted(TierRecord row, long startOffset) throws TierException {
+        if (returnedTierId(row) != null) {
+            return true;
+        }
         long endOffset = Math.min(startOffset, row.getAdoptedEndOffset());
-        boolean waits = false;
         for (String prefix : row.getAdoptedPrefixesList()) {
-            if (row.getMounted() || !tierId.equals(owner(store, prefix))) {
-                continue;
-            }
-            if (hasReturned(prefix)) {
-                waits = true;
-            } else {
+            if (adopter(row, prefix) != null) {
                 delete(prefix, key -> key.kind() == TierKey.Kind.DATA && key.endOffset() <= endOffset);
             }
         }
-        return waits;
+        return false;
     }
 
     private boolean delete(String prefix, Predicate<TierKey> isGarbage) throws TierException {
@@ -119,17 +157,5 @@ public record Garbage(TierStore store, TierTree tree, String tierId) {
             }
         });
         return found[0];
-    }
-
-    /** Who may delete under a prefix; null if that is still the tier that the prefix names. */
-    public static @Nullable String owner(TierStore store, String prefix) throws TierException {
-        try {
-            return new String(store.get(prefix + TierKey.OWNER), StandardCharsets.UTF_8).strip();
-        } catch (TierException failed) {
-            if (failed.kind() != TierException.Kind.MISSING) {
-                throw failed;
-            }
-            return null;
-        }
     }
 }

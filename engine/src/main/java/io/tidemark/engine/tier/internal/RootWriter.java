@@ -70,7 +70,7 @@ public final class RootWriter {
     }
 
     /**
-     * If the row has no root any more, writes an empty one for mounts and takeovers, which would otherwise use the previous root until
+     * If the row has no root any more, writes an empty one for takeovers, which would otherwise use the previous root until
      * it is deleted. The empty one is garbage, and goes with that.
      */
     public void markEmpty(TierRoot description) throws TierException {

@@ -16,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  * @param endOffset offset after the last record that it holds or lists
  */
 public record TierKey(String prefix, Kind kind, long version, long endOffset, long random) {
-    /** In a partition's prefix, an object that holds the id of the tier that has taken over the deletion of its objects. */
-    public static final String OWNER = "owner";
-
     private static final Pattern FORM =
             Pattern.compile("(.*/)(data|page|root)-(0\\d{18})-([0-7][0-9a-f]{15})-([0-9a-f]{16})");
 

@@ -122,7 +122,7 @@ class TierObjectsTest {
         objects.remove(first.getContent().getRootKey());
         assertThatThrownBy(() -> garbage.collect(first)).hasMessageContaining("is missing");
 
-        objects.put(PREFIX + TierKey.OWNER, "theirs".getBytes(StandardCharsets.UTF_8));
+        objects.put(Owner.key(PREFIX), "theirs".getBytes(StandardCharsets.UTF_8));
         assertThat(garbage.purge(row)).isFalse();
         assertThat(objects).hasSize(4);
 
@@ -134,6 +134,47 @@ class TierObjectsTest {
         assertThat(objects).hasSize(4);
         new Garbage(store, tree, "theirs").purge(adopted);
         assertThat(objects).hasSize(3);
+    }
+
+    @Test
+    void aReturnedClusterKeepsEveryAdoptedObjectUntilItsHeartbeatIsRemoved() throws TierException {
+        commit(1);
+        String between = TierKey.prefix("between", KEY);
+        Heartbeat last = new Heartbeat("0".repeat(19) + "-" + "0".repeat(16), 1, 5_000, 5_000);
+        Heartbeat later = new Heartbeat(last.name(), 2, 5_000, 5_000);
+        write(Heartbeat.key("ours"), last);
+        write(Heartbeat.key("between"), later);
+        List.of(PREFIX, between).forEach(prefix -> write(Owner.key(prefix), new Owner("theirs", last.toString())));
+        TierRecord adopted = row.toBuilder()
+                .addAllAdoptedPrefixes(List.of(PREFIX, between))
+                .setAdoptedEndOffset(4)
+                .build();
+        Garbage theirs = new Garbage(store, tree, "theirs");
+
+        assertThat(theirs.purge(adopted)).isTrue();
+        assertThat(theirs.hold(adopted)).contains("between/heartbeat");
+        assertThat(objects.keySet()).anyMatch(key -> key.contains("/data-"));
+
+        objects.remove(Heartbeat.key("between"));
+        assertThat(theirs.purge(adopted)).isFalse();
+        assertThat(objects.keySet()).noneMatch(key -> key.contains("/data-"));
+    }
+
+    private void write(String key, Object text) {
+        objects.put(key, text.toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void aHeadThatArrivesLateIsReplacedBeforeItsRootIsDeleted() throws TierException {
+        Head head = new Head(store, PREFIX);
+        commit(1);
+        TierContent first = row.getContent();
+        commit(1);
+        head.publish(first);
+
+        garbage.collect(row);
+
+        assertThat(head.read()).isEqualTo(row.getContent());
     }
 
     @Test
@@ -197,6 +238,11 @@ class TierObjectsTest {
         @Override
         public void put(String key, byte[] content) {
             objects.put(key, content);
+        }
+
+        @Override
+        public void replace(String key, byte[] content) {
+            put(key, content);
         }
 
         @Override

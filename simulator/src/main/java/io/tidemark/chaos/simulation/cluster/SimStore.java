@@ -10,6 +10,7 @@ import java.util.NavigableMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** The object store of a run. It outlives every process. */
 public final class SimStore implements TierStore {
@@ -18,6 +19,8 @@ public final class SimStore implements TierStore {
     private double failureChance;
     private long latencyMicros = 20_000;
     private long deletions;
+    private boolean keepsVersions;
+    private Predicate<String> isDenied = key -> false;
     private Consumer<String> afterPut = key -> {};
 
     public SimStore(Prng prng) {
@@ -43,6 +46,16 @@ public final class SimStore implements TierStore {
         afterPut = action;
     }
 
+    /** Brokers can neither write nor delete these keys. */
+    public void deny(Predicate<String> keys) {
+        isDenied = keys;
+    }
+
+    /** From now on, it reports to brokers that it is versioned. */
+    public void keepVersions() {
+        keepsVersions = true;
+    }
+
     /** From now on, this is the same bucket as another run's. */
     public void share(SimStore other) {
         objects = other.objects;
@@ -59,6 +72,11 @@ public final class SimStore implements TierStore {
     @Override
     public void put(String key, byte[] content) {
         objects.put(key, content);
+    }
+
+    @Override
+    public void replace(String key, byte[] content) {
+        put(key, content);
     }
 
     @Override
@@ -108,11 +126,28 @@ public final class SimStore implements TierStore {
             return SimStore.this;
         }
 
+        private SimStore change(String key) throws TierException {
+            if (isDenied.test(key)) {
+                throw TierException.unavailable("access to " + key + " is denied", null);
+            }
+            return reach();
+        }
+
         @Override
         public void put(String key, byte[] content) throws TierException {
-            reach().put(key, content);
+            change(key).put(key, content);
             afterPut.accept(key);
             SimStore unused = reach();
+        }
+
+        @Override
+        public void replace(String key, byte[] content) throws TierException {
+            put(key, content);
+        }
+
+        @Override
+        public boolean keepsVersions() {
+            return keepsVersions;
         }
 
         @Override
@@ -132,7 +167,7 @@ public final class SimStore implements TierStore {
 
         @Override
         public void delete(String key) throws TierException {
-            reach().delete(key);
+            change(key).delete(key);
         }
     }
 }

@@ -4,7 +4,8 @@ package io.tidemark.chaos.simulation.invariants;
 import io.tidemark.chaos.simulation.cluster.SimStore;
 import io.tidemark.chaos.simulation.cluster.Stage;
 import io.tidemark.engine.log.PartitionLog;
-import io.tidemark.engine.tier.internal.Heartbeats;
+import io.tidemark.engine.tier.internal.Head;
+import io.tidemark.engine.tier.internal.Heartbeat;
 import io.tidemark.engine.tier.internal.TierBlock;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierKey;
@@ -162,13 +163,18 @@ public final class TierModel {
     public List<String> garbage() {
         ClusterImage image = stage.quorum().image();
         SortedSet<String> left = new TreeSet<>(store.keys());
-        left.removeIf(name -> name.startsWith(Heartbeats.prefix(Tiers.id(image))));
+        left.removeAll(List.of(Heartbeat.key(Tiers.id(image)), Heartbeat.sharedKey(Tiers.id(image))));
         image.rows(Tiers.TABLE).forEach((key, row) -> {
             if (image.partition(key) != null) {
                 String prefix = TierKey.prefix(Tiers.id(image), key);
                 left.removeAll(reachedBy(row));
-                left.removeIf(name -> name.startsWith(prefix)
-                        && Objects.requireNonNull(TierKey.parse(name)).version() > row.getVersion());
+                if (!row.getContent().getRootKey().isEmpty()) {
+                    left.remove(new Head(store, prefix).key());
+                }
+                left.removeIf(name -> {
+                    TierKey object = TierKey.parse(name);
+                    return object != null && object.prefix().equals(prefix) && object.version() > row.getVersion();
+                });
             }
         });
         return List.copyOf(left);

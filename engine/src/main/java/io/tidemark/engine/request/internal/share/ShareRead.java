@@ -10,7 +10,6 @@ import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.Responder;
 import io.tidemark.engine.request.WireIds;
-import io.tidemark.engine.runtime.internal.tier.TierRead;
 import io.tidemark.record.Batches;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.AcquiredRecords;
@@ -79,11 +78,11 @@ final class ShareRead {
                         .setMaxBytes(bytes))
                 .build();
         Consumer<FetchedPartition> posted = result -> parts.executeFor(context, () -> done.accept(result));
-        fetch = reads.fetch(context, read, new Result(posted));
+        // A call reads one partition at a time, so one that waited for the tier would hold up the others.
+        fetch = reads.poll(context, read, new Result(posted));
     }
 
-    /** A call reads one partition at a time, so one that waited for the tier would hold up the others. */
-    private record Result(Consumer<FetchedPartition> receiver) implements Responder<FetchResponse>, TierRead.Polling {
+    private record Result(Consumer<FetchedPartition> receiver) implements Responder<FetchResponse> {
         @Override
         public void respond(FetchResponse response) {
             receiver.accept(response.getPartitions(0));

@@ -55,6 +55,10 @@ public final class AttachedTier {
         this.freeUploadKiB = new Semaphore(uploadKiB, true);
     }
 
+    public TierStore store() {
+        return store;
+    }
+
     public BlockCache blocks() {
         return blocks;
     }

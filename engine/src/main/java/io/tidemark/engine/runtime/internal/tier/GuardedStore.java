@@ -30,6 +30,19 @@ final class GuardedStore implements TierStore {
     }
 
     @Override
+    public void replace(String key, byte[] content) throws TierException {
+        call(() -> {
+            store.replace(key, content);
+            return key;
+        });
+    }
+
+    @Override
+    public boolean keepsVersions() {
+        return store.keepsVersions();
+    }
+
+    @Override
     public byte[] get(String key) throws TierException {
         return call(() -> store.get(key));
     }

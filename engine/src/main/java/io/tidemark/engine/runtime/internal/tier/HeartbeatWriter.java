@@ -2,50 +2,61 @@
 package io.tidemark.engine.runtime.internal.tier;
 
 import io.tidemark.engine.runtime.Clock;
-import io.tidemark.engine.tier.internal.Heartbeats;
+import io.tidemark.engine.tier.internal.Heartbeat;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.internal.tier.TierCommands;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.TierIdentity;
 import io.tidemark.v1.TierRecord;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the cluster's next {@linkplain Heartbeats heartbeat} unless another broker has done so within a period. One thread at a
- * time runs it, several times a period.
+ * Reads the cluster's {@link Heartbeat} once a period, unless another broker has committed one meanwhile, and writes the next. One
+ * thread at a time runs it, several times a period.
  */
 final class HeartbeatWriter implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(HeartbeatWriter.class);
 
-    /** Another cluster with the same tier id writes at least one heartbeat during these. */
+    /** Another cluster with the same tier id reads at least one of these, and responds. */
     private static final int QUIET_HEARTBEATS = 4;
 
-    private static final long TIMEOUT_MS = 5_000;
+    /** A store that keeps every version gets a heartbeat only after so many periods, or when one is needed. */
+    private static final int RESTING_PERIODS = 120;
+
+    /** Stands for a foreign name that has been overwritten. */
+    private static final String ANY_NAME = "shared";
+
+    private static final long TIMEOUT_MIN_MS = 1_000;
 
     private final AttachedTier tier;
     private final MetadataClient metadata;
     private final Clock clock;
     private final long periodMs;
     private @Nullable TierIdentity seen;
+    private long seenMs;
+    private @Nullable String answeredCall;
     private @Nullable Proposal proposal;
     private long dueMs = Long.MIN_VALUE;
-    private int quiet;
-    private volatile boolean isAlone;
+    private volatile int quiet;
+    private volatile String failure = "";
 
-    private record Proposal(Heartbeats before, String name, CompletableFuture<Boolean> isCommitted) {}
+    private record Proposal(
+            TierIdentity before, TierIdentity next, boolean replacesForeign, CompletableFuture<ErrorCode> outcome) {}
 
     HeartbeatWriter(AttachedTier tier, MetadataClient metadata, Clock clock) {
         this.tier = tier;
         this.metadata = metadata;
         this.clock = clock;
-        this.periodMs = Heartbeats.periodMs(tier.setup.deleteDelayMs());
+        this.periodMs = Heartbeat.periodMs(tier.setup.deleteDelayMs());
     }
 
     long tickMs() {
@@ -54,7 +65,12 @@ final class HeartbeatWriter implements Runnable {
 
     /** Whether this process has watched the store for long enough to know that no copy of the cluster uses it. Any thread. */
     boolean isAlone() {
-        return isAlone;
+        return quiet == QUIET_HEARTBEATS;
+    }
+
+    /** Why the store, which serves reads, has refused this broker's heartbeat; empty if it has not. Any thread. */
+    String failure() {
+        return failure;
     }
 
     @Override
@@ -64,16 +80,17 @@ final class HeartbeatWriter implements Runnable {
         observe(known);
         try {
             Proposal open = proposal;
-            if (open != null && open.isCommitted.isDone()) {
+            if (open != null && open.outcome.isDone()) {
                 proposal = null;
-                publish(open);
+                onAnswer(open, known);
             } else if (open == null && clock.monotonicMs() >= dueMs && hasObjects(image)) {
                 dueMs = clock.monotonicMs() + periodMs;
-                propose(new Heartbeats(known, Heartbeats.list(tier.store, known.getTierId())));
+                check(known);
             }
         } catch (TierException failed) {
             // Leaves the next turn to another broker. The store's metrics and the uploads report the outage.
             dueMs = clock.monotonicMs() + 2 * periodMs;
+            quiet = 0;
             LOG.debug("Failed to write the tier's heartbeat: {}", failed.getMessage());
         } catch (RuntimeException fault) {
             // Without this the task would never run again.
@@ -85,41 +102,104 @@ final class HeartbeatWriter implements Runnable {
         return !image.rows(Tiers.TABLE).values().stream().allMatch(TierRecord::getMounted);
     }
 
+    /** A commit shows that the store had the previous heartbeat, or that the objects are shared. */
     private void observe(TierIdentity known) {
         TierIdentity before = seen;
         if (known.equals(before)) {
             return;
         }
         seen = known;
+        seenMs = clock.monotonicMs();
         if (known.getHeartbeatsCount() > 0) {
-            dueMs = Math.max(dueMs, clock.monotonicMs() + periodMs);
+            dueMs = Math.max(dueMs, seenMs + periodMs);
         }
-        boolean isShared = known.getForeignHeartbeatsCount() > 0;
-        if (isShared && (before == null || before.getForeignHeartbeatsCount() == 0)) {
-            LOG.error("No tiered object is deleted: {}", Heartbeats.hold(known));
+        if (isShared(known) && (before == null || !isShared(before))) {
+            LOG.error("No tiered object is deleted: {}", Heartbeat.hold(known));
         }
-        quiet = isShared || before == null ? 0 : Math.min(QUIET_HEARTBEATS, quiet + 1);
-        isAlone = quiet == QUIET_HEARTBEATS;
+        quiet = isShared(known) || before == null ? 0 : Math.min(QUIET_HEARTBEATS, quiet + 1);
+        failure = quiet > 1 ? "" : failure;
     }
 
-    private void propose(Heartbeats before) {
-        TierIdentity next = before.next(tier.setup.random().getAsLong(), periodMs);
+    private static boolean isShared(TierIdentity identity) {
+        return identity.getForeignHeartbeatsCount() > 0;
+    }
+
+    private void check(TierIdentity known) throws TierException {
+        Heartbeat stored = Heartbeat.read(tier.store, known.getTierId());
+        if (stored != null && known.getForeignHeartbeatsList().contains(stored.name())) {
+            write(known, true);
+        } else if (stored != null && stored.isForeign(known)) {
+            // This image may be outdated. The controller then refuses the name.
+            quiet = 0;
+            propose(known, stored, stored.name());
+        } else if (known.getHeartbeatsCount() > 0
+                && (stored == null || !stored.name().equals(Tiers.lastHeartbeat(known)))) {
+            // No name follows one that other clusters could not see.
+            quiet = 0;
+            write(known, false);
+        } else {
+            boolean isShared = tier.store.find(Heartbeat.sharedKey(known.getTierId())) != null;
+            quiet = isShared ? 0 : quiet;
+            if (stored == null || isShared != isShared(known) || !(isShared || isAlone()) || isDue(stored, known)) {
+                propose(known, stored, isShared ? ANY_NAME : null);
+            }
+        }
+    }
+
+    private boolean isDue(Heartbeat stored, TierIdentity known) throws TierException {
+        if (clock.monotonicMs() >= seenMs + stored.intervalMs()) {
+            return true;
+        }
+        String earlier = answeredCall;
+        answeredCall = tier.store.text(Heartbeat.callKey(known.getTierId()));
+        return !Objects.equals(earlier, answeredCall);
+    }
+
+    private void propose(TierIdentity known, @Nullable Heartbeat stored, @Nullable String foreign) {
+        TierIdentity next =
+                Heartbeat.next(known, stored, foreign, tier.setup.random().getAsLong());
         proposal = new Proposal(
-                before,
-                Tiers.lastHeartbeat(next),
-                metadata.submit(new TierCommands.Identify(next), TIMEOUT_MS)
-                        .thenApply(CommandAnswer::isOk)
-                        .exceptionally(failure -> false)
+                known,
+                next,
+                stored != null && stored.isForeign(known),
+                metadata.submit(new TierCommands.Identify(next), Math.max(TIMEOUT_MIN_MS, periodMs))
+                        .thenApply(CommandAnswer::error)
+                        .exceptionally(unknown -> ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT)
                         .toCompletableFuture());
     }
 
-    private void publish(Proposal answered) throws TierException {
-        if (answered.isCommitted.join()) {
-            String prefix = Heartbeats.prefix(answered.before.known().getTierId());
-            tier.store.put(prefix + answered.name, answered.name.getBytes(StandardCharsets.UTF_8));
-            for (String name : answered.before.obsolete()) {
-                tier.store.delete(prefix + name);
+    private void onAnswer(Proposal answered, TierIdentity known) throws TierException {
+        ErrorCode outcome = answered.outcome.join();
+        if (outcome == ErrorCode.ERROR_CODE_UNSPECIFIED) {
+            write(answered.next, answered.replacesForeign);
+        } else if (outcome != ErrorCode.ERROR_CODE_INVALID_UPDATE_VERSION && known.equals(answered.before)) {
+            // A cluster without a quorum still runs, and may be repaired.
+            Heartbeat stored = Heartbeat.read(tier.store, known.getTierId());
+            if (stored != null && stored.name().equals(Tiers.lastHeartbeat(known))) {
+                write(known, false);
             }
         }
+    }
+
+    /** A foreign heartbeat is overwritten only once the store has the lasting evidence of it. */
+    private void write(TierIdentity identity, boolean replacesForeign) throws TierException {
+        String key = Heartbeat.key(identity.getTierId());
+        long intervalMs = periodMs * (tier.store.keepsVersions() ? RESTING_PERIODS : 1);
+        Heartbeat heartbeat = new Heartbeat(Tiers.lastHeartbeat(identity), clock.wallMs(), periodMs, intervalMs);
+        try {
+            if (replacesForeign) {
+                tier.store.replace(Heartbeat.sharedKey(identity.getTierId()), utf8(Heartbeat.hold(identity)));
+            }
+            tier.store.replace(key, utf8(heartbeat.toString()));
+            failure = "";
+        } catch (TierException failed) {
+            failure = "this broker cannot write the object " + key + ", without which no cluster can tell that this one"
+                    + " runs; allow it to overwrite that object: " + failed.getMessage();
+            throw failed;
+        }
+    }
+
+    private static byte[] utf8(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -9,9 +9,6 @@ public final class TierRead {
     /** The deadline of a read that responds with records or with an error. */
     public static final long UNTIL_LOADED = Long.MAX_VALUE;
 
-    /** Marks the responder of a fetch that is repeated anyway. It gets no batches while its block loads, instead of waiting for it. */
-    public interface Polling {}
-
     private final String user;
     private final long deadlineMs;
     private volatile boolean isLoading;

@@ -5,7 +5,7 @@ import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.runtime.BrokerIdentity;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.TopicSettings;
-import io.tidemark.engine.tier.internal.Heartbeats;
+import io.tidemark.engine.tier.internal.Heartbeat;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierPolicy;
 import io.tidemark.engine.tier.internal.TierStore;
@@ -28,6 +28,7 @@ public final class TierService implements TierPort {
     private final Clock clock;
     private final CommitQueue commits;
     private volatile @Nullable AttachedTier attached;
+    private volatile @Nullable HeartbeatWriter heartbeatWriter;
     private volatile String reason = "this broker has no remote.log.storage.url";
     private volatile TierPolicy.Space space = TierPolicy.Space.PLENTY;
 
@@ -56,14 +57,21 @@ public final class TierService implements TierPort {
         // The tasks end with their threads.
         Future<?> unused = setup.sweeps().scheduleWithFixedDelay(sweeper, everyMs, everyMs, TimeUnit.MILLISECONDS);
         unused = setup.sweeps().scheduleWithFixedDelay(heartbeats, 0, heartbeats.tickMs(), TimeUnit.MILLISECONDS);
+        heartbeatWriter = heartbeats;
         attached = tier;
     }
 
     /** Why the unused objects of a partition that this broker leads are not deleted; empty if they are. */
     public String deletionHold(PartitionKey key) {
         AttachedTier tier = attached;
-        String shared = Heartbeats.hold(Tiers.identity(metadata.image()));
+        String shared = Heartbeat.hold(Tiers.identity(metadata.image()));
         return shared.isEmpty() && tier != null ? tier.holds.getOrDefault(key, "") : shared;
+    }
+
+    /** Why the store has refused this broker's last heartbeat; empty if it has not. */
+    public String heartbeatFailure() {
+        HeartbeatWriter heartbeats = heartbeatWriter;
+        return heartbeats == null ? "" : heartbeats.failure();
     }
 
     @Override

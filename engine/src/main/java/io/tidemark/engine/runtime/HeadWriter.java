@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.runtime;
+
+import io.tidemark.engine.runtime.internal.tier.TierJob;
+import io.tidemark.engine.runtime.internal.tier.TierService;
+import io.tidemark.engine.tier.internal.Head;
+import io.tidemark.engine.tier.internal.TierException;
+import io.tidemark.engine.tier.internal.TierKey;
+import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.v1.TierContent;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps a leader's {@link Head} equal to its row. No upload waits for it. Shard thread only. */
+final class HeadWriter {
+    private static final long RETRY_MS = 2_000;
+
+    private final PartitionHost host;
+    private final TierService service;
+    private @Nullable TierContent published;
+    private long dueMs = Long.MIN_VALUE;
+    private String error = "";
+
+    HeadWriter(PartitionHost host, TierService service) {
+        this.host = host;
+        this.service = service;
+    }
+
+    /** Why the last write failed; empty after a success. */
+    String error() {
+        return error;
+    }
+
+    void check(TierContent content, long nowMs) {
+        if (nowMs < dueMs || content.equals(published)) {
+            return;
+        }
+        String prefix = TierKey.prefix(Tiers.id(host.ports.image().get()), host.key);
+        TierJob job = tier -> {
+            new Head(tier.store(), prefix).publish(content);
+            return new TierJob.Done(null, null);
+        };
+        dueMs = Long.MAX_VALUE;
+        try {
+            service.attached().run(job, step -> host.log.deliver((same, endedMs) -> onEnd(content, step, endedMs)));
+        } catch (TierException detached) {
+            onEnd(content, new TierJob.Failed(detached), nowMs);
+        }
+    }
+
+    private void onEnd(TierContent content, TierJob.Step step, long nowMs) {
+        error = step instanceof TierJob.Failed failed
+                ? "mounts do not get the latest uploads: " + failed.cause().getMessage()
+                : "";
+        published = error.isEmpty() ? content : null;
+        dueMs = error.isEmpty() ? nowMs : nowMs + RETRY_MS;
+    }
+}
