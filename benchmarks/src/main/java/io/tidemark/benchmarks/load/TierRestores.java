@@ -5,6 +5,9 @@ import io.tidemark.cli.terminal.TemporaryDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Backs up a tiered partition, and restores it twice in a new cluster on the same store: with {@code --from-tier}, then without. */
@@ -12,9 +15,12 @@ final class TierRestores {
     private static final String HEAP = "1g";
     private static final String COPY = "copy";
 
+    /** A restore that begins sooner after the loss of a cluster waits for the rest of this time. */
+    private static final Duration SILENCE = Duration.ofSeconds(16);
+
     private TierRestores() {}
 
-    /** The new cluster takes the objects, so the partition is unusable afterwards. */
+    /** The source is killed meanwhile, and the new cluster takes its objects, so the partition is unusable afterwards. */
     static void measure(LogSystem source, History history, Scenario.Outcome outcome)
             throws IOException, InterruptedException {
         String name = history.topic().name();
@@ -26,19 +32,25 @@ final class TierRestores {
                                     .seconds()
                             * 1e3);
             TierHistoryScenario.progress(source, outcome);
+            RecoveryScenario.kill(source);
+            long silentNanos = System.nanoTime() + SILENCE.toNanos();
+            List<Path> lost = prefixes(source.store());
             try (LogSystem target = source.sibling(HEAP)) {
                 target.start();
                 target.createTopic(new TopicSpec("first", 1, false), RunTimes.LIMIT);
-                restoreTwice(target, repository, history, outcome);
+                TimeUnit.NANOSECONDS.sleep(silentNanos - System.nanoTime());
+                restoreTwice(target, repository, lost, history, outcome);
                 RecoveryScenario.kill(target);
             }
         } finally {
             TemporaryDirectory.delete(repository);
-            removeObjects(source.store());
+            prefixes(source.store()).forEach(TemporaryDirectory::delete);
+            source.start();
         }
     }
 
-    private static void restoreTwice(LogSystem target, Path repository, History history, Scenario.Outcome outcome)
+    private static void restoreTwice(
+            LogSystem target, Path repository, List<Path> lost, History history, Scenario.Outcome outcome)
             throws IOException, InterruptedException {
         String name = history.topic().name();
         try (KafkaClients clients = new KafkaClients(target)) {
@@ -53,6 +65,10 @@ final class TierRestores {
             outcome.put("fromTierCopiedCount", (double) copied);
             TierHistoryScenario.progress(target, outcome);
 
+            // The disk then never holds both copies.
+            target.deleteTopic(name);
+            lost.forEach(TemporaryDirectory::delete);
+            Writeback.sync(target.directory());
             BackupProcess.Finished plain =
                     BackupProcess.run(target, repository, "restore", "--yes", "--rename", name + "=" + COPY);
             if (copiedRecords(plain) != history.count()) {
@@ -69,11 +85,11 @@ final class TierRestores {
         return restore.json().getAsJsonObject("result").get("records").getAsLong();
     }
 
-    /** No running cluster owns these objects. The markers in {@code tiers} identify the store, and stay. */
-    private static void removeObjects(Path store) throws IOException {
-        try (Stream<Path> prefixes = Files.list(store)) {
-            prefixes.filter(prefix -> !prefix.endsWith("tiers") && !prefix.endsWith(".tmp"))
-                    .forEach(TemporaryDirectory::delete);
+    /** One for each cluster. The markers in {@code tiers} identify the store, and stay. */
+    private static List<Path> prefixes(Path store) throws IOException {
+        try (Stream<Path> entries = Files.list(store)) {
+            return entries.filter(entry -> !entry.endsWith("tiers") && !entry.endsWith(".tmp"))
+                    .toList();
         }
     }
 }
