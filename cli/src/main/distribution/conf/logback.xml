@@ -17,5 +17,9 @@
   <logger name="net.openhft" level="WARN"/>
   <logger name="io.grpc" level="WARN"/>
   <logger name="io.netty" level="WARN"/>
+  <!-- Azure's libraries warn at every request to a tier's store, and also log the failures that they throw. -->
+  <logger name="com.azure" level="OFF"/>
+  <logger name="com.microsoft" level="OFF"/>
+  <logger name="reactor" level="OFF"/>
   <root level="WARN"><appender-ref ref="STDERR"/></root>
 </configuration>
