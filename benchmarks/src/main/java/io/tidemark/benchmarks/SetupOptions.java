@@ -9,8 +9,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
+import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that apply to one kind of system only. */
@@ -43,6 +44,12 @@ final class SetupOptions {
             description = "Added to each request to the store of tiered topics. Default: ${DEFAULT-VALUE}.")
     private int storeDelayMs = 50;
 
+    @Option(
+            names = "--store-dir",
+            paramLabel = "DIR",
+            description = "Keep that store here, away from the nodes' disk. Remove the directory after the run.")
+    private @Nullable Path storeDirectory;
+
     private boolean hasStore;
 
     Setup setup(Path work) {
@@ -51,7 +58,10 @@ final class SetupOptions {
                 hasClassArchive,
                 tidemarkSettings,
                 new Setup.Kafka(kafkaVersion, work, hasStockJvm, kafkaSettings),
-                hasStore ? OptionalInt.of(storeDelayMs) : OptionalInt.empty());
+                hasStore
+                        ? Optional.of(new Setup.Store(
+                                Optional.ofNullable(storeDirectory).map(Path::toAbsolutePath), storeDelayMs))
+                        : Optional.empty());
     }
 
     void addSuiteDefaults() {
@@ -78,6 +88,9 @@ final class SetupOptions {
                 "--store-delay-ms=" + storeDelayMs));
         kafkaSettings.forEach((key, value) -> words.add("--kafka-setting=" + key + "=" + value));
         tidemarkSettings.forEach((key, value) -> words.add("--tidemark-setting=" + key + "=" + value));
+        if (storeDirectory != null) {
+            words.add("--store-dir=" + storeDirectory);
+        }
         if (hasStockJvm) {
             words.add("--kafka-stock-jvm");
         }
@@ -100,7 +113,9 @@ final class SetupOptions {
                 "Tidemark's node settings", tidemarkSettings.isEmpty() ? "defaults" : tidemarkSettings.toString(),
                 "store of tiered topics",
                         hasStore
-                                ? "a directory on the nodes' disk, with " + storeDelayMs + " ms added to each request"
+                                ? "a directory "
+                                        + (storeDirectory == null ? "on the nodes' disk" : "in " + storeDirectory)
+                                        + ", with " + storeDelayMs + " ms added to each request"
                                 : "none",
                 "application class archive", hasClassArchive ? "Tidemark only" : "none for any system");
     }

@@ -47,7 +47,7 @@ record TierHistoryScenario(boolean restores) implements Scenario {
     public Outcome run(LogSystem system, RunTimes times) throws IOException, InterruptedException {
         History history = new History(name(), times.tierMib());
         boolean isRestored = restores && system.name().startsWith("tidemark");
-        requireRoom(system.store(), ((long) times.tierMib() << 19) * (isRestored ? 5 : 3));
+        requireRoom(system.store(), ((long) times.tierMib() << 20) * 5 / 4);
         Outcome outcome = Outcome.empty();
         outcome.describe(SteadyScenario.TUNED, History.VALUE_BYTES);
         outcome.note("mib", times.tierMib());

@@ -3,7 +3,7 @@ package io.tidemark.benchmarks.peer;
 
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.OptionalInt;
+import java.util.Optional;
 
 /**
  * The choices that apply to one kind of system only.
@@ -11,14 +11,14 @@ import java.util.OptionalInt;
  * @param releaseHome the distribution that {@code tidemark-release} runs
  * @param hasClassArchive whether Tidemark starts from its class archive, which Kafka lacks
  * @param tidemarkSettings node settings of this build, not of the release
- * @param storeDelayMs what is added to each request to the store of tiered topics; empty if the nodes have no store
+ * @param store that of tiered topics; empty if the nodes have none
  */
 public record Setup(
         Path releaseHome,
         boolean hasClassArchive,
         Map<String, String> tidemarkSettings,
         Kafka kafka,
-        OptionalInt storeDelayMs) {
+        Optional<Store> store) {
     /** The version of Kafka that {@code compare} runs by default. */
     public static final String KAFKA_VERSION = "4.4.0";
 
@@ -27,13 +27,21 @@ public record Setup(
 
     /** Without a store. */
     public Setup(Path releaseHome, boolean hasClassArchive, Map<String, String> tidemarkSettings, Kafka kafka) {
-        this(releaseHome, hasClassArchive, tidemarkSettings, kafka, OptionalInt.empty());
+        this(releaseHome, hasClassArchive, tidemarkSettings, kafka, Optional.empty());
     }
 
     /** Both systems as their documentation installs them. */
     static Setup installed(Path workDirectory) {
         return new Setup(RELEASE_HOME, true, Map.of(), new Kafka(KAFKA_VERSION, workDirectory, false, Map.of()));
     }
+
+    /**
+     * The directory that stands for an object store.
+     *
+     * @param parent where it is created; empty for the directory of its cluster
+     * @param delayMs what is added to each request
+     */
+    public record Store(Optional<Path> parent, int delayMs) {}
 
     /**
      * How Kafka runs.

@@ -17,14 +17,14 @@ import java.util.stream.Stream;
 
 /** A directory that stands for an object store, and the plugins through which each system's nodes reach it with a delay. */
 record SlowStore(Path directory, int delayMs) {
-    /** A new directory in that of a cluster, if the run needs a store. */
+    /** A new directory for a cluster, if the run needs a store. */
     static Optional<SlowStore> create(Setup setup, Path cluster) throws IOException {
-        if (setup.storeDelayMs().isEmpty()) {
+        if (setup.store().isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(new SlowStore(
-                Files.createDirectory(cluster.resolve("store")),
-                setup.storeDelayMs().getAsInt()));
+        Setup.Store store = setup.store().get();
+        Path parent = Files.createDirectories(store.parent().orElse(cluster));
+        return Optional.of(new SlowStore(Files.createTempDirectory(parent, "store-"), store.delayMs()));
     }
 
     String tidemarkUrl() {
