@@ -80,6 +80,7 @@ class TierTakeoverTest {
     @Test
     void aMountIgnoresARootThatWasNeverCommittedAndFindsRecordsByTime() throws IOException {
         Path partition = Objects.requireNonNull(fill("orders").get(0).getParent());
+        Site.eventually(() -> assertThat(partition.resolve("head")).exists());
         Files.write(partition.resolve(new TierKey("", TierKey.Kind.ROOT, 1_000, 1_000, 1).toString()), new byte[16]);
         long middleMs = System.currentTimeMillis() + 1;
         Site.eventually(() -> assertThat(System.currentTimeMillis()).isGreaterThan(middleMs));

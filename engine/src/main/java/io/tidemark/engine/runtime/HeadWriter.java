@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps a leader's {@link Head} equal to its row. No upload waits for it. Shard thread only. */
 final class HeadWriter {
-    private static final long RETRY_MS = 2_000;
+    /** Google Cloud Storage accepts one write a second to the same key. */
+    private static final long PAUSE_MS = 1_000;
 
     private final PartitionHost host;
     private final TierService service;
@@ -52,6 +53,6 @@ final class HeadWriter {
                 ? "mounts do not get the latest uploads: " + failed.cause().getMessage()
                 : "";
         published = error.isEmpty() ? content : null;
-        dueMs = error.isEmpty() ? nowMs : nowMs + RETRY_MS;
+        dueMs = nowMs + PAUSE_MS;
     }
 }

@@ -149,6 +149,7 @@ class TierReplicasTest {
         orders.writeUntil(10);
 
         orders.awaitTiered(10);
+        orders.awaitLeader();
 
         assertThat(leader.startedMs())
                 .as("the restart")

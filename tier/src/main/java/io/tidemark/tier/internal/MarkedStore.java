@@ -79,8 +79,8 @@ public final class MarkedStore implements TierStore {
     }
 
     /** A store shows that it keeps versions only when an object is deleted. */
-    void probeVersions() throws TierException {
-        String probe = tierId + "/probe";
+    void probeVersions(int nodeId) throws TierException {
+        String probe = tierId + "/probe-" + nodeId;
         replace(probe, new byte[1]);
         delete(probe);
     }

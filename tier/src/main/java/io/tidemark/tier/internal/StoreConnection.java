@@ -164,9 +164,9 @@ final class StoreConnection implements AutoCloseable {
         }
     }
 
-    private static void probeVersions(MarkedStore store) {
+    private void probeVersions(MarkedStore store) {
         try {
-            store.probeVersions();
+            store.probeVersions(broker.config().nodeId());
         } catch (TierException e) {
             LOG.warn("Failed to write and delete an object in the store of tiered storage: {}", e.getMessage());
             return;

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.tier.internal;
 
+import io.tidemark.engine.tier.internal.Head;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierKey;
 import io.tidemark.engine.tier.internal.TierTree;
 import io.tidemark.metadata.image.Uuids;
+import io.tidemark.v1.TierContent;
 import io.tidemark.v1.TierRoot;
 import io.tidemark.v1.TierTopic;
 import java.util.ArrayList;
@@ -76,9 +78,9 @@ final class StoredTopics {
     /** Empty if no root can be read, as while the topic is being deleted. That must not hide the other topics. */
     private Optional<TierTopic.Builder> describe(Found found) throws TierException {
         List<TierRoot> roots = new ArrayList<>();
-        for (String key : found.newestRoots.values()) {
+        for (Map.Entry<String, String> newest : found.newestRoots.entrySet()) {
             try {
-                roots.add(tree.root(key));
+                roots.add(root(newest.getKey(), newest.getValue()));
             } catch (TierException e) {
                 if (e.kind() == TierException.Kind.UNAVAILABLE) {
                     throw e;
@@ -92,5 +94,11 @@ final class StoredTopics {
                         .setClusterId(root.getClusterId())
                         .setPartitionCount(Math.max(found.partitionCount, root.getPartitionCount()))
                         .setUploadedMs(root.getWrittenMs()));
+    }
+
+    /** The committed root, which a mount reads; the newest one if the head names none of this prefix. */
+    private TierRoot root(String prefix, String newestKey) throws TierException {
+        TierContent head = new Head(store, prefix).read();
+        return tree.root(head != null && head.getRootKey().startsWith(prefix) ? head.getRootKey() : newestKey);
     }
 }

@@ -35,6 +35,9 @@ final class HeartbeatWriter implements Runnable {
     /** Stands for a foreign name that has been overwritten. */
     private static final String ANY_NAME = "shared";
 
+    /** The first heartbeat should precede the first upload. */
+    private static final long TICK_MAX_MS = 250;
+
     private static final long TIMEOUT_MIN_MS = 1_000;
 
     private final AttachedTier tier;
@@ -60,7 +63,7 @@ final class HeartbeatWriter implements Runnable {
     }
 
     long tickMs() {
-        return periodMs / 5;
+        return Math.min(TICK_MAX_MS, periodMs / 5);
     }
 
     /** Whether this process has watched the store for long enough to know that no copy of the cluster uses it. Any thread. */
@@ -117,7 +120,7 @@ final class HeartbeatWriter implements Runnable {
             LOG.error("No tiered object is deleted: {}", Heartbeat.hold(known));
         }
         quiet = isShared(known) || before == null ? 0 : Math.min(QUIET_HEARTBEATS, quiet + 1);
-        failure = quiet > 1 ? "" : failure;
+        failure = "";
     }
 
     private static boolean isShared(TierIdentity identity) {

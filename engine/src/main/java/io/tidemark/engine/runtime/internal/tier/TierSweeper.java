@@ -120,11 +120,15 @@ final class TierSweeper implements Runnable {
 
     private void purge(Garbage garbage, ClusterImage image, UUID topicId) throws TierException {
         Long dueMs = purgesDueMs.get(topicId);
-        if (!isAlone.getAsBoolean() || (dueMs != null && clock.monotonicMs() < dueMs)) {
+        // A mount has no objects, and a cluster that has only mounts writes no heartbeats.
+        List<TierRecord> rows = Tiers.rowsOf(image.rows(Tiers.TABLE), topicId).stream()
+                .filter(row -> !row.getMounted())
+                .toList();
+        if (!(rows.isEmpty() || isAlone.getAsBoolean()) || (dueMs != null && clock.monotonicMs() < dueMs)) {
             return;
         }
         boolean found = false;
-        for (TierRecord row : Tiers.rowsOf(image.rows(Tiers.TABLE), topicId)) {
+        for (TierRecord row : rows) {
             found |= garbage.purge(row);
         }
         if (dueMs != null && !found) {
