@@ -78,6 +78,7 @@ final class TierRestores {
             history.check(clients, COPY);
             outcome.put("plainRestoreMs", plain.seconds() * 1e3);
             outcome.put("fromTierToPlain", adopted.seconds() / plain.seconds());
+            TierHistoryScenario.progress(target, outcome);
         }
     }
 
