@@ -100,22 +100,24 @@ public record Garbage(TierStore store, TierTree tree, String tierId) {
                     + ", which restored the topic with --from-tier and may delete records that this cluster still"
                     + " serves; stop using this topic here, or remove that object if that cluster is gone";
         }
-        String returned = returnedTierId(row);
-        return returned == null
-                ? ""
-                : "the cluster whose objects were taken over has run again and may need them; once it is gone"
-                        + " permanently, remove the object " + Heartbeat.key(returned);
+        return adoptedHold(row);
     }
 
     /** A cluster that returns may need the objects under every prefix, because it may have taken some over itself. */
-    private @Nullable String returnedTierId(TierRecord row) throws TierException {
+    private String adoptedHold(TierRecord row) throws TierException {
         for (String prefix : row.getAdoptedPrefixesList()) {
             Owner owner = adopter(row, prefix);
+            String shared = Heartbeat.sharedKey(TierKey.tierId(prefix));
             if (owner != null && owner.isContested(store, prefix)) {
-                return TierKey.tierId(prefix);
+                return "the cluster whose objects were taken over has run again and may need them; once it is gone"
+                        + " permanently, remove the object " + Heartbeat.key(TierKey.tierId(prefix));
+            }
+            if (owner != null && store.find(shared) != null) {
+                return "a copy of the cluster whose objects were taken over may need them; remove the object " + shared
+                        + " once no copy will run again";
             }
         }
-        return null;
+        return "";
     }
 
     /** Null unless this cluster has taken the prefix over, and still owns it. */
@@ -135,7 +137,7 @@ public record Garbage(TierStore store, TierTree tree, String tierId) {
 
     /** The other cluster may hold later records than those that were adopted, so only adopted ones go. Returns whether any wait. */
     private boolean deleteAdopted(TierRecord row, long startOffset) throws TierException {
-        if (returnedTierId(row) != null) {
+        if (!adoptedHold(row).isEmpty()) {
             return true;
         }
         long endOffset = Math.min(startOffset, row.getAdoptedEndOffset());

@@ -160,6 +160,28 @@ class TierObjectsTest {
         assertThat(objects.keySet()).noneMatch(key -> key.contains("/data-"));
     }
 
+    @Test
+    void aStoppedCopyOfTheLostClusterKeepsEveryAdoptedObjectUntilItsHoldIsRemoved() throws TierException {
+        commit(1);
+        Heartbeat last = new Heartbeat("0".repeat(19) + "-" + "0".repeat(16), 1, 5_000, 5_000);
+        write(Heartbeat.key("ours"), last);
+        write(Heartbeat.sharedKey("ours"), "a copy has run");
+        write(Owner.key(PREFIX), new Owner("theirs", last.toString()));
+        TierRecord adopted = row.toBuilder()
+                .addAdoptedPrefixes(PREFIX)
+                .setAdoptedEndOffset(4)
+                .build();
+        Garbage theirs = new Garbage(store, tree, "theirs");
+
+        theirs.purge(adopted);
+        assertThat(objects.keySet()).anyMatch(key -> key.contains("/data-"));
+        assertThat(theirs.hold(adopted)).contains("ours/shared");
+
+        objects.remove(Heartbeat.sharedKey("ours"));
+        assertThat(theirs.purge(adopted)).isFalse();
+        assertThat(objects.keySet()).noneMatch(key -> key.contains("/data-"));
+    }
+
     private void write(String key, Object text) {
         objects.put(key, text.toString().getBytes(StandardCharsets.UTF_8));
     }
