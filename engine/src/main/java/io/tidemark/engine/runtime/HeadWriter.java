@@ -19,6 +19,7 @@ final class HeadWriter {
     private final TierService service;
     private @Nullable TierContent published;
     private long dueMs = Long.MIN_VALUE;
+    private boolean wasShared;
     private String error = "";
 
     HeadWriter(PartitionHost host, TierService service) {
@@ -32,6 +33,12 @@ final class HeadWriter {
     }
 
     void check(TierContent content, long nowMs) {
+        boolean isShared = Tiers.identity(host.ports.image().get()).getForeignHeartbeatsCount() > 0;
+        if (wasShared && !isShared) {
+            // A copy of the cluster may have overwritten the head, and mounts will now follow it again.
+            published = null;
+        }
+        wasShared = isShared;
         if (nowMs < dueMs || content.equals(published)) {
             return;
         }

@@ -3,8 +3,10 @@ package io.tidemark.tier.internal;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.client.admin.internal.TierClient;
+import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.engine.broker.BrokerContext;
 import io.tidemark.engine.tier.internal.Head;
+import io.tidemark.engine.tier.internal.Heartbeat;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierKey;
 import io.tidemark.metadata.command.internal.tier.TierCommands;
@@ -20,6 +22,7 @@ import io.tidemark.v1.MountTierRequest;
 import io.tidemark.v1.TierContent;
 import io.tidemark.v1.TierRecord;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +40,9 @@ final class Mounts {
     private final BrokerContext broker;
     private final MarkedStore store;
 
+    /** By tier id: until when the heads of a tier that was shared may still be those of a copy. */
+    private final Map<String, Long> pausedUntilMs = new HashMap<>();
+
     Mounts(BrokerContext broker, MarkedStore store) {
         this.broker = broker;
         this.store = store;
@@ -52,6 +58,9 @@ final class Mounts {
         if (!store.tierIds().contains(request.getSourceTierId())) {
             throw new Commands.Refused("the store has no tier with this id; see 'tidemark tier list'");
         }
+        if (isShared(request.getSourceTierId())) {
+            throw sharedTier(request.getSourceTierId());
+        }
         List<AdoptedPartition> changed = new ArrayList<>();
         for (int partition = 0; partition < topic.partitions().size(); partition++) {
             TierRecord row = Tiers.row(
@@ -66,26 +75,54 @@ final class Mounts {
         adopt(request.getTopicId(), changed);
     }
 
-    /** Follows the sources of the mounted partitions that this broker leads. Only a row, never a status, names a source. */
-    void refresh() throws InterruptedException {
+    /**
+     * Follows the sources of the mounted partitions that this broker leads. Only a row, never a status, names a source.
+     *
+     * @param pauseMs how long a source is left alone after it was last found to be shared
+     */
+    void refresh(long pauseMs) throws InterruptedException {
+        pausedUntilMs.values().removeIf(untilMs -> untilMs <= MonotonicClock.nowMs());
         ClusterImage image = broker.metadata().image();
         Map<ByteString, List<TierRecord>> led = image.rows(Tiers.TABLE).values().stream()
                 .filter(row -> row.getMounted() && row.getAdoptedPrefixesCount() > 0 && leads(image, Tiers.key(row)))
                 .collect(Collectors.groupingBy(TierRecord::getTopicId));
         for (Map.Entry<ByteString, List<TierRecord>> topic : led.entrySet()) {
-            List<AdoptedPartition> changed = new ArrayList<>();
+            String tierId = TierKey.tierId(topic.getValue().get(0).getAdoptedPrefixes(0));
             try {
-                try {
-                    for (TierRecord row : topic.getValue()) {
-                        next(row, row.getAdoptedPrefixes(0)).ifPresent(changed::add);
-                    }
-                } finally {
-                    adopt(topic.getKey(), changed);
+                if (isShared(tierId)) {
+                    pausedUntilMs.put(tierId, MonotonicClock.nowMs() + pauseMs);
+                    throw sharedTier(tierId);
+                }
+                if (!pausedUntilMs.containsKey(tierId)) {
+                    follow(topic.getKey(), topic.getValue());
                 }
             } catch (TierException | Commands.Refused e) {
                 LOG.warn("Failed to refresh the mounted topic {}: {}", Uuids.of(topic.getKey()), e.getMessage());
             }
         }
+    }
+
+    private void follow(ByteString topicId, List<TierRecord> rows) throws TierException, InterruptedException {
+        List<AdoptedPartition> changed = new ArrayList<>();
+        try {
+            for (TierRecord row : rows) {
+                next(row, row.getAdoptedPrefixes(0)).ifPresent(changed::add);
+            }
+        } finally {
+            adopt(topicId, changed);
+        }
+    }
+
+    /** A copy of the source writes its own trims and records to the same heads, and a mount cannot take either back. */
+    private boolean isShared(String tierId) throws TierException {
+        return store.find(Heartbeat.sharedKey(tierId)) != null;
+    }
+
+    private static Commands.Refused sharedTier(String tierId) {
+        return new Commands.Refused(
+                "a copy of the source cluster may have written to the same objects; remove the object "
+                        + Heartbeat.sharedKey(tierId)
+                        + " once no other copy will run again, and then wait for a minute");
     }
 
     private boolean leads(ClusterImage image, PartitionKey key) {

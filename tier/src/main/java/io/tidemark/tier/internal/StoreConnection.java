@@ -10,6 +10,7 @@ import io.tidemark.engine.broker.internal.config.ConfigKey;
 import io.tidemark.engine.broker.internal.config.NodeValues;
 import io.tidemark.engine.runtime.internal.tier.TierPort;
 import io.tidemark.engine.runtime.internal.tier.TierSetup;
+import io.tidemark.engine.tier.internal.Heartbeat;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.metadata.command.internal.tier.TierCommands;
 import io.tidemark.metadata.image.FeatureLevel;
@@ -63,6 +64,7 @@ final class StoreConnection implements AutoCloseable {
     // Used only by the thread, once it has started.
     private boolean wasAccepted;
     private boolean hasCandidate;
+    private @Nullable Mounts mounts;
 
     StoreConnection(BrokerContext broker, NodeValues settings, TierPort port) {
         this.broker = broker;
@@ -116,23 +118,27 @@ final class StoreConnection implements AutoCloseable {
                 Thread.sleep(RETRY_MS);
             }
             // A mount must move to a newer root before the other cluster deletes the old one.
-            long periodMs = Math.min(REFRESH_MS, settings.number(ConfigKey.TIER.deleteDelayMs) / 4);
+            long delayMs = settings.number(ConfigKey.TIER.deleteDelayMs);
+            long periodMs = Math.min(REFRESH_MS, delayMs / 4);
+            // A source needs a heartbeat to learn that it is alone again, and then rewrites its heads.
+            long pauseMs = periodMs + 4 * Heartbeat.periodMs(delayMs) + RETRY_MS;
             while (!closed) {
                 Thread.sleep(periodMs);
-                maintain();
+                maintain(pauseMs);
             }
         } catch (InterruptedException e) {
             LOG.debug("Stopped the connection to the store");
         }
     }
 
-    private void maintain() throws InterruptedException {
+    private void maintain(long pauseMs) throws InterruptedException {
         try {
             if (!metrics.isStoreUp()) {
                 store().requireMarker();
                 metrics.storeResponded(true);
             }
-            new Mounts(broker, store()).refresh();
+            mounts = mounts == null ? new Mounts(broker, store()) : mounts;
+            mounts.refresh(pauseMs);
         } catch (TierException | RuntimeException e) {
             LOG.warn("Failed to check the store of tiered storage: {}", e.getMessage());
         }

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.tier;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.engine.tier.internal.TierException;
+import io.tidemark.engine.tier.internal.TierFormat;
+import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.v1.TierContent;
+import io.tidemark.v1.TierRoot;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Mounts of a topic whose head is not the one of its row. */
+@Tag("full")
+@Timeout(120)
+class TierHeadsTest {
+    private final Path store;
+    private final Site east;
+    private final Site west;
+
+    TierHeadsTest(@TempDir Path store) {
+        this.store = store;
+        east = new Site(store);
+        west = new Site(store);
+    }
+
+    @AfterEach
+    void stop() {
+        west.close();
+        east.close();
+    }
+
+    @Test
+    void aMountDoesNotFollowTheTrimOfACopyOfItsSource() throws IOException {
+        Path head = upload(east, "orders").resolve("head");
+        upload(west, "witness");
+        west.run(0, "tier mount orders");
+        west.run(0, "tier mount witness --as refreshed");
+        List<String> written = east.read("orders");
+        Path shared = store.resolve(store.relativize(head).getName(0)).resolve("shared");
+        Files.writeString(shared, "a copy has run");
+        Site.eventually(() -> assertThat(east.run("doctor orders").out()).contains("did not write"));
+
+        write(head, Tiers.emptyAt(40));
+        for (int count : List.of(41, 42)) {
+            west.write("witness", "b", 1);
+            Site.eventually(() -> assertThat(west.read("refreshed")).hasSize(count));
+        }
+
+        assertThat(west.read("orders")).isEqualTo(written);
+        assertThat(west.run(1, "tier mount orders --as again")).contains(store.relativize(shared) + " ");
+
+        Files.delete(shared);
+        Site.eventually(
+                () -> assertThat(read(head).getContent().getStartOffset()).isZero());
+        east.write("orders", "b", 1);
+        Site.eventually(() -> assertThat(west.read("orders")).hasSize(41).containsAll(written));
+    }
+
+    /** Returns the partition's directory once its head shows all 40 records. */
+    private Path upload(Site site, String topic) throws IOException {
+        site.run(0, "topic create " + topic + " --partitions 1" + Site.TIERED);
+        site.write(topic, "a", 40);
+        site.run(0, "topic alter " + topic + " --set segment.ms=100");
+        site.awaitRemote(topic, 0, 20);
+        Path partition =
+                Objects.requireNonNull(site.objects(store, topic).get(0).getParent());
+        Site.eventually(
+                () -> assertThat(read(partition.resolve("head")).getContent().getEndOffset())
+                        .isEqualTo(40));
+        return partition;
+    }
+
+    private static TierRoot read(Path file) throws IOException, TierException {
+        return TierFormat.root(file.toString(), Files.readAllBytes(file));
+    }
+
+    private static void write(Path head, TierContent content) throws IOException {
+        Files.write(
+                head,
+                TierFormat.encode(TierRoot.newBuilder().setContent(content).build()));
+    }
+}
