@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,6 +65,37 @@ class TierHeadsTest {
                 () -> assertThat(read(head).getContent().getStartOffset()).isZero());
         east.write("orders", "b", 1);
         Site.eventually(() -> assertThat(west.read("orders")).hasSize(41).containsAll(written));
+    }
+
+    @Test
+    void aMountOfALostClusterSaysThatItsHeadIsBehind() throws IOException, TierException {
+        Path partition = upload(east, "orders");
+        Path head = partition.resolve("head");
+        TierContent committed = read(head).getContent();
+        east.cluster.stop(1);
+        try (Stream<Path> files = Files.list(partition)) {
+            for (Path root :
+                    files.filter(file -> file.toString().contains("/root-")).toList()) {
+                Files.write(
+                        root,
+                        TierFormat.encode(read(root).toBuilder().setWrittenMs(1).build()));
+            }
+        }
+
+        Files.delete(head);
+        assertThat(west.run(1, "tier mount orders --as unpublished")).contains("partition 0", "offsets 0 to 39");
+
+        write(
+                head,
+                committed.toBuilder()
+                        .setRootKey(store.relativize(partition) + "/root-deleted")
+                        .build());
+        assertThat(west.run(0, "tier list")).contains("orders");
+        assertThat(west.run(1, "tier mount orders --as late")).contains("root-deleted is missing");
+
+        write(head, committed);
+        west.run(0, "tier mount orders --as unpublished");
+        assertThat(west.read("unpublished")).hasSize(40);
     }
 
     /** Returns the partition's directory once its head shows all 40 records. */

@@ -37,6 +37,9 @@ final class Mounts {
     /** Keeps a command within one entry of the metadata log. */
     private static final int PARTITIONS_PER_COMMAND = 128;
 
+    /** A source that works has published a root's head by then. */
+    private static final long PUBLISHED_WITHIN_MS = 60_000;
+
     private final BrokerContext broker;
     private final MarkedStore store;
 
@@ -62,6 +65,7 @@ final class Mounts {
             throw sharedTier(request.getSourceTierId());
         }
         List<AdoptedPartition> changed = new ArrayList<>();
+        List<String> doubts = new ArrayList<>();
         for (int partition = 0; partition < topic.partitions().size(); partition++) {
             TierRecord row = Tiers.row(
                     broker.metadata().image().rows(Tiers.TABLE), new PartitionKey(topic.topicId(), partition));
@@ -70,9 +74,18 @@ final class Mounts {
             if (row.getMounted() ? !row.getAdoptedPrefixesList().contains(prefix) : row.getLooseEndOffset() > 0) {
                 throw new Commands.Refused("topic " + topic.name() + " has other records; use a new topic");
             }
+            String doubt = new Head(store, prefix).doubt(System.currentTimeMillis() - PUBLISHED_WITHIN_MS);
+            if (!doubt.isEmpty()) {
+                doubts.add("in partition " + partition + ", " + doubt);
+            }
             next(row, prefix).ifPresent(changed::add);
         }
         adopt(request.getTopicId(), changed);
+        if (!doubts.isEmpty()) {
+            throw new Commands.Refused("topic " + topic.name() + " is mounted, but lacks records of " + doubts.size()
+                    + " of its partitions: " + doubts.get(0) + "; run 'tidemark doctor' on the source, or restore a"
+                    + " backup if the source is lost");
+        }
     }
 
     /**

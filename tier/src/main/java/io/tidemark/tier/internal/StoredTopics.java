@@ -96,9 +96,10 @@ final class StoredTopics {
                         .setUploadedMs(root.getWrittenMs()));
     }
 
-    /** The committed root, which a mount reads; the newest one if the head names none of this prefix. */
+    /** The committed root, which a mount reads; the newest one if the head names none of this prefix that exists. */
     private TierRoot root(String prefix, String newestKey) throws TierException {
         TierContent head = new Head(store, prefix).read();
-        return tree.root(head != null && head.getRootKey().startsWith(prefix) ? head.getRootKey() : newestKey);
+        boolean isNamed = head != null && head.getRootKey().startsWith(prefix) && store.find(head.getRootKey()) != null;
+        return tree.root(head != null && isNamed ? head.getRootKey() : newestKey);
     }
 }

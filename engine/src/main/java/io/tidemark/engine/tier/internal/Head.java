@@ -20,6 +20,44 @@ public record Head(TierStore store, String prefix) {
         return bytes == null ? null : TierFormat.root(key(), bytes).getContent();
     }
 
+    /**
+     * What suggests that the head is not that of the row; empty if nothing does. Its writer may have died after a commit, or have been
+     * refused, and a deposed leader may have overwritten it.
+     *
+     * @param settledMs a root that was written later may still be waiting for its commit
+     */
+    public String doubt(long settledMs) throws TierException {
+        TierContent read = read();
+        TierContent published = read == null ? TierContent.getDefaultInstance() : read;
+        if (!published.getRootKey().isEmpty() && store.find(published.getRootKey()) == null) {
+            return TierException.missing(published.getRootKey()).getMessage();
+        }
+        TierKey named = TierKey.parse(published.getRootKey());
+        long version = named != null && named.prefix().equals(prefix) ? named.version() : -1;
+        for (TierKey key : new TierTree(store).roots(prefix)) {
+            TierRoot root =
+                    key.version() > version && key.endOffset() > published.getEndOffset() ? readable(key) : null;
+            if (root != null && root.getWrittenMs() < settledMs && root.getExtentsCount() > 0) {
+                long fromOffset =
+                        Math.max(published.getEndOffset(), root.getContent().getStartOffset());
+                return "offsets " + fromOffset + " to " + (key.endOffset() - 1) + " were uploaded, but the object "
+                        + key() + " does not confirm them";
+            }
+        }
+        return "";
+    }
+
+    private @Nullable TierRoot readable(TierKey root) throws TierException {
+        try {
+            return new TierTree(store).root(root.toString());
+        } catch (TierException failed) {
+            if (failed.kind() == TierException.Kind.UNAVAILABLE) {
+                throw failed;
+            }
+            return null;
+        }
+    }
+
     /** A tier without records gets no new head, so that its prefix stays empty. */
     public void publish(TierContent content) throws TierException {
         if (!content.getRootKey().isEmpty() || store.find(key()) != null) {

@@ -200,6 +200,26 @@ class TierObjectsTest {
     }
 
     @Test
+    void aHeadIsDoubtedOnlyForAnOldUploadThatItLacksOrForAMissingRoot() throws TierException {
+        Head head = new Head(store, PREFIX);
+        assertThat(head.doubt(1)).isEmpty();
+        commit(1);
+        TierContent first = row.getContent();
+        assertThat(head.doubt(1)).contains("offsets 0 to 3");
+        head.publish(first);
+        commit(1);
+        assertThat(head.doubt(0)).isEmpty();
+        assertThat(head.doubt(1)).contains("offsets 4 to 7");
+
+        head.publish(Tiers.below(row.getContent(), 6));
+        assertThat(head.doubt(1)).as("after a failback").isEmpty();
+
+        garbage.collect(row);
+        head.publish(first);
+        assertThat(head.doubt(0)).contains(first.getRootKey() + " is missing");
+    }
+
+    @Test
     void aNewerRootCountsOnlyIfItIsCompleteAndAsFarAsTheLogAgrees() throws TierException {
         commit(1);
         TierRecord stale = row;
