@@ -226,6 +226,39 @@ class TierCommandsTest {
         assertThat(mount(50).message()).contains("has tiered records already");
     }
 
+    @Test
+    void ofTwoRestoresThatFoundTheSameObjectsFreeOnlyOneAdoptsThem() {
+        identify();
+        UUID first = restoring("first", 1);
+        UUID second = restoring("second", 2);
+
+        assertThat(takeOver(first, "lost/topic/0/").message()).isEmpty();
+        assertThat(takeOver(first, "lost/topic/0/").message()).isEmpty();
+
+        assertThat(takeOver(second, "lost/topic/0/").message()).contains("another restore");
+        assertThat(takeOver(second, "lost/other/0/").message()).isEmpty();
+    }
+
+    private UUID restoring(String name, int number) {
+        UUID id = new UUID(8, number);
+        cluster.ok(new ClusterCommand.CreateTopic(
+                name, id, 1, 3, TestCluster.configs(Tiers.ENABLE, "true"), List.of(List.of(0, 1, 2))));
+        cluster.ok(new TopicStateCommands.Alter(List.of(TopicAlteration.newBuilder()
+                .setTopicId(Uuids.toBytes(id))
+                .setState(TopicState.TOPIC_STATE_RESTORING)
+                .setOwner("restore")
+                .build())));
+        return id;
+    }
+
+    private CommandAnswer takeOver(UUID topicId, String prefix) {
+        return cluster.submit(new TierCommands.Adopt(AdoptTier.newBuilder()
+                .setTopicId(Uuids.toBytes(topicId))
+                .addPartitions(
+                        AdoptedPartition.newBuilder().setContent(content(50)).addPrefixes(prefix))
+                .build()));
+    }
+
     private void identify() {
         cluster.upgraded()
                 .ok(new TierCommands.Identify(

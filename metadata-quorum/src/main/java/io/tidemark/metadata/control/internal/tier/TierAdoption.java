@@ -40,6 +40,10 @@ public final class TierAdoption {
             return refuse(
                     cluster, topic, "it must be " + TopicStates.label(needed) + " and have " + Tiers.ENABLE + "=true");
         }
+        if (!request.getMount() && isTaken(cluster, request)) {
+            return refuse(
+                    cluster, topic, "another restore has taken the objects; repeat the command to copy the records");
+        }
         Set<Integer> seen = new HashSet<>();
         for (AdoptedPartition adopted : request.getPartitionsList()) {
             String problem = seen.add(adopted.getPartition())
@@ -50,6 +54,15 @@ public final class TierAdoption {
             }
         }
         return cluster.done();
+    }
+
+    /** Each topic deletes what it has adopted, and two brokers can find the same objects free at once. */
+    private static boolean isTaken(ClusterDraft cluster, AdoptTier request) {
+        Set<String> wanted = new HashSet<>();
+        request.getPartitionsList().forEach(adopted -> wanted.addAll(adopted.getPrefixesList()));
+        return cluster.rows(Tiers.TABLE).values().stream()
+                .filter(row -> !row.getMounted() && !row.getTopicId().equals(request.getTopicId()))
+                .anyMatch(row -> row.getAdoptedPrefixesList().stream().anyMatch(wanted::contains));
     }
 
     private static @Nullable String adopt(
