@@ -200,12 +200,8 @@ public final class GroupHost implements ImageListener {
             if (groups == null || hasWithdrawnFrom(key)) {
                 counted.accept(HostedGroups.notCoordinator());
             } else {
-                if (request instanceof GroupRequest.Describe
-                        || request instanceof GroupRequest.DeleteOffsets
-                        || request instanceof GroupRequest.ShareStateChange) {
-                    // Offsets must reflect a fork, and subscriptions a topic, that was recorded since the last tick.
-                    refreshTopics();
-                }
+                // The caller may know of a topic or a fork that was recorded since the last tick.
+                refreshTopics();
                 if (metadata.image().featureLevel() >= FeatureLevel.KAFKA_GROUP_MIGRATION) {
                     groups.allowMigration();
                 }
