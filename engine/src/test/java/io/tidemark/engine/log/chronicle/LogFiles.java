@@ -192,7 +192,8 @@ public final class LogFiles {
                     mark.bootId() + 1,
                     mark.clean(),
                     mark.rollNext(),
-                    mark.damaged()));
+                    mark.damaged(),
+                    mark.failed()));
         }
     }
 

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param clean whether the log was closed cleanly and nothing was written since
  * @param rollNext whether the next append must begin a segment with a truncation marker
  * @param damaged whether corruption was found and nothing was changed since
+ * @param failed whether a write or an fsync has failed since the log was opened
  */
 public record LogMark(
         int segmentNumber,
@@ -25,17 +26,24 @@ public record LogMark(
         long bootId,
         boolean clean,
         boolean rollNext,
-        boolean damaged) {
+        boolean damaged,
+        boolean failed) {
     static final int BYTES = 80;
 
     private static final int MAGIC = 0x544d4b31;
     private static final int CLEAN = 1;
     private static final int ROLL_NEXT = 2;
     private static final int DAMAGED = 4;
+    private static final int FAILED = 8;
     private static final int CRC_AT = BYTES - Integer.BYTES;
 
+    LogMark afterFailure() {
+        return new LogMark(
+                segmentNumber, flushedEndOffset, logStartOffset, endPosition, bootId, false, rollNext, damaged, true);
+    }
+
     public ByteBuffer encode(long sequence) {
-        int flags = (clean ? CLEAN : 0) | (rollNext ? ROLL_NEXT : 0) | (damaged ? DAMAGED : 0);
+        int flags = (clean ? CLEAN : 0) | (rollNext ? ROLL_NEXT : 0) | (damaged ? DAMAGED : 0) | (failed ? FAILED : 0);
         ByteBuffer bytes = ByteBuffer.allocate(BYTES);
         bytes.putInt(MAGIC).putInt(flags).putLong(sequence).putInt(segmentNumber);
         bytes.putLong(flushedEndOffset)
@@ -67,7 +75,8 @@ public record LogMark(
                 fields.getLong(),
                 (flags & CLEAN) != 0,
                 (flags & ROLL_NEXT) != 0,
-                (flags & DAMAGED) != 0);
+                (flags & DAMAGED) != 0,
+                (flags & FAILED) != 0);
     }
 
     private static int checksum(ByteBuffer bytes) {

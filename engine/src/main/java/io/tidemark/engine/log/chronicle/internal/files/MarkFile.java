@@ -24,6 +24,7 @@ public final class MarkFile implements Closeable {
     private @Nullable LogMark newest;
     private long sequence;
     private boolean foundClean;
+    private boolean hasFailed;
     private boolean closed;
 
     private MarkFile(Path path) {
@@ -92,7 +93,8 @@ public final class MarkFile implements Closeable {
      * Writes a mark. It survives a process crash at once, and a power loss after {@link #force}. A failed write is
      * retried in the same slot, so the previous mark stays intact.
      */
-    public synchronized void write(LogMark mark) throws IOException {
+    public synchronized void write(LogMark given) throws IOException {
+        LogMark mark = hasFailed ? given.afterFailure() : given;
         long next = sequence + 1;
         ByteBuffer bytes = mark.encode(next);
         long slot = next & 1;
@@ -102,6 +104,14 @@ public final class MarkFile implements Closeable {
         }
         sequence = next;
         newest = mark;
+    }
+
+    /** Records in this and every later mark that the log has failed. Only a recovery in the same boot needs that, so it is not fsynced. */
+    public synchronized void noteFailure() throws IOException {
+        hasFailed = true;
+        if (newest != null) {
+            write(newest);
+        }
     }
 
     public void force() throws IOException {

@@ -210,7 +210,8 @@ public final class LogState {
                 bootId,
                 clean,
                 rollNext,
-                damaged));
+                damaged,
+                false));
     }
 
     public void requireUsable() throws IOException {
@@ -237,6 +238,12 @@ public final class LogState {
         if (failure == null && !closed) {
             failure = cause;
             LOGGER.error("{}: {}; the log rejects writes until it is reopened", name, what, cause);
+            try {
+                markFile.noteFailure();
+            } catch (IOException unwritable) {
+                LOGGER.error(
+                        "{}: failed to record that; reboot or replace the disk before a restart", name, unwritable);
+            }
         }
         return new LogFailedException(name + ": " + what, cause);
     }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogScan {
     private static final long NOT_KNOWN = -1;
-    private static final LogMark FIRST_MARK = new LogMark(-1, 0, 0, 0, BootId.UNKNOWN, false, false, false);
+    private static final LogMark FIRST_MARK = new LogMark(-1, 0, 0, 0, BootId.UNKNOWN, false, false, false, false);
 
     private final SegmentFiles files;
     private final LogIdentity identity;

@@ -86,7 +86,14 @@ public record Recovery(
         boolean clean = hadNothing || scanned.asClosed();
         LogState state = new LogState(place.name(), markFile, newLog, scanned);
         Manifest found = Manifest.of(place.identity(), place.topic(), scanned);
+        boolean hasFailed = mark != null && mark.failed();
+        if (hasFailed) {
+            FailedWriteback.repeat(scanned.view());
+        }
         boolean manifestHolds = manifest != null && found.lists(manifest);
+        if (hasFailed && manifestHolds) {
+            found.save(files.manifest());
+        }
         boolean resumes = manifestHolds && resumes(mark, scanned);
         boolean isTailTrusted = clean || (resumes && scanned.betweenAppends());
         state.rollNext(!isTailTrusted || isRollOwed(mark, scanned));
@@ -129,6 +136,7 @@ public record Recovery(
         ScannedLog.Leftovers leftovers = scanned.leftovers();
         return mark != null
                 && !mark.clean()
+                && !mark.failed()
                 && mark.bootId() != BootId.UNKNOWN
                 && mark.bootId() == BootId.current()
                 && !scanned.damaged()
