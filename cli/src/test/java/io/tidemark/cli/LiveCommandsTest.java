@@ -61,6 +61,15 @@ class LiveCommandsTest {
     }
 
     @Test
+    void limitsOnConnectionsAreCheckedAndStored() {
+        run(0, "config set --broker 2 max.connections.per.ip=4321");
+        run(0, "config set --broker 2 --remove max.connections.per.ip");
+        assertThat(run(1, "config set max.connections.per.ip=0").err()).contains("no client can connect");
+        assertThat(run(1, "config set --broker 7 max.connections=9").err()).contains("not registered");
+        run(2, "config set --broker 2 retention.ms=1");
+    }
+
+    @Test
     void commandsShowAndAbortATransactionAndReadsEndBeforeIt() throws IOException {
         fill("held", 2);
         try (TransactionalProducer producer = TransactionalProducer.create(

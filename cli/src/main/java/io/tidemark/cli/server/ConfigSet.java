@@ -7,11 +7,14 @@ import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.metadata.control.ReplicationThrottles;
+import io.tidemark.metadata.control.internal.cluster.StoredLimits;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -19,12 +22,14 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "set",
-        description = "Change topic configs, of one topic or as the cluster-wide default.",
+        description =
+                "Change topic configs, of one topic or as the cluster-wide default, or the brokers' limits on connections.",
         footer = {
             "",
             "Examples:",
             "  tidemark config set --topic orders retention.ms=60000",
-            "  tidemark config set min.insync.replicas=2 --remove retention.bytes"
+            "  tidemark config set min.insync.replicas=2 --remove retention.bytes",
+            "  tidemark config set --broker 1 max.connections.per.ip=200"
         })
 final class ConfigSet implements Callable<Integer> {
     private final Session session;
@@ -37,6 +42,12 @@ final class ConfigSet implements Callable<Integer> {
 
     @Option(names = "--topic", paramLabel = "NAME", description = "Topic. Default: the cluster-wide defaults.")
     private String topic = "";
+
+    @Option(
+            names = "--broker",
+            paramLabel = "ID",
+            description = "Change the limits on connections of this broker only.")
+    private @Nullable Integer brokerId;
 
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
@@ -53,15 +64,31 @@ final class ConfigSet implements Callable<Integer> {
         if (set.isEmpty() && remove.isEmpty()) {
             throw CommandException.usage("nothing to change: pass KEY=VALUE or --remove KEY");
         }
-        try (Admin admin = session.clients().admin(cluster.clientConfig(Map.of()))) {
-            admin.alterConfigs(topic, set, remove);
+        if (brokerId != null && !topic.isEmpty()) {
+            throw CommandException.usage("--broker cannot be combined with --topic");
         }
-        String whose = topic.isEmpty() ? "the cluster" : "topic " + topic;
+        Map<String, String> stored = new LinkedHashMap<>();
+        set.forEach((name, value) -> stored.put(storedName(name), value));
+        List<String> removed = remove.stream().map(this::storedName).toList();
+        try (Admin admin = session.clients().admin(cluster.clientConfig(Map.of()))) {
+            admin.alterConfigs(topic, stored, removed);
+        }
+        String whose = brokerId != null ? "broker " + brokerId : topic.isEmpty() ? "the cluster" : "topic " + topic;
         if (output.isJson()) {
             session.terminal().json(Map.of("altered", whose));
         } else {
             session.terminal().line("Altered " + whose + ".");
         }
         return ExitCode.OK;
+    }
+
+    private String storedName(String name) {
+        if (brokerId == null) {
+            return name;
+        } else if (brokerId < 0 || !StoredLimits.NAMES.contains(name)) {
+            throw CommandException.usage(
+                    "--broker needs a broker's id, and can change only " + String.join(", ", StoredLimits.NAMES));
+        }
+        return ReplicationThrottles.configName(brokerId, name);
     }
 }

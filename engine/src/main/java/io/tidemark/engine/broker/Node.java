@@ -2,6 +2,7 @@
 package io.tidemark.engine.broker;
 
 import io.tidemark.engine.broker.internal.config.ConfigKey;
+import io.tidemark.engine.broker.internal.config.LimitsInForce;
 import io.tidemark.engine.broker.internal.disk.DirectoryLock;
 import io.tidemark.engine.broker.internal.disk.StrayLogs;
 import io.tidemark.engine.broker.internal.process.NativeCodecs;
@@ -98,7 +99,8 @@ public final class Node {
             loops = new EventLoops(ThreadCounts.ofJvm().network(), NodeMemory.of(MemoryLimits.ofJvm()), tls);
             closing.add("network", loops);
             loops.listenOn(listeners.named());
-            loops.clients().limitAddresses(ConfigKey.CONNECTIONS.byAddress(config.values()));
+            LimitsInForce limits = new LimitsInForce(config.values(), loops.clients());
+            closing.add("connection limits", limits);
             directory = DataDirectory.open(config);
             closing.add("directory lock", DirectoryLock.take(directory.path()));
             NativeCodecs.prepare(System.getProperties(), directory.path());
@@ -111,6 +113,7 @@ public final class Node {
                     config.voters().stream().map(VoterAddress::grpc).toList(),
                     loops.dialer());
             closing.add("metadata client", metadata);
+            metadata.addListener((before, after, delta) -> limits.onClusterConfigs(after.clusterConfigs()));
             authorizer = startAccess();
             startLogins(listeners);
             broker = config.hasBrokerRole() ? brokerRole() : null;

@@ -15,6 +15,7 @@ final class Run implements AutoCloseable {
     final KnownDifferences known;
     final KnownAdminDifferences knownAdmin;
     final AdminSteps admin;
+    final BrokerSteps brokerSettings;
     final GroupSteps groups;
     final ClassicSteps classic;
     final ConsumerSteps consumers;
@@ -39,6 +40,7 @@ final class Run implements AutoCloseable {
         flawed = new FlawedBatches(client, topics);
         stories = new StorySteps(client, topics);
         admin = new AdminSteps(client, topics);
+        brokerSettings = new BrokerSteps(client);
         groups = new GroupSteps(client);
         classic = new ClassicSteps(client, groups);
         consumers = new ConsumerSteps(client, groups);

@@ -78,6 +78,7 @@ record Step(Kind kind, int seed) {
         KNOWN_RESTART(-1, run -> dice -> run.known.around(run::restart)),
         RETRIES_AFTER_RESTART(-1, run -> dice -> run.known.retriesAround(run::restart)),
         CLAIM_SHARED_NAMES(-1, run -> dice -> run.claimSharedNames()),
+        BROKER_SETTINGS(-1, run -> run.brokerSettings::change),
         INVALID_IDS(-1, run -> run.users::sendInvalidIds),
         BEFORE_EXPIRY(-1, run -> run.aging::beforeExpiry),
         AFTER_EXPIRY(-1, run -> run.aging::afterExpiry),

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
@@ -42,11 +43,11 @@ public final class AdminApis {
     public static List<KafkaApi> of(BrokerContext broker, KafkaEndpoints endpoints) {
         AdminCalls calls = new AdminCalls(broker);
         GroupConfigApis groups = new GroupConfigApis(broker, calls);
-        ConfigDescriptions described = new ConfigDescriptions(broker, calls, groups);
+        LoggerApis loggers = new LoggerApis(broker, calls);
+        ConfigDescriptions described = new ConfigDescriptions(broker, calls, groups, loggers);
         TopicApis topics = new TopicApis(calls, described, KafkaSettings.defaultReplicationFactor(broker.config()));
-        AlterConfigsApis configs = new AlterConfigsApis(calls, groups);
+        AlterConfigsApis configs = new AlterConfigsApis(calls, groups, loggers);
         ClusterApis cluster = new ClusterApis(broker, calls, endpoints);
-        ReplicaApis replicas = new ReplicaApis(calls);
         TopicPartitionsApi partitions = new TopicPartitionsApi(calls, endpoints);
         DeleteRecordsApi records = new DeleteRecordsApi(broker.dataPath(), broker.topicSettings());
         Stream<KafkaApi> apis = Stream.of(
@@ -71,7 +72,16 @@ public final class AdminApis {
                 KafkaApi.of(ApiKeys.LIST_CONFIG_RESOURCES, 0, 1, ListConfigResourcesRequestData.class, groups::list),
                 KafkaApi.of(ApiKeys.DESCRIBE_CLUSTER, 0, 2, DescribeClusterRequestData.class, cluster::describe),
                 KafkaApi.of(ApiKeys.DESCRIBE_LOG_DIRS, 1, 4, DescribeLogDirsRequestData.class, cluster::logDirs),
-                KafkaApi.of(ApiKeys.DESCRIBE_QUORUM, 0, 2, DescribeQuorumRequestData.class, cluster::quorum),
+                KafkaApi.of(ApiKeys.DESCRIBE_QUORUM, 0, 2, DescribeQuorumRequestData.class, cluster::quorum));
+        return Stream.of(apis, replicas(broker, calls), security(calls), transactions(broker, calls))
+                .flatMap(rows -> rows)
+                .toList();
+    }
+
+    private static Stream<KafkaApi> replicas(BrokerContext broker, AdminCalls calls) {
+        ReplicaApis replicas = new ReplicaApis(calls);
+        LogDirMoves moves = new LogDirMoves(broker, calls);
+        return Stream.of(
                 KafkaApi.of(ApiKeys.ELECT_LEADERS, 0, 2, ElectLeadersRequestData.class, replicas::elect),
                 KafkaApi.of(
                         ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
@@ -84,10 +94,8 @@ public final class AdminApis {
                         0,
                         0,
                         ListPartitionReassignmentsRequestData.class,
-                        replicas::listReassignments));
-        return Stream.of(apis, security(calls), transactions(broker, calls))
-                .flatMap(rows -> rows)
-                .toList();
+                        replicas::listReassignments),
+                KafkaApi.of(ApiKeys.ALTER_REPLICA_LOG_DIRS, 1, 2, AlterReplicaLogDirsRequestData.class, moves::move));
     }
 
     private static Stream<KafkaApi> transactions(BrokerContext broker, AdminCalls calls) {

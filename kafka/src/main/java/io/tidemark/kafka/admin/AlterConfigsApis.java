@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.kafka.admin;
 
+import io.tidemark.engine.broker.NodeConfig;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.kafka.api.Entries;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.metadata.control.KafkaTopicConfigs;
 import io.tidemark.metadata.control.ReplicationThrottles;
 import io.tidemark.metadata.control.TopicConfigs;
+import io.tidemark.metadata.control.internal.cluster.StoredLimits;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.TopicImage;
@@ -31,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class AlterConfigsApis {
     private final AdminCalls calls;
     private final GroupConfigApis groups;
+    private final LoggerApis loggers;
 
     record Change(
             String name,
@@ -39,7 +42,8 @@ final class AlterConfigsApis {
 
     record Edit(ConfigTarget target, List<Change> changes, boolean replacesAll) {}
 
-    AlterConfigsApis(AdminCalls calls, GroupConfigApis groups) {
+    AlterConfigsApis(AdminCalls calls, GroupConfigApis groups, LoggerApis loggers) {
+        this.loggers = loggers;
         this.groups = groups;
         this.calls = calls;
     }
@@ -96,6 +100,8 @@ final class AlterConfigsApis {
     private CompletionStage<Result> apply(KafkaCall call, Edit edit, boolean validateOnly) {
         if (edit.target.isGroup()) {
             return groups.alter(call, edit, validateOnly);
+        } else if (edit.target.isLoggers()) {
+            return loggers.alter(call, edit, validateOnly);
         } else if (edit.target.isTopic()) {
             calls.authorizer()
                     .require(call.context(), Permission.TOPIC_ALTER_CONFIGS, Entries.boundedName(edit.target.name()));
@@ -112,10 +118,15 @@ final class AlterConfigsApis {
             }
         }
         boolean isEmpty = request.getSetCount() + request.getRemoveCount() == 0;
+        // Kafka reports an invalid limit as an invalid request.
+        boolean hasLimit =
+                !edit.target.isTopic() && edit.changes.stream().anyMatch(change -> StoredLimits.isLimit(change.name));
         return calls.requests()
                 .configs()
                 .alterKafkaConfigs(call.context(), request, validateOnly || isEmpty)
-                .thenApply(done -> Result.of(done.getError(), done.getErrorMessage()));
+                .thenApply(done -> Result.of(done.getError(), done.getErrorMessage()))
+                .thenApply(
+                        result -> hasLimit ? result.replacing(Errors.INVALID_CONFIG, Errors.INVALID_REQUEST) : result);
     }
 
     private AlterConfigsRequest translate(Edit edit) {
@@ -134,7 +145,10 @@ final class AlterConfigsApis {
                 if (canHold(edit.target, name, image)) {
                     request.addRemove(name);
                 }
-            } else if (edit.target.isOneBroker() && !ReplicationThrottles.isRate(name)) {
+            } else if (!edit.target.isTopic() && isReadOnly(change.name)) {
+                throw Errors.INVALID_CONFIG.exception(change.name
+                        + " cannot be changed while a broker runs; edit the broker's configuration and restart it");
+            } else if (edit.target.isOneBroker() && !ReplicationThrottles.isRate(name) && !StoredLimits.isLimit(name)) {
                 throw Errors.INVALID_CONFIG.exception(change.name + " cannot be changed on one running broker;"
                         + " set the default for all brokers, or edit the broker's configuration and restart it");
             } else {
@@ -164,14 +178,23 @@ final class AlterConfigsApis {
         return target.isTopic() ? name : KafkaConfigs.topicName(name);
     }
 
-    /** Whether the resource can have a config with this stored name. A single broker has only its throttles. */
+    private static boolean isReadOnly(String brokerConfig) {
+        return NodeConfig.keys().stream().anyMatch(key -> key.name().equals(brokerConfig))
+                && !StoredLimits.isLimit(brokerConfig)
+                && !KafkaTopicConfigs.isKnown(KafkaConfigs.topicName(brokerConfig));
+    }
+
+    /** Whether the resource can have a config with this stored name. A single broker has only its throttles and limits. */
     private static boolean canHold(ConfigTarget target, String name, ClusterImage image) {
         if (image.featureLevel() < FeatureLevel.KAFKA_CONFIGS) {
             return !target.isOneBroker() && TopicConfigs.has(name);
         }
         boolean isRate = !target.isTopic()
                 && ReplicationThrottles.RATES.stream().anyMatch(rate -> name.equals(storedName(target, rate)));
-        return isRate || (!target.isOneBroker() && KafkaTopicConfigs.isKnown(name));
+        boolean isLimit = !target.isTopic()
+                && image.featureLevel() >= FeatureLevel.CONNECTION_LIMITS
+                && StoredLimits.NAMES.stream().anyMatch(limit -> name.equals(storedName(target, limit)));
+        return isRate || isLimit || (!target.isOneBroker() && KafkaTopicConfigs.isKnown(name));
     }
 
     private String editedList(String name, Change change, Map<String, String> overrides) {

@@ -103,10 +103,7 @@ final class ClusterApis {
             }
             return new DescribeLogDirsResponseData()
                     .setResults(List.of(new DescribeLogDirsResult()
-                            .setLogDir(broker.config()
-                                    .dataDirectory()
-                                    .toAbsolutePath()
-                                    .toString())
+                            .setLogDir(LogDirMoves.directoryOf(broker))
                             .setTopics(List.copyOf(topics.values()))
                             .setTotalBytes(local.getDiskTotalBytes())
                             .setUsableBytes(local.getDiskUsableBytes())));

@@ -4,6 +4,8 @@ package io.tidemark.kafka.admin;
 import io.tidemark.engine.broker.BrokerContext;
 import io.tidemark.engine.broker.KafkaSettings;
 import io.tidemark.engine.broker.NodeConfig;
+import io.tidemark.engine.broker.internal.config.ConfigKey;
+import io.tidemark.engine.broker.internal.config.NodeValues;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.RejectedRequestException;
@@ -12,6 +14,7 @@ import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.metadata.control.ReplicationThrottles;
 import io.tidemark.metadata.control.TopicConfigKey;
 import io.tidemark.metadata.control.TopicConfigs;
+import io.tidemark.metadata.control.internal.cluster.StoredLimits;
 import io.tidemark.metadata.image.BrokerListeners;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.TopicImage;
@@ -42,13 +45,19 @@ final class ConfigDescriptions {
     private static final String NO_LIMIT = String.valueOf(Long.MAX_VALUE);
 
     private final BrokerContext broker;
+    private final NodeValues explicit;
     private final AdminCalls calls;
     private final GroupConfigApis groups;
+    private final LoggerApis loggers;
 
-    ConfigDescriptions(BrokerContext broker, AdminCalls calls, GroupConfigApis groups) {
+    ConfigDescriptions(BrokerContext broker, AdminCalls calls, GroupConfigApis groups, LoggerApis loggers) {
+        this.loggers = loggers;
         this.groups = groups;
         this.broker = broker;
         this.calls = calls;
+        Map<String, String> settings = new HashMap<>(broker.config().effective());
+        NodeConfig.keys().stream().filter(broker.config()::isDefault).forEach(key -> settings.remove(key.name()));
+        this.explicit = new NodeValues(settings);
     }
 
     CompletableFuture<DescribeConfigsResponseData> describe(KafkaCall call, DescribeConfigsRequestData request) {
@@ -87,6 +96,8 @@ final class ConfigDescriptions {
     private List<DescribeConfigsResourceResult> configs(KafkaCall call, ConfigTarget target, List<String> names) {
         if (target.isGroup()) {
             return groups.describe(call, target.name());
+        } else if (target.isLoggers()) {
+            return loggers.describe(call, target);
         } else if (target.isTopic()) {
             calls.authorizer()
                     .require(call.context(), Permission.TOPIC_DESCRIBE_CONFIGS, Entries.boundedName(target.name()));
@@ -144,7 +155,7 @@ final class ConfigDescriptions {
         return config.configSource() == ConfigSource.DEFAULT_CONFIG.id();
     }
 
-    private List<DescribeConfigsResourceResult> ofBroker(KafkaCall call, boolean withOwnRates) {
+    private List<DescribeConfigsResourceResult> ofBroker(KafkaCall call, boolean withOwn) {
         SortedMap<String, DescribeConfigsResourceResult> configs = new TreeMap<>();
         Map<String, String> settings = new HashMap<>(broker.config().effective());
         settings.putAll(listeners(call));
@@ -161,7 +172,7 @@ final class ConfigDescriptions {
                 .filter(key -> !KafkaConfigs.isTopicOnly(key.name()))
                 .forEach(key -> putIfListed(configs, key, layered(key, null)));
         for (String rate : ReplicationThrottles.RATES) {
-            List<DescribeConfigsSynonym> levels = rateLevels(rate, withOwnRates);
+            List<DescribeConfigsSynonym> levels = rateLevels(rate, withOwn);
             if (!levels.isEmpty()) {
                 configs.put(
                         rate,
@@ -169,7 +180,56 @@ final class ConfigDescriptions {
                                 .setConfigType(ConfigType.LONG.id()));
             }
         }
+        StoredLimits.NAMES.forEach(limit -> configs.put(limit, limit(limit, withOwn)));
+        capDefaults(configs);
         return List.copyOf(configs.values());
+    }
+
+    /**
+     * The defaults of a new topic adapt to a small cluster, and health checks compare them with the number of brokers. Fenced
+     * brokers count, as they do when a topic is created. A stored value is read back as it was set.
+     */
+    private void capDefaults(Map<String, DescribeConfigsResourceResult> configs) {
+        int brokers = Math.max(1, calls.image().brokers().size());
+        DescribeConfigsResourceResult minimum =
+                Objects.requireNonNull(configs.get(TopicConfigs.MIN_IN_SYNC_REPLICAS.name()));
+        if (minimum.configSource() != ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG.id()) {
+            cap(minimum, brokers);
+        }
+        if (KafkaSettings.defaultReplicationFactor(broker.config()) == 0) {
+            cap(Objects.requireNonNull(configs.get(ConfigKey.DEFAULT_REPLICATION_FACTOR.name())), brokers);
+        }
+    }
+
+    private static void cap(DescribeConfigsResourceResult config, int max) {
+        String value = String.valueOf(Math.min(max, Integer.parseInt(config.value())));
+        config.setValue(value).synonyms().get(0).setValue(value);
+    }
+
+    private DescribeConfigsResourceResult limit(String name, boolean withOwn) {
+        List<ConfigEntry> levels =
+                ConfigKey.CONNECTIONS.levels(explicit, calls.image().clusterConfigs(), name);
+        return entry(
+                        levels.stream()
+                                .map(level -> level(
+                                        name,
+                                        level.getValue(),
+                                        level.getName().equals(name)
+                                                ? source(level)
+                                                : ConfigSource.DYNAMIC_BROKER_CONFIG))
+                                .filter(level -> withOwn || level.source() != ConfigSource.DYNAMIC_BROKER_CONFIG.id())
+                                .toList(),
+                        levels.get(0).getDocumentation())
+                .setConfigType((name.equals(StoredLimits.OVERRIDES) ? ConfigType.STRING : ConfigType.INT).id());
+    }
+
+    private static ConfigSource source(ConfigEntry level) {
+        return switch (level.getSource()) {
+            case CONFIG_SOURCE_TOPIC -> ConfigSource.TOPIC_CONFIG;
+            case CONFIG_SOURCE_CLUSTER -> ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG;
+            case CONFIG_SOURCE_NODE -> ConfigSource.STATIC_BROKER_CONFIG;
+            default -> ConfigSource.DEFAULT_CONFIG;
+        };
     }
 
     /** The listener that the request came through, in Kafka's spelling. */
@@ -219,15 +279,8 @@ final class ConfigDescriptions {
         String brokerName = KafkaConfigs.brokerName(key.name());
         List<DescribeConfigsSynonym> levels = new ArrayList<>();
         for (ConfigEntry level : calls.requests().configs().levels(key, overrides)) {
-            levels.add(
-                    switch (level.getSource()) {
-                        case CONFIG_SOURCE_TOPIC -> level(key.name(), level.getValue(), ConfigSource.TOPIC_CONFIG);
-                        case CONFIG_SOURCE_CLUSTER ->
-                            level(brokerName, level.getValue(), ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
-                        case CONFIG_SOURCE_NODE ->
-                            level(brokerName, level.getValue(), ConfigSource.STATIC_BROKER_CONFIG);
-                        default -> level(brokerName, level.getValue(), ConfigSource.DEFAULT_CONFIG);
-                    });
+            ConfigSource source = source(level);
+            levels.add(level(source == ConfigSource.TOPIC_CONFIG ? key.name() : brokerName, level.getValue(), source));
         }
         boolean listsDefault = overrides == null || KafkaConfigs.hasDefaultSynonym(key.name());
         return entry(levels, key.documentation())

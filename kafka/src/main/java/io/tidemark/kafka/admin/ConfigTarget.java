@@ -6,7 +6,7 @@ import io.tidemark.metadata.control.TopicName;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 
-/** The resource of a config request: a topic, a group, one broker, or with an empty broker name the cluster's defaults. */
+/** The resource of a config request: a topic, a group, one broker, its loggers, or with an empty broker name the cluster's defaults. */
 record ConfigTarget(byte type, String name) {
     boolean isTopic() {
         return type == ConfigResource.Type.TOPIC.id();
@@ -14,6 +14,10 @@ record ConfigTarget(byte type, String name) {
 
     boolean isGroup() {
         return type == ConfigResource.Type.GROUP.id();
+    }
+
+    boolean isLoggers() {
+        return type == ConfigResource.Type.BROKER_LOGGER.id();
     }
 
     boolean isOneBroker() {
@@ -38,7 +42,7 @@ record ConfigTarget(byte type, String name) {
     /** The topic name for the engine, where an empty one selects the cluster's defaults. Throws for an invalid resource. */
     String topic() {
         if (!isTopic() && type != ConfigResource.Type.BROKER.id()) {
-            throw Errors.INVALID_REQUEST.exception("only topics, groups and brokers have configs");
+            throw Errors.INVALID_REQUEST.exception("only topics, groups, brokers and their loggers have configs");
         } else if (isTopic() && TopicName.problem(name) != null) {
             throw Errors.INVALID_TOPIC_EXCEPTION.exception(TopicName.problem(name));
         }

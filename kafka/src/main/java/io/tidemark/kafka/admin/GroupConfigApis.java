@@ -131,7 +131,7 @@ final class GroupConfigApis {
         return String.join(",", items);
     }
 
-    /** Version 0 lists only subscriptions to client metrics. There are none, and no resources for loggers. */
+    /** Version 0 lists only subscriptions to client metrics. There are none. */
     CompletableFuture<ListConfigResourcesResponseData> list(KafkaCall call, ListConfigResourcesRequestData request) {
         return calls.run(call, () -> {
             ListConfigResourcesResponseData response = new ListConfigResourcesResponseData();
@@ -159,7 +159,7 @@ final class GroupConfigApis {
         return switch (type) {
             case GROUP -> image.rows(GroupConfigs.TABLE).keySet();
             case TOPIC -> image.topicIds().keySet();
-            case BROKER ->
+            case BROKER, BROKER_LOGGER ->
                 image.brokers().keySet().stream().map(String::valueOf).toList();
             default -> List.of();
         };

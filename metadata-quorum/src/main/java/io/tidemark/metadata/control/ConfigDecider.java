@@ -3,6 +3,7 @@ package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.ClusterCommand.AlterConfigs;
 import io.tidemark.metadata.command.ClusterCommand.ConfigChange;
+import io.tidemark.metadata.control.internal.cluster.StoredLimits;
 import io.tidemark.metadata.control.internal.draft.ClusterDraft;
 import io.tidemark.metadata.control.internal.draft.PartitionDraft;
 import io.tidemark.metadata.control.internal.election.LeaderElection;
@@ -50,6 +51,13 @@ final class ConfigDecider {
             }
         }
         changes.forEach(this::set);
+        if (changes.stream().anyMatch(change -> StoredLimits.isLimit(change.key()))) {
+            String lockout = StoredLimits.lockout(
+                    cluster.clusterConfigs(), cluster.before().brokers().keySet());
+            if (lockout != null) {
+                return cluster.refused(ErrorCode.ERROR_CODE_INVALID_CONFIG, lockout);
+            }
+        }
         topics.forEach(this::noteSwitch);
         for (UUID topicId : topics) {
             // A deleted one takes up what has changed when it comes back.
@@ -79,10 +87,15 @@ final class ConfigDecider {
             return cluster.noSuchTopic(topicId);
         }
         String value = change.value();
-        String problem = topicId == null && ReplicationThrottles.isRate(change.key())
-                ? ReplicationThrottles.problem(cluster.before(), change.key(), value)
-                : KafkaTopicConfigs.problemInCommand(
-                        change.key(), value, cluster.before().featureLevel());
+        String problem;
+        if (topicId == null && ReplicationThrottles.isRate(change.key())) {
+            problem = ReplicationThrottles.problem(cluster.before(), change.key(), value);
+        } else if (topicId == null && StoredLimits.isLimit(change.key())) {
+            problem = StoredLimits.problem(cluster.before(), change.key(), value);
+        } else {
+            problem = KafkaTopicConfigs.problemInCommand(
+                    change.key(), value, cluster.before().featureLevel());
+        }
         if (problem == null && topic != null) {
             problem = InSyncMinimum.problem(topic, change.key(), value);
         }

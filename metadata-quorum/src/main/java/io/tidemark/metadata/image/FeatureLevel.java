@@ -113,6 +113,9 @@ public final class FeatureLevel {
     /** Clients follow a switch: promotions are recorded and raise the leader epochs, and an old source stores a redirect. */
     public static final int FOLLOWING_CLIENTS = 11;
 
+    /** The limits on client connections can be stored as cluster configs. */
+    public static final int CONNECTION_LIMITS = 11;
+
     /** Groups have configs. */
     public static final int GROUP_CONFIGS = 11;
 

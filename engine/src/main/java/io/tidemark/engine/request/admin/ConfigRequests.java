@@ -14,6 +14,7 @@ import io.tidemark.metadata.control.KafkaTopicConfigs;
 import io.tidemark.metadata.control.ReplicationThrottles;
 import io.tidemark.metadata.control.TopicConfigKey;
 import io.tidemark.metadata.control.TopicConfigs;
+import io.tidemark.metadata.control.internal.cluster.StoredLimits;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.AlterConfigsRequest;
@@ -144,6 +145,25 @@ public final class ConfigRequests {
     /** The values for the command, unless there are problems. */
     private record Values(Map<String, String> configs, List<String> problems) {}
 
+    /** The limits on connections have the same rules in both protocols. The other configs follow the given rules. */
+    private Values values(AlterConfigsRequest request, Function<AlterConfigsRequest, Values> rules) {
+        Map<String, String> configs = new TreeMap<>();
+        List<String> problems = new ArrayList<>();
+        AlterConfigsRequest.Builder others = request.toBuilder();
+        request.getSetMap().forEach((name, value) -> {
+            if (request.getTopic().isEmpty() && StoredLimits.isLimit(name)) {
+                others.removeSet(name);
+                configs.put(name, value.strip());
+                Optional.ofNullable(StoredLimits.problem(backend.metadata().image(), name, value.strip()))
+                        .ifPresent(problems::add);
+            }
+        });
+        Values rest = rules.apply(others.build());
+        configs.putAll(rest.configs);
+        problems.addAll(rest.problems);
+        return new Values(configs, problems);
+    }
+
     private Values nativeValues(AlterConfigsRequest request) {
         int featureLevel = backend.metadata().image().featureLevel();
         return new Values(
@@ -178,7 +198,7 @@ public final class ConfigRequests {
         authorizeChange(context, request.getTopic());
         ControlLimits.check(
                 (long) request.getSetCount() + request.getRemoveCount(), ControlLimits.CONFIGS_MAX, "configs");
-        return backend.audited(context, request, alter(request, rules.apply(request), validateOnly), validateOnly)
+        return backend.audited(context, request, alter(request, values(request, rules), validateOnly), validateOnly)
                 .thenApply(answer -> AlterConfigsResponse.newBuilder()
                         .setError(answer.error())
                         .setErrorMessage(answer.message())

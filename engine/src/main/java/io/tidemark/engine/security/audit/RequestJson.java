@@ -11,6 +11,7 @@ import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
 import io.tidemark.metadata.control.KafkaTopicConfigs;
 import io.tidemark.metadata.control.ReplicationThrottles;
+import io.tidemark.metadata.control.internal.cluster.StoredLimits;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.metadata.image.internal.GroupConfigs;
 import io.tidemark.text.ControlCharacters;
@@ -62,6 +63,8 @@ final class RequestJson {
             return field.getName().equals("value")
                     && !KafkaTopicConfigs.isKnown(String.valueOf(config.getKey()))
                     && GroupConfigs.named(String.valueOf(config.getKey())) == null
+                    && !String.valueOf(config.getValue()).matches("FATAL|ERROR|WARN|INFO|DEBUG|TRACE")
+                    && !StoredLimits.isLimit(String.valueOf(config.getKey()))
                     && !ReplicationThrottles.isRate(String.valueOf(config.getKey()));
         }
         return field.getName().equals("source")

@@ -39,6 +39,7 @@ public final class ConnectionLimits {
     private final ClientBlackout blackout = new ClientBlackout();
     private final Map<InetAddress, Integer> byAddress = new HashMap<>();
     private ToIntFunction<InetAddress> addressLimits = address -> Integer.MAX_VALUE;
+    private volatile int maxConnections = Integer.MAX_VALUE;
     private @Nullable ConnectionShares shares;
     private long refusedByAddress;
     private BooleanSupplier evict = () -> false;
@@ -72,6 +73,11 @@ public final class ConnectionLimits {
         addressLimits = limits;
     }
 
+    /** Lowers the limit for clients below what memory and file descriptors allow. Open connections stay. */
+    public void limitClients(int limit) {
+        maxConnections = limit;
+    }
+
     /**
      * Applies the limit for clients when they {@linkplain ConnectionShares#claim log in}. An eighth more may connect, since a user
      * has to be known to get its share.
@@ -81,7 +87,7 @@ public final class ConnectionLimits {
     }
 
     private int clientLimit() {
-        return Math.min(memory.connections() / weight, descriptors.clients());
+        return Math.min(maxConnections, Math.min(memory.connections() / weight, descriptors.clients()));
     }
 
     private static int withPendingLogins(int limit) {
@@ -115,7 +121,15 @@ public final class ConnectionLimits {
             return false;
         }
         if (open.getOrDefault(kind, 0) >= limit && !(kind == ConnectionKind.CLIENT && evict.getAsBoolean())) {
-            if (Long.bitCount(++refused) == 1) {
+            boolean isConfigured = kind == ConnectionKind.CLIENT && clientLimit() == maxConnections;
+            boolean isReported = Long.bitCount(++refused) == 1;
+            if (isReported && isConfigured) {
+                LOG.warn(
+                        "Refused a connection from {} ({} so far): max.connections allows {}",
+                        connection.remoteAddress(),
+                        refused,
+                        maxConnections);
+            } else if (isReported) {
                 LOG.warn(
                         "Refused a connection from {} ({} so far): this node's memory and file descriptors allow {} {}"
                                 + " connections; raise -Xmx, -XX:MaxDirectMemorySize and ulimit -n for more",

@@ -5,48 +5,47 @@ import io.tidemark.config.Setting;
 import io.tidemark.config.Settings;
 import io.tidemark.config.ValueType;
 import io.tidemark.engine.broker.ConfigException;
-import io.tidemark.engine.broker.StartupException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
+import io.tidemark.metadata.control.ReplicationThrottles;
+import io.tidemark.metadata.control.internal.cluster.StoredLimits;
+import io.tidemark.v1.ConfigEntry;
+import io.tidemark.v1.ConfigSource;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.ToIntFunction;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
-/** The node's limits on the connections of one address, with Kafka's names. */
+/** The node's limits on client connections, with Kafka's names. */
 public final class ConnectionKeys {
+    private final Setting<Long> total;
     private final Setting<Long> perAddress;
     private final Setting<Optional<Map<String, Integer>>> overrides;
+    private final Setting<Boolean> dynamic;
 
     ConnectionKeys(Settings all) {
-        perAddress = all.define(
-                "max.connections.per.ip",
+        total = all.define(
+                StoredLimits.TOTAL,
                 "2147483647",
-                ValueType.number(0, Integer.MAX_VALUE),
+                StoredLimits.TOTAL_TYPE,
+                "Client connections, over gRPC and Kafka's protocol together. Memory and file descriptors can set a"
+                        + " lower limit.");
+        perAddress = all.define(
+                StoredLimits.PER_ADDRESS,
+                "2147483647",
+                StoredLimits.PER_ADDRESS_TYPE,
                 "Client connections of one address, over gRPC and Kafka's protocol together.");
         overrides = all.define(
-                "max.connections.per.ip.overrides",
+                StoredLimits.OVERRIDES,
                 "",
-                ValueType.of("HOST:COUNT entries separated by commas", ConnectionKeys::parse)
-                        .optional(),
+                StoredLimits.OVERRIDES_TYPE.optional(),
                 "Other limits for some addresses. Host names are resolved when the node starts.");
-    }
-
-    private static Map<String, Integer> parse(String text) {
-        Map<String, Integer> limits = new LinkedHashMap<>();
-        for (String entry : text.strip().split("\\s*,\\s*", -1)) {
-            if (!entry.matches("\\S+:\\d{1,10}") || Long.parseLong(countOf(entry)) > Integer.MAX_VALUE) {
-                throw new IllegalArgumentException(
-                        "must be HOST:COUNT entries separated by commas, such as 10.0.0.7:200");
-            }
-            limits.put(entry.substring(0, entry.lastIndexOf(':')), Integer.parseInt(countOf(entry)));
-        }
-        return limits;
-    }
-
-    private static String countOf(String entry) {
-        return entry.substring(entry.lastIndexOf(':') + 1);
+        dynamic = all.define(
+                "max.connections.dynamic.enable",
+                "true",
+                ValueType.BOOLEAN,
+                "Whether the limits on connections that are stored in the cluster override this node's. Set it to"
+                        + " false if they lock you out.");
     }
 
     public void check(NodeValues config) throws ConfigException {
@@ -56,20 +55,36 @@ public final class ConnectionKeys {
         }
     }
 
-    public ToIntFunction<InetAddress> byAddress(NodeValues config) throws StartupException {
-        Map<InetAddress, Integer> limits = new HashMap<>();
-        for (Map.Entry<String, Integer> entry :
-                config.get(overrides).orElse(Map.of()).entrySet()) {
-            try {
-                for (InetAddress address : InetAddress.getAllByName(entry.getKey())) {
-                    limits.put(address, entry.getValue());
-                }
-            } catch (UnknownHostException unknown) {
-                throw new StartupException(
-                        "cannot resolve " + entry.getKey() + "; correct max.connections.per.ip.overrides", unknown);
+    /**
+     * A limit's value at each level that sets it, starting with the one in force. Stored limits apply only to brokers. The entry
+     * of this broker alone has its stored name.
+     */
+    public List<ConfigEntry> levels(NodeValues config, Map<String, String> clusterConfigs, String name) {
+        Setting<?> key =
+                switch (name) {
+                    case StoredLimits.TOTAL -> total;
+                    case StoredLimits.PER_ADDRESS -> perAddress;
+                    default -> overrides;
+                };
+        List<ConfigEntry> levels = new ArrayList<>();
+        BiConsumer<@Nullable String, ConfigSource> add = (value, source) -> {
+            if (value != null) {
+                levels.add(ConfigEntry.newBuilder()
+                        .setName(name)
+                        .setDocumentation(key.documentation())
+                        .setValue(value)
+                        .setSource(source)
+                        .build());
             }
+        };
+        if (config.hasBrokerRole() && config.get(dynamic)) {
+            String own = ReplicationThrottles.configName(config.nodeId(), name);
+            add.accept(clusterConfigs.get(own), ConfigSource.CONFIG_SOURCE_CLUSTER);
+            levels.replaceAll(level -> level.toBuilder().setName(own).build());
+            add.accept(clusterConfigs.get(name), ConfigSource.CONFIG_SOURCE_CLUSTER);
         }
-        int others = (int) config.number(perAddress);
-        return address -> limits.getOrDefault(address, others);
+        add.accept(config.isSet(name) ? config.text(key) : null, ConfigSource.CONFIG_SOURCE_NODE);
+        add.accept(key.defaultText(), ConfigSource.CONFIG_SOURCE_DEFAULT);
+        return levels;
     }
 }
