@@ -15,6 +15,7 @@ import { protection } from "./views/protection.js";
 import { quorum } from "./views/quorum.js";
 import { topic } from "./views/topic.js";
 import { topics } from "./views/topics.js";
+import { transactions } from "./views/transactions.js";
 /** @import { View } from "./lib/panel.js" */
 
 /** @type {{path: string, title: string, view: View, parent?: string}[]} */
@@ -25,6 +26,7 @@ const PAGES = [
   { path: "topic", title: "Topics", view: topic, parent: "topics" },
   { path: "groups", title: "Consumer groups", view: groups },
   { path: "group", title: "Consumer groups", view: group, parent: "groups" },
+  { path: "transactions", title: "Transactions", view: transactions },
   { path: "protection", title: "Protection", view: protection },
   { path: "quorum", title: "Quorum", view: quorum },
   { path: "mirrors", title: "Mirrors", view: mirrors },

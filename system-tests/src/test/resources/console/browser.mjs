@@ -144,8 +144,67 @@ async function large() {
   await check("large-filtered");
 }
 
+async function aStuckGroupNamesItsTransaction() {
+  await follow("Consumer groups");
+  await see("billing");
+  await check("groups-held");
+  await follow("billing");
+  await see("holds back 51 offsets of orders-0 at 3");
+  await see("The group has no members, and");
+  await check("group-stuck");
+  await follow(HOSTILE);
+  await see("orders [0]");
+  await check("transactions");
+  await follow("orders");
+  await see("Last stable 3 · High watermark 54");
+  for (const row of await page.locator(".record summary").all()) await row.press("Enter");
+  const blocks = await page.locator("pre").allTextContents();
+  assert(blocks.includes(JSON.stringify({ note: HOSTILE, state: "REFUNDED" }, null, 2)));
+  assert(blocks.includes('{\n  "grams": 75\n}'));
+  await see("Not decoded with schema 3: the registry does not have schema 3");
+  await check("records-decoded");
+}
+
+async function aSearchPausesStopsAndCompletes() {
+  await follow("Search");
+  await see("Enter a key");
+  await page.locator("[name=text]").fill("refunded");
+  await see("Complete · 1 match in 3 records");
+  await see("1 record could not be decoded");
+  await check("search-decoded");
+
+  await page.goto(`${origin}/#/topic?name=clicks&tab=search&text=item/1`);
+  await see(/Paused at \d+% · 50 matches/);
+  // The next step gets no response, so the search is running when it is stopped.
+  await page.route("**/api/search*", () => {});
+  await page.getByRole("button", { name: "Continue" }).click();
+  await see(/Searching at/);
+  const cancelled = page.waitForEvent("requestfailed", (request) => request.url().includes("api/search"));
+  await page.getByRole("button", { name: "Stop" }).click();
+  await cancelled;
+  await page.unroute("**/api/search*");
+  await page.getByRole("button", { name: "Continue" }).click();
+  await see(/Paused at \d+% · 100 matches/);
+  await check("search-paused");
+
+  await timed("Searching 20,000 records", async () => {
+    await page.locator("[name=key]").fill("user-19999");
+    await see("Complete · 1 match in 20,000 records");
+  });
+  await page.locator("[name=firstOffset]").fill("x");
+  await see("firstOffset must be a whole number");
+  await check("search-invalid");
+}
+
+async function records() {
+  await page.setViewportSize({ width: 1280, height: 1000 });
+  await page.goto(CONSOLE_LINK);
+  await aStuckGroupNamesItsTransaction();
+  await aSearchPausesStopsAndCompletes();
+}
+
 try {
-  await { failures, large }[process.argv[2]]();
+  await { failures, large, records }[process.argv[2]]();
 } catch (error) {
   console.log(faults, (await page.locator("main").innerText()).slice(0, 2000));
   throw error;

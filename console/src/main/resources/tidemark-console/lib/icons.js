@@ -13,6 +13,7 @@ const PATHS = {
   map: "M3 3h5v5H3zM12 3h5v5h-5zM3 12h5v5H3zM12 12h5v5h-5z",
   topics: "M10 3l8 4-8 4-8-4zM2 12l8 4 8-4",
   groups: "M8 3a3 3 0 1 0 0 6 3 3 0 0 0 0-6zM2 17c0-7 12-7 12 0M14 4c2 1 2 4 0 5M16 12q2 2 2 5",
+  transactions: "M6 3H3v14h3M14 3h3v14h-3M7 10l2 2 4-4",
   protection: "M10 2l7 3v5q0 5-7 8-7-3-7-8V5zM7 10l2 2 4-4",
   quorum: "M8 2h4v4H8zM2 13h4v4H2zM14 13h4v4h-4zM9 6l-4 7M11 6l4 7M6 15h8",
   mirrors: "M3 6h14l-3-3M17 14H3l3 3M17 6l-3 3M3 14l3-3",

@@ -5,30 +5,35 @@ import { h } from "../lib/dom.js";
 import { UNKNOWN, count, duration } from "../lib/format.js";
 import { href } from "../lib/location.js";
 import { panel } from "../lib/panel.js";
+import { blockerCard } from "./blockers.js";
 import { groupBadge, lagBar } from "./groups.js";
 /** @import { OffsetRange } from "../lib/cluster.js" */
-/** @import { Page } from "../lib/components.js" */
+/** @import { Column, Page } from "../lib/components.js" */
 /** @import { Long } from "../lib/format.js" */
 /** @import { View } from "../lib/panel.js" */
+/** @import { Blocker } from "./blockers.js" */
 /** @import { Group } from "./groups.js" */
 
 /**
  * @typedef {{id: string, clientId: string, instanceId: string, partitions: number}} Member
  * @typedef {{topic: string, partition: number, committed: Long, range?: OffsetRange, lag?: Long, lagMs?: Long,
- *   inFlight?: number}} Offset
+ *   inFlight?: number, highWatermark?: Long, held?: Long}} Offset
  */
 
 /** @type {View} */
 export const group = (params) => [panel({ route: "group", params, everyMs: 5000 }, render)];
 
-/** @param {{group: Group, members: Member[], offsets: Page<Offset>}} detail */
-function render({ group: summary, members, offsets }) {
+/** @param {{group: Group, members: Member[], offsets: Page<Offset>, blockers: Blocker[]}} detail */
+function render({ group: summary, members, offsets, blockers }) {
+  /** @type {Column<Offset>[]} */
+  const shareColumns = summary.type === "share" ? [["In flight", ({ inFlight }) => count(inFlight), "number"]] : [];
   const offsetRows = table(offsets, "The group has committed no offsets.", [
     ["Topic", ({ topic }) => topicLink(topic)],
     ["Partition", ({ partition }) => partition, "number"],
     [summary.type === "share" ? "Start offset" : "Committed offset", unreadLink, "number"],
-    ["High watermark", ({ range }) => count(range?.end), "number"],
-    ["In flight", ({ inFlight }) => count(inFlight), "number"],
+    ["Last stable", ({ range }) => count(range?.end), "number"],
+    ["High watermark", ({ highWatermark }) => count(highWatermark), "number"],
+    ...shareColumns,
     ["Lag in time", ({ lagMs }) => duration(lagMs), "number"],
     ["Lag in records", lagBar(offsets.items), "number"],
   ]);
@@ -45,7 +50,9 @@ function render({ group: summary, members, offsets }) {
       ["Members", count(summary.members)],
       ["Coordinator", `Broker ${summary.coordinator}`],
       ["Lag in records", count(summary.lag)],
+      ["Held by transactions", count(summary.held)],
     ]),
+    blockerCard(blockers),
     card("Offsets", offsetRows),
     card(members.length === summary.members ? "Members" : `First ${members.length} members`, memberRows),
   ];

@@ -10,7 +10,7 @@ import { panel } from "../lib/panel.js";
 
 /**
  * @typedef {{id: string, state: string, coordinator?: number, members?: number, partitions?: number, lag?: Long,
- *   type?: string, inFlight?: number}} Group
+ *   type?: string, inFlight?: number, held?: Long}} Group
  */
 
 /** @type {View} */
@@ -40,6 +40,7 @@ function render(page) {
     ["Members", ({ members }) => count(members), "number"],
     ["Partitions", ({ partitions }) => count(partitions), "number"],
     ["In flight", ({ inFlight }) => count(inFlight), "number"],
+    ["Held back", ({ held }) => (Number(held) > 0 ? badge("warn", count(held)) : count(held)), "number"],
     ["Lag in records", lagBar(page.items), "number"],
   ]);
   return card("", rows);

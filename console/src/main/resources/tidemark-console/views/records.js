@@ -3,7 +3,7 @@
 import { card, empty, field, notice, pageLinks, select, tag, toolbar } from "../lib/components.js";
 import { h } from "../lib/dom.js";
 import { bytes, count, hexDump, indentJson, plural, timestamp } from "../lib/format.js";
-import { hrefWith } from "../lib/location.js";
+import { current, href, hrefWith } from "../lib/location.js";
 import { panel } from "../lib/panel.js";
 /** @import { OffsetRange } from "../lib/cluster.js" */
 /** @import { Long } from "../lib/format.js" */
@@ -11,8 +11,10 @@ import { panel } from "../lib/panel.js";
 
 /**
  * @typedef {{size: number, truncated: boolean, text?: string, hex?: string}} Payload
+ * @typedef {{schemaId: number, format?: string, json?: string, truncated: boolean, problem?: string}} Decoded
  * @typedef {{partition: number, offset: Long, timestampMs: Long, key?: Payload, value?: Payload,
- *   headers: {key: Payload, value?: Payload}[], headerCount: number}} LogRecord
+ *   headers: {key: Payload, value?: Payload}[], headerCount: number, decodedKey?: Decoded,
+ *   decodedValue?: Decoded}} LogRecord
  */
 
 const STARTS = {
@@ -22,41 +24,65 @@ const STARTS = {
   before: "Before offset",
   time: "From time",
 };
+export const ISOLATION = { "": "Committed", read_uncommitted: "Also open and aborted" };
 const HEADINGS = ["Timestamp (UTC)", "Partition", "Offset", "Key", "Value"];
 const PREVIEW_CHARS = 512;
 
 /** @type {View} */
-export const records = ({ name, partition, from, offset, at }) => {
+export const records = ({ name, partition, from, offset, at, isolation }) => {
   const byOffset = from === "offset" || from === "before";
-  const time = from === "time" && at ? String(Math.max(0, Date.parse(`${at}Z`))) : "";
+  const time = from === "time" ? millis(at) : "";
+  const params = { name, partition, from, time, offset: byOffset ? offset : "", isolation };
   return [
     toolbar(
       field("Partition", "partition", { inputmode: "numeric", placeholder: "All", size: 6 }),
       select("Show", "from", STARTS),
       byOffset && field("Offset", "offset", { inputmode: "numeric", placeholder: "0", size: 20 }),
       from === "time" && field("UTC", "at", { type: "datetime-local", step: 1 }),
+      select("Records", "isolation", ISOLATION),
       h("button", {}, "Reload"),
     ),
-    panel({ route: "records", params: { name, partition, from, time, offset: byOffset ? offset : "" } }, render),
+    panel({ route: "records", params }, render),
   ];
 };
 
-/** @param {{items: LogRecord[], range?: OffsetRange, gaps: string[]}} page */
-function render({ items, range, gaps }) {
-  const warning = gaps.length > 0 && notice("warn", "Some records may be missing", gaps.join(" "));
-  if (!items.length) return [warning, card("", empty("No records found."))];
-  const labels = HEADINGS.map((text) => h("span", {}, text));
-  const list = h("div", { class: "scroll" }, h("div", { class: "record-head" }, labels), items.map(row));
-  return [warning, card("", paging(items, range), list)];
+/** The value of a field for a time in UTC, in milliseconds. @param {string | undefined} text */
+export function millis(text) {
+  return text ? String(Math.max(0, Date.parse(`${text}Z`))) : "";
 }
 
-/** @param {LogRecord[]} items @param {OffsetRange | undefined} range */
-function paging(items, range) {
+/** @param {{items: LogRecord[], range?: OffsetRange, gaps: string[], held: Long}} page */
+function render({ items, range, gaps, held }) {
+  const content = items.length ? [paging(items, range, held), recordList(items)] : empty("No records found.");
+  return [omissions(gaps, held), card("", content)];
+}
+
+/** Notices on the records that were not read. @param {string[]} gaps @param {Long} held */
+export function omissions(gaps, held) {
+  const link = h("a", { href: href("transactions", { q: current().params.name }) }, "Show the transactions");
+  const all = h("a", { href: hrefWith({ isolation: "read_uncommitted" }) }, "include their records");
+  const text = [`Offsets after the last stable offset: ${count(held)}. `, link, ", or ", all, "."];
+  return [
+    gaps.length > 0 && notice("warn", "Some records may be missing", gaps.join(" ")),
+    held !== "0" && notice("neutral", "Open transactions hold back the newest records", text),
+  ];
+}
+
+/** @param {LogRecord[]} items */
+export function recordList(items) {
+  const labels = HEADINGS.map((text) => h("span", {}, text));
+  return h("div", { class: "scroll" }, h("div", { class: "record-head" }, labels), items.map(row));
+}
+
+/** @param {LogRecord[]} items @param {OffsetRange | undefined} range @param {Long} held */
+function paging(items, range, held) {
   const shown = plural(items.length, "record");
   if (!range) return pageLinks(`${shown}. Enter a partition to page through its log.`, {});
   const offsets = items.map((item) => BigInt(item.offset)).sort((a, b) => Number(a - b));
   const [start, end] = [offsets[0], offsets[offsets.length - 1] + 1n];
-  return pageLinks(`${shown} · Log start ${count(range.start)} · High watermark ${count(range.end)}`, {
+  const stable = held === "0" ? "" : ` · Last stable ${count(range.end)}`;
+  const highWatermark = count(String(BigInt(range.end) + BigInt(held)));
+  return pageLinks(`${shown} · Log start ${count(range.start)}${stable} · High watermark ${highWatermark}`, {
     Older: start > BigInt(range.start) && hrefWith({ from: "before", offset: String(start) }),
     Newer: end < BigInt(range.end) && hrefWith({ from: "offset", offset: String(end) }),
   });
@@ -64,30 +90,43 @@ function paging(items, range) {
 
 /** @param {LogRecord} record */
 function row(record) {
-  const { partition, offset, timestampMs, key, value } = record;
-  const cells = [timestamp(timestampMs), partition, offset, preview(key), preview(value)];
+  const { partition, offset, timestampMs, key, value, decodedKey, decodedValue } = record;
+  const cells = [timestamp(timestampMs), partition, offset, preview(key, decodedKey), preview(value, decodedValue)];
   const spans = cells.map((cell) => h("span", {}, cell));
-  const body = h("div", {}, section("Key", key), section("Value", value), headerSection(record));
+  const parts = [section("Key", key, decodedKey), section("Value", value, decodedValue), headerSection(record)];
+  const body = h("div", {}, parts);
   return h("details", { class: "record", "data-key": `${partition}/${offset}` }, h("summary", {}, spans), body);
 }
 
-/** @param {Payload | undefined} payload */
-function preview(payload) {
+/** @param {Payload | undefined} payload @param {Decoded} [decoded] */
+function preview(payload, decoded) {
+  if (decoded?.json) return decoded.json.slice(0, PREVIEW_CHARS);
   if (!payload?.size) return tag(payload ? "empty" : "null");
   const { text, hex = "", truncated } = payload;
   const start = text?.slice(0, PREVIEW_CHARS) ?? [tag("hex"), hex.slice(0, PREVIEW_CHARS).replace(/../g, " $&")];
   return [start, truncated && "…"];
 }
 
-/** @param {string} heading @param {Payload | undefined} payload */
-function section(heading, payload) {
+/** @param {string} heading @param {Payload | undefined} payload @param {Decoded | undefined} decoded */
+function section(heading, payload, decoded) {
   if (!payload?.size) return h("h3", {}, heading, preview(payload));
+  if (decoded?.json) {
+    const facts = [decoded.format, `schema ${decoded.schemaId}`, bytes(payload.size), decoded.truncated && "truncated"];
+    return [titled(heading, facts), h("pre", {}, indentJson(decoded.json))];
+  }
   const { size, truncated, text = "", hex } = payload;
   // Kafka's integer and long serializers write these sizes, big-endian.
   const integer = hex && [4, 8].includes(size) && `as int${size * 8}: ${BigInt.asIntN(size * 8, BigInt(`0x${hex}`))}`;
   const facts = [hex ? "binary" : "UTF-8", bytes(size), integer, truncated && "truncated"];
+  const reason =
+    decoded && h("p", { class: "muted" }, `Not decoded with schema ${decoded.schemaId}: ${decoded.problem}`);
+  return [titled(heading, facts), reason, h("pre", {}, hex ? hexDump(hex) : indentJson(text))];
+}
+
+/** @param {string} heading @param {(string | false | undefined)[]} facts */
+function titled(heading, facts) {
   const tags = facts.map((fact) => fact && tag(fact));
-  return [h("h3", {}, heading, tags), h("pre", {}, hex ? hexDump(hex) : indentJson(text))];
+  return h("h3", {}, heading, tags);
 }
 
 /** @param {LogRecord} record */

@@ -7,6 +7,7 @@ import { href } from "../lib/location.js";
 import { panel } from "../lib/panel.js";
 import { checklist } from "./protection.js";
 import { records } from "./records.js";
+import { searchRecords } from "./search.js";
 import { sizeColumns } from "./topics.js";
 /** @import { OffsetRange, Partition } from "../lib/cluster.js" */
 /** @import { Page } from "../lib/components.js" */
@@ -17,6 +18,7 @@ import { sizeColumns } from "./topics.js";
 /** @type {Record<string, View>} */
 const TABS = {
   records,
+  search: searchRecords,
   partitions: (params) => [panel({ route: "partitions", params, everyMs: 2000 }, partitionTable)],
   protection: checklist,
   configuration: (params) => [panel({ route: "configs", params, everyMs: 10_000 }, configTable)],

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 @Timeout(300)
 class ConsoleBrowserTest {
-    private static final String HOSTILE = "<img src=x onerror=alert(1)>\"'&#?/%";
+    static final String HOSTILE = "<img src=x onerror=alert(1)>\"'&#?/%";
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final String KILL = "kill ";
 
@@ -135,7 +135,7 @@ class ConsoleBrowserTest {
     }
 
     /** The script requests a kill by printing a line. Each of its steps has a timeout. */
-    private static void browse(String scenario, String link, IntConsumer kill) throws Exception {
+    static void browse(String scenario, String link, IntConsumer kill) throws Exception {
         Path script = Path.of(
                 ConsoleBrowserTest.class.getResource("/console/browser.mjs").toURI());
         ProcessBuilder command = new ProcessBuilder("node", script.toString(), scenario).redirectErrorStream(true);

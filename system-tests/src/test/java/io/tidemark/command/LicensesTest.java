@@ -23,7 +23,7 @@ class LicensesTest {
     private final Path home = Distribution.built().home();
 
     @ParameterizedTest
-    @CsvSource({"lib,tidemark-cli", "lib/stores,tidemark-backup-stores"})
+    @CsvSource({"lib,tidemark-cli", "lib/stores,tidemark-backup-stores", "lib/schemas,tidemark-console"})
     void everyLibraryIsInTheListOfLicences(String directory, String module) throws IOException {
         String licences = Files.readString(home.resolve("licenses/" + module + ".txt"));
 
@@ -38,7 +38,7 @@ class LicensesTest {
 
     @Tag("full")
     @ParameterizedTest
-    @CsvSource({"lib,tidemark-cli", "lib/stores,tidemark-backup-stores"})
+    @CsvSource({"lib,tidemark-cli", "lib/stores,tidemark-backup-stores", "lib/schemas,tidemark-console"})
     void everyLibraryIsInTheBillOfMaterials(String directory, String module) throws IOException {
         JsonObject bill = JsonParser.parseString(Files.readString(home.resolve("licenses/" + module + ".cdx.json")))
                 .getAsJsonObject();

@@ -4,14 +4,20 @@ package io.tidemark.cli.console;
 import io.tidemark.cli.terminal.ClusterOptions;
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.ExitCode;
+import io.tidemark.cli.terminal.RegistryOptions;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.console.http.ConsoleServer;
+import io.tidemark.console.http.Query;
+import io.tidemark.console.record.internal.RecordRoutes;
+import io.tidemark.console.schema.internal.RecordDecoder;
 import io.tidemark.console.source.ClusterSource;
 import io.tidemark.console.view.Routes;
 import java.io.IOException;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -45,6 +51,9 @@ public final class ConsoleCommand implements Callable<Integer> {
     private int port;
 
     @Mixin
+    private RegistryOptions registry = new RegistryOptions();
+
+    @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
     /** The command in a session. */
@@ -57,9 +66,10 @@ public final class ConsoleCommand implements Callable<Integer> {
         if (port < 0 || port > PORT_MAX) {
             throw CommandException.usage("--port must be from 0 to " + PORT_MAX + ", not " + port);
         }
+        RecordDecoder decoder = registry.decoder();
         SERVER_PROPERTIES.forEach(System.getProperties()::putIfAbsent);
         try (ClusterSource source = new ClusterSource(cluster.clientConfig(Map.of()));
-                ConsoleServer server = new ConsoleServer(port, Routes.of(source))) {
+                ConsoleServer server = new ConsoleServer(port, routes(source, decoder))) {
             session.terminal()
                     .news("Serving the console for " + cluster.bootstrap()
                             + " until Ctrl-C. Open this link, and keep it private:");
@@ -72,5 +82,11 @@ public final class ConsoleCommand implements Callable<Integer> {
             Thread.currentThread().interrupt();
         }
         return ExitCode.OK;
+    }
+
+    private static Map<String, Function<Query, Object>> routes(ClusterSource source, RecordDecoder decoder) {
+        Map<String, Function<Query, Object>> routes = new TreeMap<>(Routes.of(source));
+        routes.putAll(new RecordRoutes(source, decoder).byName());
+        return routes;
     }
 }

@@ -9,6 +9,7 @@ import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.GracefulStop;
 import io.tidemark.cli.terminal.OutputOptions;
+import io.tidemark.cli.terminal.RegistryOptions;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
@@ -20,6 +21,7 @@ import io.tidemark.client.consumer.GroupConsumer;
 import io.tidemark.client.consumer.ShareConsumer;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.IsolationLevel;
+import io.tidemark.console.schema.internal.RecordDecoder;
 import io.tidemark.v1.ErrorCode;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -47,6 +49,7 @@ import picocli.CommandLine.Parameters;
             "  tidemark consume orders > orders.csv",
             "  tidemark consume orders --partition 2 --from 1000 --max 10 -o json",
             "  tidemark consume orders --last 10 --follow",
+            "  tidemark consume orders --schema-registry http://localhost:8081",
             "  tidemark consume jobs --share workers --max 100",
             "  tidemark consume orders --from 2026-01-31T12:00:00Z -o json"
         })
@@ -111,6 +114,11 @@ public final class Consume implements Callable<Integer> {
     private @Nullable IsolationLevel isolation;
 
     @Mixin
+    private RegistryOptions registry = new RegistryOptions();
+
+    private RecordDecoder decoder = RecordDecoder.NONE;
+
+    @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
     @Mixin
@@ -125,6 +133,7 @@ public final class Consume implements Callable<Integer> {
     public Integer call() throws IOException {
         Position start = Position.parse("--from", from == null ? "earliest" : from);
         checkLast();
+        decoder = registry.decoder();
         if (maxRecords < 0) {
             throw CommandException.usage("--max must not be negative");
         }
@@ -236,7 +245,11 @@ public final class Consume implements Callable<Integer> {
 
     private RecordWriter writer(OutputStream out) {
         return new RecordWriter(
-                out, output.isJson(), keySeparator, session.terminal().isInteractive());
+                out,
+                output.isJson(),
+                keySeparator,
+                session.terminal().isInteractive(),
+                new DecodedRecords(decoder, session.terminal()::warn));
     }
 
     private ReadGoal seek(Consumer consumer, List<TopicPartition> partitions, Position start) {

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.record;
 
+import com.google.gson.JsonParser;
 import io.tidemark.cli.terminal.Json;
 import io.tidemark.client.consumer.ConsumerRecord;
+import io.tidemark.console.schema.internal.Decoding;
+import io.tidemark.console.schema.internal.RecordDecoder;
 import io.tidemark.text.ControlCharacters;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -11,6 +14,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +27,7 @@ final class RecordWriter {
     private final boolean json;
     private final boolean terminal;
     private final byte @Nullable [] keySeparator;
+    private final DecodedRecords decoded;
 
     /**
      * Prints to {@code out}.
@@ -32,6 +37,13 @@ final class RecordWriter {
      * @param terminal whether {@code out} is a terminal, which a record must not control
      */
     RecordWriter(OutputStream out, boolean json, @Nullable String keySeparator, boolean terminal) {
+        this(out, json, keySeparator, terminal, new DecodedRecords(RecordDecoder.NONE, warning -> {}));
+    }
+
+    /** Prints the JSON of the keys and values that can be decoded. */
+    RecordWriter(
+            OutputStream out, boolean json, @Nullable String keySeparator, boolean terminal, DecodedRecords decoded) {
+        this.decoded = decoded;
         this.out = out;
         this.json = json;
         this.terminal = terminal;
@@ -43,12 +55,19 @@ final class RecordWriter {
             print(Json.compact(json(record)).getBytes(StandardCharsets.UTF_8));
         } else {
             if (keySeparator != null) {
-                print(record.key() == null ? NOTHING : record.key());
+                print(shown(record.key(), decoded.key(record)));
                 out.write(keySeparator);
             }
-            print(record.value() == null ? NOTHING : record.value());
+            print(shown(record.value(), decoded.value(record)));
         }
         out.write('\n');
+    }
+
+    private static byte[] shown(byte @Nullable [] raw, @Nullable Decoding decoding) {
+        if (decoding != null && decoding.json() != null) {
+            return decoding.json().getBytes(StandardCharsets.UTF_8);
+        }
+        return raw == null ? NOTHING : raw;
     }
 
     private void print(byte[] bytes) throws IOException {
@@ -59,17 +78,31 @@ final class RecordWriter {
                         : bytes);
     }
 
-    private static RecordJson json(ConsumerRecord record) {
+    private RecordJson json(ConsumerRecord record) {
         return new RecordJson(
                 record.topic(),
                 record.partition(),
                 record.offset(),
                 record.timestampMs(),
-                bytes("key", record.key()),
-                bytes("value", record.value()),
+                part("key", record.key(), decoded.key(record)),
+                part("value", record.value(), decoded.value(record)),
                 record.headers().stream()
                         .map(header -> new HeaderJson(header.key(), bytes("value", header.value())))
                         .toList());
+    }
+
+    /** The bytes stay beside their decoded form, so that {@code produce} can still read the line. */
+    private static Map<String, ?> part(String name, byte @Nullable [] bytes, @Nullable Decoding decoding) {
+        Map<String, @Nullable Object> fields = new LinkedHashMap<>(bytes(name, bytes));
+        if (decoding != null) {
+            fields.put(name + "SchemaId", decoding.schemaId());
+            if (decoding.json() == null) {
+                fields.put(name + "DecodeError", decoding.problem());
+            } else {
+                fields.put(name + "Decoded", JsonParser.parseString(decoding.json()));
+            }
+        }
+        return fields;
     }
 
     /** Returns one entry: the text if the bytes are UTF-8, otherwise Base64 under a name with that suffix. */

@@ -7,11 +7,13 @@ import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.client.metadata.IsolationLevel;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.TopicDescription;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -73,10 +75,7 @@ public final class ClusterSource implements AutoCloseable {
 
     /** Like {@link #offsets}, up to the high watermarks. */
     public Map<TopicPartition, OffsetRange> uncommittedOffsets(Stream<TopicPartition> partitions) {
-        return offsets(
-                partitions,
-                () -> Consumer.create(
-                        currentConfig().with("follow.redirects", "false").with("isolation.level", "read_uncommitted")));
+        return offsets(partitions, () -> newConsumer(IsolationLevel.READ_UNCOMMITTED));
     }
 
     private Map<TopicPartition, OffsetRange> offsets(Stream<TopicPartition> partitions, Supplier<Consumer> consumers) {
@@ -91,9 +90,14 @@ public final class ClusterSource implements AutoCloseable {
 
     /** A consumer outside any group that decodes one record at a time. The caller closes it. */
     public Consumer newConsumer() {
+        return newConsumer(IsolationLevel.READ_COMMITTED);
+    }
+
+    /** Like {@link #newConsumer()}, at any isolation level. */
+    public Consumer newConsumer(IsolationLevel isolation) {
         return Consumer.create(currentConfig()
                 .with("follow.redirects", "false")
-                .with("isolation.level", "read_committed")
+                .with("isolation.level", isolation.name().toLowerCase(Locale.ROOT))
                 .with("max.poll.records", "1")
                 .with("max.partition.fetch.bytes", "262144")
                 .with("fetch.min.bytes", "1")

@@ -8,24 +8,28 @@ import io.tidemark.client.admin.GroupLag;
 import io.tidemark.console.http.Query;
 import io.tidemark.console.source.ClusterSource;
 import io.tidemark.console.source.OffsetRange;
+import io.tidemark.console.view.Blockers.Standing;
 import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.CommittedOffset;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.GroupListing;
 import io.tidemark.v1.GroupMember;
+import io.tidemark.v1.TransactionInfo;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The list of groups, and one group's members and lag. */
+/** The list of groups, and one group's members, lag and blockers. */
 final class GroupViews {
     /** Each row costs a request to the group's coordinator. */
     private static final int GROUPS_PER_PAGE = 20;
@@ -43,7 +47,8 @@ final class GroupViews {
             @Nullable Integer partitions,
             @Nullable Long lag,
             @Nullable String type,
-            @Nullable Integer inFlight) {}
+            @Nullable Integer inFlight,
+            @Nullable Long held) {}
 
     record Member(String id, String clientId, String instanceId, int partitions) {}
 
@@ -54,13 +59,20 @@ final class GroupViews {
             @Nullable OffsetRange range,
             @Nullable Long lag,
             @Nullable Long lagMs,
-            @Nullable Integer inFlight) {}
+            @Nullable Integer inFlight,
+            @Nullable Long highWatermark,
+            @Nullable Long held) {}
 
-    record Detail(Group group, List<Member> members, Page<Offset> offsets) {}
+    record Detail(Group group, List<Member> members, Page<Offset> offsets, List<Blockers.Blocker> blockers) {}
+
+    /** Both ends of some partitions. Either is missing if it is unknown. */
+    private record Ends(Map<TopicPartition, OffsetRange> written, Map<TopicPartition, OffsetRange> stable) {}
 
     private final ClusterSource source;
+    private final Supplier<OpenTransactions> transactions;
 
-    GroupViews(ClusterSource source) {
+    GroupViews(ClusterSource source, Supplier<OpenTransactions> transactions) {
+        this.transactions = transactions;
         this.source = source;
     }
 
@@ -80,11 +92,15 @@ final class GroupViews {
         List<CommittedOffset> offsets = page.items().stream()
                 .flatMap(group -> committed(group.getValue()))
                 .toList();
-        var ranges = source.offsets(offsets.stream().map(GroupViews::partitionOf));
-        Map<TopicPartition, Long> recordEnds = recordEnds(groups, offsets, ranges);
+        Ends ends = ends(page.items().stream().map(Map.Entry::getValue).toList());
+        Map<TopicPartition, Long> recordEnds = recordEnds(groups, offsets, ends.stable);
         InFlight inFlight = InFlight.read(
                 groups, "", page.items().stream().map(Map.Entry::getValue).toList());
-        return page.map(group -> row(group.getKey(), group.getValue(), ranges, recordEnds, inFlight));
+        return page.map(group -> row(
+                group.getKey(),
+                group.getValue(),
+                standings(group.getValue(), ends, recordEnds, Map.of()).values(),
+                inFlight));
     }
 
     Detail detail(Query query) {
@@ -96,7 +112,7 @@ final class GroupViews {
     private Detail detail(GroupAdmin groups, Query query) {
         String id = query.required("name");
         DescribeGroupResponse group = groups.describeGroup(id);
-        var ranges = new HashMap<>(source.offsets(committed(group).map(GroupViews::partitionOf)));
+        Ends ends = ends(List.of(group));
         Page<CommittedOffset> page = Page.of(
                 committed(group)
                         .sorted(Comparator.comparing(GroupViews::partitionOf))
@@ -105,32 +121,100 @@ final class GroupViews {
         Map<TopicPartition, GroupLag> lags = lags(
                 groups,
                 page.items().stream()
-                        .filter(offset -> ranges.containsKey(partitionOf(offset)))
+                        .filter(offset -> ends.stable.containsKey(partitionOf(offset)))
                         .toList());
-        Map<TopicPartition, Long> ages = new HashMap<>();
-        lags.forEach((partition, lag) -> {
-            lag.lagMs().ifPresent(ms -> ages.put(partition, ms));
-            // This end excludes trailing transaction markers.
-            ranges.put(partition, new OffsetRange(lag.logStartOffset(), lag.endOffset()));
-        });
         List<CommittedOffset> others = committed(group)
                 .filter(offset -> !lags.containsKey(partitionOf(offset)))
                 .toList();
+        Map<TopicPartition, Standing> standings = standings(group, ends, recordEnds(groups, others, ends.stable), lags);
         InFlight inFlight = InFlight.read(groups, id, List.of(group));
         return new Detail(
-                row(id, group, ranges, recordEnds(groups, others, ranges), inFlight),
+                row(id, group, standings.values(), inFlight),
                 group.getMembersList().stream()
                         .limit(MEMBERS_MAX)
                         .map(GroupViews::member)
                         .toList(),
-                page.map(offset -> new Offset(
-                        offset.getTopic(),
-                        offset.getPartition(),
-                        offset.getOffset(),
-                        ranges.get(partitionOf(offset)),
-                        lag(offset, ranges),
-                        ages.get(partitionOf(offset)),
-                        inFlight.of(id, group, partitionOf(offset)::equals))));
+                page.map(offset -> {
+                    Standing standing = Objects.requireNonNull(standings.get(partitionOf(offset)));
+                    return new Offset(
+                            offset.getTopic(),
+                            offset.getPartition(),
+                            offset.getOffset(),
+                            standing.stable(),
+                            standing.lag(),
+                            standing.lagMs(),
+                            inFlight.of(id, group, partitionOf(offset)::equals),
+                            standing.highWatermark(),
+                            standing.held());
+                }),
+                blockers(id, group, List.copyOf(standings.values())));
+    }
+
+    private List<Blockers.Blocker> blockers(String id, DescribeGroupResponse group, List<Standing> standings) {
+        boolean waits = group.getHasPendingOffsets()
+                || standings.stream().anyMatch(standing -> Objects.requireNonNullElse(standing.held(), 0L) > 0);
+        return new Blockers(group, source.topology(), System.currentTimeMillis())
+                .find(id, standings, waits ? openTransactions() : List.of());
+    }
+
+    /** A transaction that cannot be named is still reported. */
+    private List<TransactionInfo> openTransactions() {
+        try {
+            return transactions.get().described();
+        } catch (TidemarkException e) {
+            return List.of();
+        }
+    }
+
+    private Ends ends(List<DescribeGroupResponse> groups) {
+        List<TopicPartition> partitions =
+                groups.stream().flatMap(GroupViews::partitionsOf).toList();
+        // In this order, writes between the two lookups do not look like an open transaction.
+        Map<TopicPartition, OffsetRange> written = source.uncommittedOffsets(partitions.stream());
+        return new Ends(written, source.offsets(partitions.stream()));
+    }
+
+    /** A member can be held back before its first commit, so assigned partitions count too. */
+    private static Stream<TopicPartition> partitionsOf(DescribeGroupResponse group) {
+        return Stream.concat(
+                committed(group).map(GroupViews::partitionOf),
+                group.getMembersList().stream().flatMap(member -> Blockers.partitionsOf(member.getAssignmentList())));
+    }
+
+    private static Map<TopicPartition, Standing> standings(
+            DescribeGroupResponse group,
+            Ends ends,
+            Map<TopicPartition, Long> recordEnds,
+            Map<TopicPartition, GroupLag> lags) {
+        Map<TopicPartition, CommittedOffset> commits = new HashMap<>();
+        committed(group).forEach(offset -> commits.put(partitionOf(offset), offset));
+        Map<TopicPartition, Standing> standings = new TreeMap<>();
+        partitionsOf(group).forEach(partition -> {
+            CommittedOffset commit = commits.get(partition);
+            OffsetRange stable = ends.stable.get(partition);
+            OffsetRange written = ends.written.get(partition);
+            GroupLag read = lags.get(partition);
+            Long lag = commit == null ? null : lag(commit, ends.stable);
+            if ((read != null && read.records() == 0)
+                    || (commit != null
+                            && commit.getOffset() >= recordEnds.getOrDefault(partition, Long.MAX_VALUE)
+                            && lag != null)) {
+                // Only transaction markers and aborted records are left.
+                lag = 0L;
+            }
+            standings.put(
+                    partition,
+                    new Standing(
+                            partition,
+                            commit,
+                            stable,
+                            written == null || stable == null ? null : Math.max(written.end(), stable.end()),
+                            lag,
+                            read == null || read.lagMs().isEmpty()
+                                    ? null
+                                    : read.lagMs().getAsLong()));
+        });
+        return standings;
     }
 
     /** A listed group may have been deleted since, or the caller may not be allowed to describe it. */
@@ -185,21 +269,11 @@ final class GroupViews {
     }
 
     private static Group row(
-            String id,
-            DescribeGroupResponse group,
-            Map<TopicPartition, OffsetRange> ranges,
-            Map<TopicPartition, Long> recordEnds,
-            InFlight inFlight) {
+            String id, DescribeGroupResponse group, Collection<Standing> standings, InFlight inFlight) {
         if (group.getError() != ErrorCode.ERROR_CODE_UNSPECIFIED) {
-            return new Group(id, Values.label(group.getError(), "ERROR_CODE_", ""), null, null, null, null, null, null);
+            return new Group(
+                    id, Values.label(group.getError(), "ERROR_CODE_", ""), null, null, null, null, null, null, null);
         }
-        long[] lags = committed(group)
-                .map(offset -> offset.getOffset() >= recordEnds.getOrDefault(partitionOf(offset), Long.MAX_VALUE)
-                        ? Long.valueOf(0)
-                        : lag(offset, ranges))
-                .filter(Objects::nonNull)
-                .mapToLong(Long::longValue)
-                .toArray();
         int partitions = (int) committed(group).count();
         return new Group(
                 id,
@@ -207,11 +281,23 @@ final class GroupViews {
                 group.getCoordinator().getLeaderId(),
                 group.getMembersCount(),
                 partitions,
-                partitions > 0 && lags.length == partitions
-                        ? Arrays.stream(lags).sum()
-                        : null,
+                sum(standings.stream()
+                        .filter(standing -> standing.commit() != null)
+                        .map(Standing::lag)
+                        .toList()),
                 InFlight.isShare(group) ? "share" : "consumer",
-                inFlight.of(id, group, any -> true));
+                inFlight.of(id, group, any -> true),
+                sum(standings.stream().map(Standing::held).toList()));
+    }
+
+    /** Null if there is no part, or one is unknown. */
+    private static @Nullable Long sum(List<@Nullable Long> parts) {
+        return parts.isEmpty() || parts.stream().anyMatch(Objects::isNull)
+                ? null
+                : parts.stream()
+                        .filter(Objects::nonNull)
+                        .mapToLong(Long::longValue)
+                        .sum();
     }
 
     private static Member member(GroupMember member) {

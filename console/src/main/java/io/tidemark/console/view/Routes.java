@@ -2,7 +2,8 @@
 package io.tidemark.console.view;
 
 import io.tidemark.console.http.Query;
-import io.tidemark.console.record.RecordBrowser;
+import io.tidemark.console.record.internal.RecordRoutes;
+import io.tidemark.console.schema.internal.RecordDecoder;
 import io.tidemark.console.source.Cached;
 import io.tidemark.console.source.ClusterSource;
 import io.tidemark.console.source.Topology;
@@ -23,6 +24,8 @@ public final class Routes {
     /** The doctor's checks make one request per topic. */
     private static final Duration DOCTOR_AGE = Duration.ofSeconds(10);
 
+    private static final Duration TRANSACTIONS_AGE = Duration.ofSeconds(1);
+
     private Routes() {}
 
     /** Every route. */
@@ -34,7 +37,9 @@ public final class Routes {
                 STATUS_AGE, () -> MirrorProgress.ofAll(source.admin().mirrors()));
         var backups = new Cached<>(STATUS_AGE, () -> source.admin().describeBackups());
         TopicViews topics = new TopicViews(source);
-        GroupViews groups = new GroupViews(source);
+        var transactions = new Cached<>(
+                TRANSACTIONS_AGE, () -> OpenTransactions.read(source.admin().transactions()));
+        GroupViews groups = new GroupViews(source, transactions);
 
         Map<String, Function<Query, Object>> routes = new TreeMap<>(ofTopology(source::topology));
         routes.put("health", query -> health.get());
@@ -46,7 +51,8 @@ public final class Routes {
         routes.put("topic", topics::summary);
         routes.put("partitions", topics::partitions);
         routes.put("configs", topics::configs);
-        routes.put("records", new RecordBrowser(source)::read);
+        routes.putAll(new RecordRoutes(source, RecordDecoder.NONE).byName());
+        routes.put("transactions", query -> transactions.get().page(query));
         routes.put("groups", groups::list);
         routes.put("group", groups::detail);
         routes.put("quorum", query -> QuorumStatus.of(quorum.get()));

@@ -3,6 +3,8 @@ package io.tidemark.integration.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.consumer.OffsetAndMetadata;
@@ -23,6 +25,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -101,6 +104,67 @@ class ConsoleTest {
     }
 
     @Test
+    void aGroupBehindAnOpenTransactionShowsBothEndsAndNamesIt() {
+        ADMIN.source.admin().createTopic("stuck", 1, 1, Map.of());
+        try (TransactionalProducer producer = TransactionalProducer.create(CLUSTER.clientConfig()
+                        .with("transactional.id", "forgotten")
+                        .with("transaction.timeout.ms", "10m"));
+                GroupAdmin groups = ADMIN.source.newGroupAdmin()) {
+            groups.alterGroupOffsets("waiting", Map.of(new TopicPartition("stuck", 0), new OffsetAndMetadata(0)));
+            producer.begin();
+            producer.send(ProducerRecord.of("stuck", null, new byte[] {'x'})).join();
+
+            Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(
+                            ADMIN.get("group?name=waiting"))
+                    .contains(
+                            "\"end\":\"0\"",
+                            "\"highWatermark\":\"1\"",
+                            "\"cause\":\"TRANSACTION\",\"name\":\"forgotten\""));
+            assertThat(ADMIN.get("groups?q=waiting")).contains("\"lag\":\"0\"", "\"held\":\"1\"");
+            assertThat(ADMIN.get("transactions?q=stuck")).contains("forgotten", "\"partitions\":[0]");
+            assertThat(ADMIN.get("search?name=stuck&text=x")).contains("\"items\":[]", "\"held\":\"1\"");
+            assertThat(ADMIN.get("search?name=stuck&text=x&isolation=read_uncommitted"))
+                    .contains("\"text\":\"x\"");
+        }
+    }
+
+    @Test
+    void aSearchReturnsEveryMatchOnceInBoundedSteps() {
+        assertThat(found("")).hasSize(2 * RECORDS).doesNotHaveDuplicates();
+        assertThat(found("firstOffset=7&lastOffset=8")).containsExactly("0/7", "0/8", "1/7", "1/8");
+        assertThat(found("fromTime=" + (START_MS + 11) + "&untilTime=" + (START_MS + 13)))
+                .containsExactly("0/6", "1/5", "1/6");
+        assertThat(found("partition=1&firstOffset=119&lastOffset=" + Long.MAX_VALUE))
+                .containsExactly("1/119");
+        assertThat(found("key=absent")).isEmpty();
+        assertThat(ADMIN.get("search?name=orders&firstOffset=2&lastOffset=1")).startsWith("400");
+    }
+
+    private static List<String> found(String conditions) {
+        List<String> found = new ArrayList<>();
+        String cursor = "";
+        int progress = 0;
+        while (progress < 1_000) {
+            JsonObject step = JsonParser.parseString(ADMIN.get("search?name=orders&" + conditions + cursor)
+                            .substring(4))
+                    .getAsJsonObject();
+            assertThat(step.getAsJsonArray("items")).hasSizeLessThanOrEqualTo(50);
+            step.getAsJsonArray("items")
+                    .forEach(item -> found.add(item.getAsJsonObject().get("partition") + "/"
+                            + item.getAsJsonObject().get("offset").getAsString()));
+            assertThat(step.get("progress").getAsInt()).isGreaterThanOrEqualTo(progress);
+            progress = step.get("progress").getAsInt();
+            JsonObject next = step.getAsJsonObject("next");
+            cursor = next == null
+                    ? ""
+                    : "&nextPartition=" + next.get("partition") + "&nextOffset="
+                            + next.get("offset").getAsString() + "&nextEnd="
+                            + next.get("end").getAsString();
+        }
+        return found;
+    }
+
+    @Test
     void theGroupListCountsNoLagAfterTheLastCommittedRecord() {
         ADMIN.source.admin().createTopic("ended", 1, 1, Map.of());
         try (TransactionalProducer producer = TransactionalProducer.create(CLUSTER.clientConfig()
@@ -147,6 +211,7 @@ class ConsoleTest {
             }
             for (String route : List.of(
                     "records?name=orders",
+                    "search?name=orders",
                     "configs?name=orders",
                     "topic?name=salaries",
                     "group?name=billing",

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.console.record;
+package io.tidemark.console.record.internal;
 
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.console.schema.internal.RecordDecoder;
 import io.tidemark.console.source.OffsetRange;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -20,11 +21,13 @@ final class RecordScan {
     private static final long TIMEOUT_MS = 10_000;
 
     private final Consumer consumer;
+    private final RecordDecoder decoder;
     private final long deadlineMs = MonotonicClock.nowMs() + TIMEOUT_MS;
     private boolean timedOut;
 
     /** The consumer must return one record per poll. */
-    RecordScan(Consumer consumer) {
+    RecordScan(Consumer consumer, RecordDecoder decoder) {
+        this.decoder = decoder;
         this.consumer = consumer;
     }
 
@@ -63,7 +66,7 @@ final class RecordScan {
             }
             for (ConsumerRecord record : consumer.poll(POLL)) {
                 if (record.offset() < range.end()) {
-                    found.addLast(RecordPreview.of(record));
+                    found.addLast(RecordPreview.of(record, decoder));
                 }
                 if (found.size() > RECORDS_MAX) {
                     found.removeFirst();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.console.record;
+package io.tidemark.console.record.internal;
 
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.console.record;
+package io.tidemark.console.record.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.client.Header;
 import io.tidemark.client.consumer.ConsumerRecord;
+import io.tidemark.console.schema.internal.RecordDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
@@ -28,7 +29,8 @@ class PayloadTest {
     void everyPartOfALargeRecordIsTruncated() {
         byte[] large = new byte[100_000];
         List<Header> headers = Collections.nCopies(1_000, new Header("k".repeat(100_000), large));
-        RecordPreview preview = RecordPreview.of(new ConsumerRecord("t", 0, 0, 0, large, large, headers));
+        RecordPreview preview =
+                RecordPreview.of(new ConsumerRecord("t", 0, 0, 0, large, large, headers), RecordDecoder.NONE);
         assertThat(preview.toString()).hasSizeLessThan(60_000);
         assertThat(preview.headerCount()).isEqualTo(1_000);
     }

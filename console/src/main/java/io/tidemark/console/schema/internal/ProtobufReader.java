@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.console.schema.internal;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.FileDescriptor;
+import com.google.protobuf.DynamicMessage;
+import com.google.protobuf.TypeRegistry;
+import com.google.protobuf.WireFormat;
+import com.google.protobuf.util.JsonFormat;
+import java.io.IOException;
+import java.io.StringReader;
+import java.io.Writer;
+import java.util.List;
+import java.util.Objects;
+
+/** Reads Protobuf. The payload starts with the position of its message type in the file. */
+final class ProtobufReader implements PayloadReader {
+    /** An empty message takes two bytes in the record, and hundreds in memory. */
+    static final int MESSAGES_MAX = 50_000;
+
+    /** A message in memory has a slot for each of its oneofs and optional fields. So many count as one more message. */
+    private static final int ONEOFS_PER_MESSAGE = 32;
+
+    private final FileDescriptor file;
+    private final TypeRegistry types;
+    private final JsonFormat.Printer printer;
+
+    ProtobufReader(List<SchemaText> texts) throws UndecodableException {
+        ProtoFiles files = new ProtoFiles();
+        FileDescriptor last = null;
+        for (SchemaText text : texts) {
+            last = files.add(text);
+        }
+        file = Objects.requireNonNull(last);
+        TypeRegistry.Builder registry = TypeRegistry.newBuilder();
+        files.all().forEach(each -> registry.add(each.getMessageTypes()));
+        types = registry.build();
+        printer = JsonFormat.printer()
+                .usingTypeRegistry(types)
+                .preservingProtoFieldNames()
+                .alwaysPrintFieldsWithNoPresence()
+                .omittingInsignificantWhitespace();
+    }
+
+    @Override
+    public String format() {
+        return "Protobuf";
+    }
+
+    @Override
+    public void toJson(byte[] bytes, int start, Writer out) throws IOException {
+        CodedInputStream in = CodedInputStream.newInstance(bytes, start, bytes.length - start);
+        Descriptor type = typeOf(in);
+        int from = start + in.getTotalBytesRead();
+        new Survey().check(type, in, 0);
+        DynamicMessage message =
+                DynamicMessage.parseFrom(type, CodedInputStream.newInstance(bytes, from, bytes.length - from));
+        LimitedText escaped = new LimitedText();
+        printer.appendTo(message, escaped);
+        // The printer escapes the characters of HTML, which would keep a search from finding them.
+        JsonTextReader.copy(new StringReader(escaped.toString()), out);
+    }
+
+    /** A count and that many indexes, from the file down to a nested type. A count of zero means the first message. */
+    private Descriptor typeOf(CodedInputStream in) throws IOException {
+        int count = in.readSInt32();
+        PayloadReader.checkDepth(count);
+        Descriptor type = at(file.getMessageTypes(), count == 0 ? 0 : count < 0 ? -1 : in.readSInt32());
+        for (int level = 1; level < count; level++) {
+            type = at(type.getNestedTypes(), in.readSInt32());
+        }
+        return type;
+    }
+
+    private static Descriptor at(List<Descriptor> types, int index) throws UndecodableException {
+        if (index < 0 || index >= types.size()) {
+            throw new UndecodableException("it names a message type that the schema does not have");
+        }
+        return types.get(index);
+    }
+
+    /** Measures a message before it is parsed, and finds the fields that its JSON would silently lack. */
+    private final class Survey {
+        private int messages;
+
+        void check(Descriptor type, CodedInputStream in, int depth) throws IOException {
+            PayloadReader.checkDepth(depth);
+            messages += 1 + type.getOneofCount() / ONEOFS_PER_MESSAGE;
+            if (messages > MESSAGES_MAX) {
+                throw new UndecodableException("it has more than " + MESSAGES_MAX + " nested messages");
+            } else if (type.getFullName().equals(Any.getDescriptor().getFullName())) {
+                checkPacked(Any.parseFrom(in), depth);
+                return;
+            }
+            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+                FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+                if (field == null || !fits(field, WireFormat.getTagWireType(tag))) {
+                    throw new UndecodableException("it does not match the schema: " + type.getFullName()
+                            + " has no such field " + WireFormat.getTagFieldNumber(tag));
+                } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
+                    int outer = in.pushLimit(in.readRawVarint32());
+                    check(field.getMessageType(), in, depth + 1);
+                    in.popLimit(outer);
+                } else {
+                    in.skipField(tag);
+                }
+            }
+        }
+
+        private void checkPacked(Any any, int depth) throws IOException {
+            if (!any.getTypeUrl().isEmpty()) {
+                Descriptor packed = types.getDescriptorForTypeUrl(any.getTypeUrl());
+                if (packed == null) {
+                    throw new UndecodableException(
+                            "it holds a " + any.getTypeUrl() + ", which the schema does not import");
+                }
+                check(packed, any.getValue().newCodedInput(), depth + 1);
+            }
+        }
+
+        private static boolean fits(FieldDescriptor field, int wireType) {
+            return wireType == field.getLiteType().getWireType()
+                    || (field.isPackable() && wireType == WireFormat.WIRETYPE_LENGTH_DELIMITED);
+        }
+    }
+}

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.console.record.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.client.Header;
+import io.tidemark.client.consumer.ConsumerRecord;
+import io.tidemark.console.schema.internal.Decoding;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RecordFilterTest {
+    @Test
+    void aKeyMatchesWholeAsTextAsANumberOrDecoded() {
+        RecordFilter filter = new RecordFilter("42", "");
+
+        assertThat(filter.matchesKey("42".getBytes(UTF_8), null)).isTrue();
+        assertThat(filter.matchesKey(ByteBuffer.allocate(8).putLong(42).array(), null))
+                .isTrue();
+        assertThat(filter.matchesKey(ByteBuffer.allocate(4).putInt(42).array(), null))
+                .isTrue();
+        assertThat(filter.matchesKey(new byte[8], new Decoding(1, "Avro", "\"42\"", null)))
+                .isTrue();
+        assertThat(filter.matchesKey("420".getBytes(UTF_8), null)).isFalse();
+        assertThat(filter.matchesKey(null, null)).isFalse();
+    }
+
+    @Test
+    void textIsFoundInAnyCaseAcrossThePiecesOfALargeValue() {
+        RecordFilter filter = new RecordFilter("", "köln");
+        for (int before = RecordFilter.WINDOW_BYTES - 6; before <= RecordFilter.WINDOW_BYTES; before++) {
+            byte[] value = ("x".repeat(before) + "KÖLN").getBytes(UTF_8);
+
+            assertThat(filter.matchesText(record(value), null, null)).isTrue();
+        }
+    }
+
+    @Test
+    void textIsFoundInHeadersAndDecodedValues() {
+        RecordFilter filter = new RecordFilter("", "paid");
+
+        assertThat(filter.matchesText(record(new byte[1]), null, null)).isFalse();
+        assertThat(filter.matchesText(record(new byte[1]), null, new Decoding(1, "Avro", "\"PAID\"", null)))
+                .isTrue();
+        assertThat(filter.matchesText(record(new byte[1], new Header("state", "Paid".getBytes(UTF_8))), null, null))
+                .isTrue();
+    }
+
+    private static ConsumerRecord record(byte[] value, Header... headers) {
+        return new ConsumerRecord("t", 0, 0, 0, null, value, List.of(headers));
+    }
+}
