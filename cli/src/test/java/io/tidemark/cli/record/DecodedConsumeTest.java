@@ -4,6 +4,7 @@ package io.tidemark.cli.record;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Objects;
 import com.sun.net.httpserver.HttpServer;
 import io.tidemark.cli.CommandRun;
 import io.tidemark.cli.FakeCluster;
@@ -23,7 +24,7 @@ class DecodedConsumeTest {
     @Test
     void printsJsonWhereItCanAndOtherwiseTheBytesWithOneWarning() throws IOException {
         cluster.create("orders", 1, 1);
-        List<ConsumerRecord> log = cluster.logs.get(new TopicPartition("orders", 0));
+        List<ConsumerRecord> log = Objects.requireNonNull(cluster.logs.get(new TopicPartition("orders", 0)));
         for (String value : List.of("\0\0\0\0\1{ \"n\": 1.10 }", "plain", "\0\0\0\0\1{", "\0\0\0\0\1[")) {
             log.add(new ConsumerRecord("orders", 0, log.size(), 0, null, value.getBytes(UTF_8), List.of()));
         }
