@@ -4,7 +4,6 @@ package io.tidemark.cli.record;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Objects;
 import com.sun.net.httpserver.HttpServer;
 import io.tidemark.cli.CommandRun;
 import io.tidemark.cli.FakeCluster;
@@ -14,6 +13,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
