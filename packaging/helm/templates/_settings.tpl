@@ -31,6 +31,10 @@ auto.create.topics.enable: "true"
 default.replication.factor: "{{ min 3 (int $values.replicas) }}"
 balancer.mode: balance
 quorum.auto.replace: "true"
+{{- if $values.monitoring.kafkaCompatible }}
+metrics.kafka.names.enable: "true"
+kafka.offsets.format.enable: "true"
+{{- end }}
 {{- if $values.tls.enabled }}
 ssl.certificate.location: /etc/tidemark/tls/node-{{ last . }}.crt
 ssl.key.location: /etc/tidemark/tls/node-{{ last . }}.key
@@ -86,4 +90,12 @@ remote.log.storage.url: {{ quote . }}
   {{- range $key, $value := $all }}
     {{- printf "%s=%s\n" $key ($value | replace "\\" "\\\\" | replace "\n" "\\n") }}
   {{- end }}
+{{- end }}
+
+{{/*
+The start of the names of the nodes' ConfigMaps. Other settings get other names, so only an accepted StatefulSet puts them
+to use. Two files stand for all, so that scaling restarts no pod.
+*/}}
+{{- define "tidemark.configPrefix" -}}
+{{ .Release.Name }}-{{ print (include "tidemark.properties" (list . 0)) (include "tidemark.properties" (list . 1)) | sha256sum | trunc 10 }}
 {{- end }}

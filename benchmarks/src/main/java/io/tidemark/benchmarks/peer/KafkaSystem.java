@@ -7,6 +7,7 @@ import io.tidemark.benchmarks.load.LogSystem;
 import io.tidemark.benchmarks.load.ProducerSettings;
 import io.tidemark.benchmarks.load.RunTimes;
 import io.tidemark.benchmarks.load.TopicSpec;
+import io.tidemark.benchmarks.load.Waiting;
 import io.tidemark.metadata.ratis.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
@@ -41,6 +43,7 @@ final class KafkaSystem implements LogSystem {
     private final NodeProcesses processes;
     private final Encryption encryption;
     private final List<Integer> ports;
+    private final Optional<SlowStore> store;
     private @Nullable Admin admin;
 
     private KafkaSystem(
@@ -59,6 +62,7 @@ final class KafkaSystem implements LogSystem {
         this.libraries = libraries;
         this.processes = processes;
         this.encryption = Encryption.of(name.endsWith("-tls"), processes.directory(), nodeCount);
+        this.store = SlowStore.create(options.setup(), processes.directory());
     }
 
     static KafkaSystem open(String name, SystemOptions options, KafkaTimeouts timeouts, int nodeCount)
@@ -67,10 +71,18 @@ final class KafkaSystem implements LogSystem {
         Path directory = Files.createTempDirectory(options.workDirectory(), name + "-");
         KafkaSystem system =
                 new KafkaSystem(name, options, timeouts, libraries, new NodeProcesses(directory), nodeCount);
+        Map<String, String> tiering = system.store.isEmpty()
+                ? Map.of()
+                : system.store
+                        .get()
+                        .kafkaSettings(
+                                libraries.fetchTestFixtures(
+                                        options.setup().kafka().version()),
+                                directory);
         String clusterId = Uuid.randomUuid().toString();
         for (int nodeId = 1; nodeId <= nodeCount; nodeId++) {
             Path file = system.processes.directory(nodeId).resolve(SERVER_PROPERTIES);
-            Files.writeString(file, system.properties(nodeId));
+            Files.writeString(file, system.properties(nodeId, tiering));
             List<String> format = new ArrayList<>(libraries.java(List.of("-XX:TieredStopAtLevel=1")));
             format.addAll(List.of("kafka.tools.StorageTool", "format", "-t", clusterId, "-c", file.toString()));
             NodeProcesses.run(format, system.processes.directory(nodeId).resolve("format.log"));
@@ -99,7 +111,7 @@ final class KafkaSystem implements LogSystem {
 
     @Override
     public void createTopic(TopicSpec topic, Duration limit) throws InterruptedException {
-        Map<String, String> configs = new TreeMap<>();
+        Map<String, String> configs = new TreeMap<>(topic.configs());
         configs.put("min.insync.replicas", nodeCount == 1 ? "1" : TopicSpec.MIN_IN_SYNC);
         configs.put("max.message.bytes", String.valueOf(TopicSpec.MAX_BATCH_BYTES));
         if (topic.isFlushed()) {
@@ -179,11 +191,6 @@ final class KafkaSystem implements LogSystem {
         return KafkaPerfTool.bestRate(Files.readString(log));
     }
 
-    @Override
-    public OptionalDouble runTransactions(TopicSpec topic, RunTimes times) {
-        return OptionalDouble.of(TransactionLoad.perSecond(clientConfig(Map.of()), topic, times));
-    }
-
     private Map<String, Object> clientConfig(Map<String, String> more) {
         Map<String, Object> config = new TreeMap<>(timeouts.client());
         config.putAll(more);
@@ -200,6 +207,26 @@ final class KafkaSystem implements LogSystem {
         } catch (ExecutionException e) {
             throw new IllegalStateException("cannot describe topic " + topic, e);
         }
+    }
+
+    @Override
+    public ProcessHandle node(int nodeId) {
+        return processes.node(nodeId);
+    }
+
+    @Override
+    public Map<String, Object> kafkaClientConfig() {
+        return clientConfig(Map.of());
+    }
+
+    @Override
+    public Path store() {
+        return store.orElseThrow().directory();
+    }
+
+    @Override
+    public LogSystem sibling(String heap) throws IOException, InterruptedException {
+        return open(name, options.withHeap(heap), timeouts, nodeCount);
     }
 
     @Override
@@ -263,7 +290,7 @@ final class KafkaSystem implements LogSystem {
         return ports.get((nodeId - 1) * 2 + 1);
     }
 
-    private String properties(int nodeId) throws IOException {
+    private String properties(int nodeId, Map<String, String> tiering) throws IOException {
         Map<String, String> values = new TreeMap<>(timeouts.broker());
         String listener = (encryption.isEnabled() ? "SSL" : "PLAINTEXT") + "://127.0.0.1:" + clientPort(nodeId);
         values.put("process.roles", "broker,controller");
@@ -282,6 +309,7 @@ final class KafkaSystem implements LogSystem {
         values.put("transaction.state.log.replication.factor", String.valueOf(nodeCount));
         values.put("auto.create.topics.enable", "false");
         values.putAll(encryption.kafkaBroker(nodeId));
+        values.putAll(tiering);
         values.putAll(options.setup().kafka().settings());
         StringBuilder text = new StringBuilder();
         values.forEach(

@@ -7,6 +7,7 @@ import io.tidemark.benchmarks.load.LogSystem;
 import io.tidemark.benchmarks.load.ProducerSettings;
 import io.tidemark.benchmarks.load.RunTimes;
 import io.tidemark.benchmarks.load.TopicSpec;
+import io.tidemark.benchmarks.load.Waiting;
 import io.tidemark.cli.terminal.PropertiesText;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
@@ -23,9 +24,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalDouble;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -48,17 +50,25 @@ public final class TidemarkSystem implements LogSystem {
     private final Encryption encryption;
     private final List<Integer> ports;
     private final String clusterId;
+    private final Optional<SlowStore> store;
     private @Nullable Admin admin;
     private @Nullable TidemarkSystem withOwnClients;
 
-    private TidemarkSystem(String name, Path home, SystemOptions options, NodeProcesses processes, int nodeCount)
+    private TidemarkSystem(
+            String name,
+            Path home,
+            SystemOptions options,
+            NodeProcesses processes,
+            int nodeCount,
+            Optional<SlowStore> store)
             throws IOException {
         this.name = name;
         this.nodeCount = nodeCount;
         this.ports = FreePorts.take(nodeCount * PORTS_PER_NODE);
         this.encryption = Encryption.of(name.endsWith("-tls"), processes.directory(), nodeCount);
         this.kafkaClients = name.startsWith("tidemark-kafka");
-        this.home = home;
+        this.store = store;
+        this.home = store.isEmpty() ? home : SlowStore.tidemarkHome(home, processes.directory());
         this.options = options;
         this.processes = processes;
         this.clusterId = UUID.randomUUID().toString();
@@ -71,6 +81,7 @@ public final class TidemarkSystem implements LogSystem {
         this.nodeCount = cluster.nodeCount;
         this.ports = cluster.ports;
         this.encryption = cluster.encryption;
+        this.store = cluster.store;
         this.home = cluster.home;
         this.options = cluster.options;
         this.processes = cluster.processes;
@@ -87,6 +98,11 @@ public final class TidemarkSystem implements LogSystem {
     }
 
     static TidemarkSystem open(String name, SystemOptions options, int nodeCount) throws IOException {
+        return open(name, options, nodeCount, Optional.empty());
+    }
+
+    private static TidemarkSystem open(String name, SystemOptions options, int nodeCount, Optional<SlowStore> shared)
+            throws IOException {
         Path home = Systems.isRelease(name) ? options.setup().releaseHome() : TidemarkHome.find();
         Path directory = Files.createTempDirectory(Files.createDirectories(options.workDirectory()), name + "-");
         TidemarkSystem system = new TidemarkSystem(
@@ -94,7 +110,8 @@ public final class TidemarkSystem implements LogSystem {
                 options.setup().hasClassArchive() ? TidemarkHome.installed(home) : home,
                 options,
                 new NodeProcesses(directory),
-                nodeCount);
+                nodeCount,
+                shared.isPresent() || Systems.isRelease(name) ? shared : SlowStore.create(options.setup(), directory));
         for (int nodeId = 1; nodeId <= nodeCount; nodeId++) {
             Files.writeString(system.configFile(nodeId), system.properties(nodeId));
             DirectoryFormat.format(system.processes.directory(nodeId).resolve("data"), system.clusterId, nodeId);
@@ -119,7 +136,7 @@ public final class TidemarkSystem implements LogSystem {
 
     @Override
     public void createTopic(TopicSpec topic, Duration limit) throws InterruptedException {
-        Map<String, String> configs = new TreeMap<>();
+        Map<String, String> configs = new TreeMap<>(topic.configs());
         configs.put("min.insync.replicas", nodeCount == 1 ? "1" : TopicSpec.MIN_IN_SYNC);
         configs.put("max.message.bytes", String.valueOf(TopicSpec.MAX_BATCH_BYTES));
         configs.put("durability", topic.isFlushed() ? "flushed" : "replicated");
@@ -184,13 +201,6 @@ public final class TidemarkSystem implements LogSystem {
     }
 
     @Override
-    public OptionalDouble runTransactions(TopicSpec topic, RunTimes times) {
-        return kafkaClients
-                ? OptionalDouble.of(TransactionLoad.perSecond(kafkaConfig(Map.of()), topic, times))
-                : OptionalDouble.empty();
-    }
-
-    @Override
     public LogSystem withOwnClients() {
         if (withOwnClients == null) {
             withOwnClients = new TidemarkSystem(this);
@@ -207,6 +217,34 @@ public final class TidemarkSystem implements LogSystem {
             }
         }
         throw new IllegalStateException("topic " + topic + " has no partition " + partition);
+    }
+
+    @Override
+    public ProcessHandle node(int nodeId) {
+        return processes.node(nodeId);
+    }
+
+    @Override
+    public Map<String, Object> kafkaClientConfig() {
+        return kafkaConfig(Map.of());
+    }
+
+    @Override
+    public List<String> commandLine(List<String> arguments) {
+        List<String> words = new ArrayList<>(List.of("bash", launcher().toString()));
+        words.addAll(arguments);
+        words.addAll(List.of("--bootstrap-server", bootstrap()));
+        return words;
+    }
+
+    @Override
+    public Path store() {
+        return store.orElseThrow().directory();
+    }
+
+    @Override
+    public LogSystem sibling(String heap) throws IOException {
+        return open(name, options.withHeap(heap), nodeCount, store);
     }
 
     @Override
@@ -310,6 +348,7 @@ public final class TidemarkSystem implements LogSystem {
         if (kafkaClients) {
             settings.put("kafka.listener", address(nodeId, KAFKA_PORT));
         }
+        store.ifPresent(slow -> settings.put("remote.log.storage.url", slow.tidemarkUrl()));
         settings.putAll(encryption.tidemarkNode(nodeId));
         if (!Systems.isRelease(name)) {
             settings.putAll(options.setup().tidemarkSettings());

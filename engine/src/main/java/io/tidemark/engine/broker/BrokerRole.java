@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
+import io.tidemark.disk.internal.FileFaults;
 import io.tidemark.engine.broker.internal.config.ConfigKey;
 import io.tidemark.engine.broker.internal.disk.DiskReporter;
 import io.tidemark.engine.broker.internal.disk.OrphanedVolume;
 import io.tidemark.engine.drill.BrokerOutage;
+import io.tidemark.engine.log.DiskHeadroom;
 import io.tidemark.engine.log.LogStore;
 import io.tidemark.engine.log.LogStore.StoredLog;
 import io.tidemark.engine.log.chronicle.QueueWarmUp;
@@ -281,7 +283,7 @@ final class BrokerRole {
         try {
             recovered = engine.recover();
         } catch (IOException failed) {
-            parts.fatal().onFatal("log recovery failed: " + failed.getMessage(), failed);
+            parts.fatal().onFatal("log recovery failed: " + FileFaults.describe(failed), failed);
             return;
         }
         if (config.get(ConfigKey.FORMAT_IF_EMPTY) && !mayRegister(recovered)) {
@@ -293,7 +295,7 @@ final class BrokerRole {
             volume = volumeStamp.begin();
             report = untold.extend(StopReport.judge(lastShutdown, sameBoot && volume.sameMount(), recovered));
         } catch (IOException failed) {
-            parts.fatal().onFatal("failed to persist the recovery report: " + failed.getMessage(), failed);
+            parts.fatal().onFatal("failed to persist the recovery report: " + FileFaults.describe(failed), failed);
             return;
         }
         engine.afterStop(report);
@@ -311,7 +313,7 @@ final class BrokerRole {
                 new LifecycleThread.Parts(
                         identity, parts.metadata(), engine, parts.clock(), parts.fatal(), this::onRegistered));
         life = started;
-        started.start(health.checks(), outage);
+        started.start(health.checks(), outage, config.voters());
         groups.start();
         transactions.host().start();
     }
@@ -337,7 +339,7 @@ final class BrokerRole {
             volumeStamp.registered();
             producerIds.prefetch();
         } catch (IOException failed) {
-            parts.fatal().onFatal("failed to persist the registration: " + failed.getMessage(), failed);
+            parts.fatal().onFatal("failed to persist the registration: " + FileFaults.describe(failed), failed);
         }
     }
 
@@ -442,7 +444,11 @@ final class BrokerRole {
 
     private BrokerSnapshot snapshot() {
         File disk = directory.path().toFile();
-        return new BrokerSnapshot(parts.clock().wallMs(), disk.getUsableSpace(), disk.getTotalSpace(), snapshots());
+        long totalBytes = disk.getTotalSpace();
+        // The free space that a file system reports ignores a disk quota.
+        long limitBytes = parts.store().isFullForRecords() ? DiskHeadroom.bytes(totalBytes) : Long.MAX_VALUE;
+        return new BrokerSnapshot(
+                parts.clock().wallMs(), Math.min(disk.getUsableSpace(), limitBytes), totalBytes, snapshots());
     }
 
     /** Runs the controlled shutdown, and returns when the broker may stop. */

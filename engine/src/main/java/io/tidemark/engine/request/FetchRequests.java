@@ -2,6 +2,7 @@
 package io.tidemark.engine.request;
 
 import io.tidemark.engine.memory.MemoryPool;
+import io.tidemark.engine.runtime.internal.tier.TierRead;
 import io.tidemark.v1.FetchPartition;
 import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchResponse;
@@ -15,9 +16,22 @@ public final class FetchRequests {
 
     private final DataPath path;
 
+    /** Null for the broker's own reads. */
+    private final @Nullable TrafficCounting traffic;
+
     /** Holds no state of its own. */
     public FetchRequests(DataPath path) {
+        this(path, new TrafficCounting(path));
+    }
+
+    private FetchRequests(DataPath path, @Nullable TrafficCounting traffic) {
         this.path = path;
+        this.traffic = traffic;
+    }
+
+    /** For reads whose records do not go to a client as they are, and therefore do not count as a topic's traffic. */
+    public static FetchRequests ofBroker(DataPath path) {
+        return new FetchRequests(path, null);
     }
 
     /** A fetch that holds memory. */
@@ -68,7 +82,7 @@ public final class FetchRequests {
 
     /** Starts a fetch; {@code out} may be called before this returns. */
     public Fetch fetch(RequestContext context, FetchRequest request, Responder<FetchResponse> out) {
-        return start(context, request, false, new Responder<>() {
+        return start(context, request, false, out instanceof TierRead.Polling, new Responder<>() {
             @Override
             public void respond(LentResponse<FetchResponse> response) {
                 out.respond(response.message());
@@ -86,11 +100,15 @@ public final class FetchRequests {
      * {@code raw_batches}, every lent batch has records.
      */
     public Fetch borrow(RequestContext context, FetchRequest request, Responder<LentResponse<FetchResponse>> out) {
-        return start(context, request, true, out);
+        return start(context, request, true, false, out);
     }
 
     private Fetch start(
-            RequestContext context, FetchRequest request, boolean lends, Responder<LentResponse<FetchResponse>> out) {
+            RequestContext context,
+            FetchRequest request,
+            boolean lends,
+            boolean polls,
+            Responder<LentResponse<FetchResponse>> out) {
         if (request.getMaxWaitMs() < 0 || request.getMaxWaitMs() > MAX_WAIT_LIMIT_MS) {
             out.fail("INVALID_MAX_WAIT", Refusal.invalid("max_wait_ms must be 0 to " + MAX_WAIT_LIMIT_MS));
             return REFUSED;
@@ -115,7 +133,8 @@ public final class FetchRequests {
             out.fail(refusal);
             return REFUSED;
         }
-        FetchCall call = new FetchCall(context, request, path, lends, out);
+        FetchCall call =
+                new FetchCall(context, request, path, lends, polls, traffic == null ? out : traffic.fetch(out));
         ByteRateQuota quota = path.quotas().fetch();
         int delayMs = Math.min(quota.throttleMs(context), ByteRateQuota.DELAY_MAX_MS);
         if (delayMs == 0) {

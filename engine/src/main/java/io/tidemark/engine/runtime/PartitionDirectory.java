@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import io.tidemark.disk.internal.FileFaults;
 import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.internal.Shortage;
@@ -9,11 +10,13 @@ import io.tidemark.engine.replication.PartitionAssignment;
 import io.tidemark.engine.replication.PartitionReplica;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.replication.ReplicationConfig;
+import io.tidemark.engine.runtime.internal.replica.Isolation;
 import io.tidemark.engine.runtime.internal.replica.RemovedReplicas;
 import io.tidemark.engine.runtime.internal.replica.Withdrawal;
 import io.tidemark.engine.runtime.internal.shard.KeyedTasks;
 import io.tidemark.engine.runtime.internal.tier.TierService;
 import io.tidemark.engine.tier.internal.TierPolicy;
+import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
@@ -273,9 +276,15 @@ public final class PartitionDirectory {
      * Decides from which partitions a broker without a lease withdraws. Called on one thread, several times a second.
      *
      * @param hasExited whether a peer's process is known to have ended; it must not block
+     * @param responds whether a peer has just responded to a probe; it must not block
      */
-    public void checkIsolation(int brokerId, Predicate<BrokerImage> hasExited) {
-        if (!ports.isolation().update(ports.image().get(), brokerId, isLeaseValid(), hasExited, clock.monotonicMs())) {
+    public void checkIsolation(
+            int brokerId,
+            List<VoterAddress> voters,
+            Predicate<BrokerImage> hasExited,
+            Predicate<BrokerImage> responds) {
+        var peers = new Isolation.Peers(voters, hasExited, responds);
+        if (!ports.isolation().update(ports.image().get(), brokerId, isLeaseValid(), peers, clock.monotonicMs())) {
             return;
         }
         Withdrawal now = ports.isolation().withdrawal();
@@ -319,6 +328,10 @@ public final class PartitionDirectory {
         try {
             PartitionLog log = logs.take(key, topic);
             ReplicationConfig config = configs.apply(topic);
+            if (config.flushBeforeCount() && log.logEndOffset() == 0) {
+                // The controller trusts such a replica after a power failure, so its log must not be able to vanish.
+                log.flush();
+            }
             ProducerFold producers = new ProducerFold(config.producerExpiryMs(), clock.wallMs());
             PartitionReplica replica = new PartitionReplica(
                     LogRecovery.recover(log, ports.highWatermarks().hint(key, log.logEndOffset()), producers), config);
@@ -330,13 +343,13 @@ public final class PartitionDirectory {
             // The assignment is read on the shard after the host is installed, so no later update is missed.
             shard.deliver(key, this::bringUpToDate);
         } catch (IOException | RuntimeException failed) {
-            boolean isFirst = offline.put(key, String.valueOf(failed.getMessage())) == null;
+            boolean isFirst = offline.put(key, FileFaults.describe(failed)) == null;
             if (Shortage.caused(failed) && !logs.hasFailed(key)) {
                 awaitSpace(key, topic, isFirst, failed);
                 return;
             }
             shardFor(key).markUnopened(key, ReplicaError.LOG_OFFLINE);
-            LOG.error("Partition {}-{} is offline: {}", topic.name(), key.partition(), failed.getMessage());
+            LOG.error("Partition {}-{} is offline: {}", topic.name(), key.partition(), FileFaults.describe(failed));
             ports.metrics().partitionWentOffline();
             noteUnopened(key, failed);
             ports.failures().run();
@@ -381,7 +394,7 @@ public final class PartitionDirectory {
 
     /** Reports a failed open. A corrupt log is reopened without the corrupt part once nothing relies on it. */
     private void noteUnopened(PartitionKey key, Throwable failed) {
-        String reason = String.valueOf(failed.getMessage());
+        String reason = FileFaults.describe(failed);
         Assigned assigned = assignments.get(key);
         if (assigned == null) {
             return; // Moved away or deleted meanwhile.

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -96,6 +97,11 @@ public final class HighWatermarkHints {
         return hints.getOrDefault(key, 0L) > offset;
     }
 
+    /** The partitions that had committed records here, in order. */
+    public List<PartitionKey> withRecords() {
+        return hints.keySet().stream().filter(key -> isAbove(key, 0)).sorted().toList();
+    }
+
     private void writeNow() {
         try {
             write();
@@ -114,6 +120,13 @@ public final class HighWatermarkHints {
     public void forget(PartitionKey key) {
         hints.remove(key);
         changed = true;
+    }
+
+    /** Forgets the hints of other partitions, such as those that were deleted after the last checkpoint. */
+    public void retain(Predicate<PartitionKey> mayExist) {
+        if (hints.keySet().removeIf(mayExist.negate())) {
+            changed = true;
+        }
     }
 
     /** Rewrites the file if a hint has changed. */

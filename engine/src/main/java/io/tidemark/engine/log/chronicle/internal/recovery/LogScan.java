@@ -5,6 +5,7 @@ import io.tidemark.engine.log.BootId;
 import io.tidemark.engine.log.EpochList;
 import io.tidemark.engine.log.chronicle.internal.files.LogIdentity;
 import io.tidemark.engine.log.chronicle.internal.files.LogMark;
+import io.tidemark.engine.log.chronicle.internal.files.NewLog;
 import io.tidemark.engine.log.chronicle.internal.files.SegmentFile;
 import io.tidemark.engine.log.chronicle.internal.files.SegmentFiles;
 import io.tidemark.engine.log.chronicle.internal.files.TailMarker;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogScan {
     private static final long NOT_KNOWN = -1;
+    private static final LogMark FIRST_MARK = new LogMark(-1, 0, 0, 0, BootId.UNKNOWN, false, false, false);
 
     private final SegmentFiles files;
     private final LogIdentity identity;
@@ -49,16 +52,35 @@ public final class LogScan {
     private long cleanedEndOffset;
     private boolean hole;
     private boolean tailInDoubt;
+    private boolean tailIsCompleted;
     private @Nullable SegmentScan tail;
     private int lastNumber;
 
-    /** Ignores checkpoints if the mark is missing or reports corruption, which a checkpoint could hide. */
-    LogScan(SegmentFiles files, LogIdentity identity, @Nullable Manifest manifest, @Nullable LogMark mark) {
-        this(files, identity, manifest, mark, mark != null && !mark.damaged());
+    /**
+     * Scans a log. If a power failure took the mark or the manifest of one that was never fsynced, it is scanned with those that it
+     * was created with, so that everything in it counts as unflushed data.
+     *
+     * @param trusting whether to skip the ranges that checkpoints cover; never if the mark is missing or reports corruption
+     */
+    public static ScannedLog scan(
+            SegmentFiles files,
+            LogIdentity identity,
+            @Nullable Manifest manifest,
+            @Nullable LogMark mark,
+            NewLog newLog,
+            boolean trusting)
+            throws IOException {
+        boolean mayBeTorn = newLog.mayBeTorn();
+        return new LogScan(
+                        files,
+                        identity,
+                        manifest == null && mayBeTorn ? new Manifest(identity, "", new TreeMap<>(), 0) : manifest,
+                        mark == null && mayBeTorn ? FIRST_MARK : mark,
+                        trusting && mark != null && !mark.damaged())
+                .run();
     }
 
-    /** @param trusting whether to skip the ranges that checkpoints cover */
-    public LogScan(
+    private LogScan(
             SegmentFiles files,
             LogIdentity identity,
             @Nullable Manifest manifest,
@@ -75,7 +97,7 @@ public final class LogScan {
         this.promisedOffset = mark == null ? 0 : mark.flushedEndOffset();
     }
 
-    public ScannedLog run() throws IOException {
+    private ScannedLog run() throws IOException {
         try {
             return scanAll();
         } catch (IOException | RuntimeException e) {
@@ -160,6 +182,7 @@ public final class LogScan {
         if (fault.isEmpty() && tail.hasRecordsBeyond()) {
             fault = "unexpected records after the end at offset " + segment.endOffset();
         }
+        tailIsCompleted = segment.generation() == 0 && segment.number() == lastNumber && tail.endsWithCompletedAppend();
         segment.file().release();
         tailInDoubt = !fault.isEmpty();
         if (tailInDoubt) {
@@ -277,6 +300,7 @@ public final class LogScan {
                 Math.min(promisedOffset, logEndOffset),
                 Math.min(cleanedEndOffset, logEndOffset),
                 asClosed,
+                spans.isEmpty() ? lastNumber < 0 : tailIsCompleted,
                 isDamaged(asClosed),
                 faults,
                 new ScannedLog.Leftovers(superseded, unreachable, dropped));
