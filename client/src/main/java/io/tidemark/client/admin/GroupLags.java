@@ -5,6 +5,7 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerRecord;
+import io.tidemark.client.consumer.internal.IsolationSwitch;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.share.internal.ShareStates;
@@ -54,8 +55,7 @@ final class GroupLags {
             search.starts.putAll(consumer.beginningOffsets(search.committed.keySet()));
             search.committed.keySet().forEach(partition -> search.emptyUntil.put(partition, search.first(partition)));
             search.advance(consumer);
-        }
-        try (Consumer consumer = Consumer.create(config.with("isolation.level", "read_uncommitted"))) {
+            ((IsolationSwitch) consumer).readUncommitted();
             search.advance(consumer);
         }
         Map<TopicPartition, GroupLag> lags = new LinkedHashMap<>();

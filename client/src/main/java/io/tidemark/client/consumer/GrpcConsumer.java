@@ -6,6 +6,7 @@ import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.OffsetLookup.Wanted;
+import io.tidemark.client.consumer.internal.IsolationSwitch;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.client.metadata.ClusterMetadata;
@@ -29,7 +30,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** {@link Consumer} over the wire. All state except in-flight calls is confined to the polling thread. */
-final class GrpcConsumer implements Consumer {
+final class GrpcConsumer implements Consumer, IsolationSwitch {
     /** How long a poll waits for positions before it serves the other partitions again. */
     private static final int RESET_WAIT_MS = 200;
     /** The polling interval while nothing happens. */
@@ -37,8 +38,7 @@ final class GrpcConsumer implements Consumer {
 
     private final ClusterMetadata metadata;
     private final Connections connections;
-    private final Fetcher fetcher;
-    private final OffsetLookup lookup;
+    private final ClientConfig config;
     private final ConsumerMetrics metrics = new ConsumerMetrics();
     private final ThreadInbox inbox = new ThreadInbox();
     private final AtomicBoolean isWoken = new AtomicBoolean();
@@ -47,11 +47,14 @@ final class GrpcConsumer implements Consumer {
     private final int recordsMax;
     private final int timeoutMs;
 
+    private Fetcher fetcher;
+    private OffsetLookup lookup;
     private Map<TopicPartition, FetchState> states = new LinkedHashMap<>();
     private int nextToServe;
     private boolean isClosed;
 
     GrpcConsumer(ClientConfig config) {
+        this.config = config;
         this.reset = config.get(ClientKeys.AUTO_OFFSET_RESET);
         this.recordsMax = config.get(ClientKeys.MAX_POLL_RECORDS);
         this.timeoutMs = config.get(ClientKeys.DEFAULT_API_TIMEOUT_MS);
@@ -113,6 +116,16 @@ final class GrpcConsumer implements Consumer {
         } finally {
             leave();
         }
+    }
+
+    @Override
+    public void readUncommitted() {
+        assign(List.of());
+        // With nothing to fetch, this closes the idle streams.
+        fetcher.sendFetches(List.of(), MonotonicClock.nowMs());
+        ClientConfig uncommitted = config.with("isolation.level", "read_uncommitted");
+        fetcher = new Fetcher(uncommitted, metadata, connections, inbox, metrics);
+        lookup = new OffsetLookup(metadata, connections, FetchSettings.isolationOf(uncommitted));
     }
 
     @Override

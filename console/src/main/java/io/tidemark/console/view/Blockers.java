@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +54,7 @@ final class Blockers {
      *
      * @param commit null if the group has committed nothing
      * @param stable from the log start to the last stable offset; null if it is unknown, like the others
-     * @param lag the unread records before the last stable offset
+     * @param lag the unread records up to the high watermark
      * @param lagMs the age of the oldest of them
      */
     record Standing(
@@ -135,8 +136,9 @@ final class Blockers {
                         .add(transaction)));
         for (Standing standing : standings) {
             checkReplicas(standing.partition);
-            checkTransactions(standing, writers.getOrDefault(standing.partition, List.of()));
-            checkCommit(standing);
+            List<TransactionInfo> open = writers.getOrDefault(standing.partition, List.of());
+            checkTransactions(standing, open);
+            checkCommit(standing, open);
         }
         if (group.getHasPendingOffsets()) {
             Predicate<TransactionInfo> sent =
@@ -182,7 +184,7 @@ final class Blockers {
         }
     }
 
-    private void checkCommit(Standing standing) {
+    private void checkCommit(Standing standing, List<TransactionInfo> writers) {
         if (standing.commit == null || standing.stable == null || standing.highWatermark == null) {
             return;
         }
@@ -205,10 +207,24 @@ final class Blockers {
                 && owner.getMemberEpoch() != AWAY_EPOCH
                 && !InFlight.isShare(group)
                 && standing.lagMs != null
-                && Math.min(standing.lagMs, sinceCommitMs) >= IDLE_MS) {
+                && Math.min(standing.lagMs, sinceCommitMs) >= IDLE_MS
+                && !mayWaitOnlyFor(writers, standing)) {
             Draft idle = of(Cause.NO_COMMITS, owner).at(standing.partition, committed, standing.lag);
             idle.ageMs = idle.ageMs == null ? sinceCommitMs : Math.min(idle.ageMs, sinceCommitMs);
         }
+    }
+
+    /**
+     * Whether the oldest unread record may be one that a transaction holds back, which is not the member's fault. Markers and
+     * aborted records can precede it, so an offset before the last stable one is not enough: the record must also be older.
+     */
+    private boolean mayWaitOnlyFor(List<TransactionInfo> writers, Standing standing) {
+        long held = Objects.requireNonNullElse(standing.held(), 0L);
+        long oldestMs = nowMs - Objects.requireNonNullElse(standing.lagMs, 0L);
+        return held > 0
+                && (Objects.requireNonNullElse(standing.lag, 0L) <= held
+                        || writers.isEmpty()
+                        || writers.get(0).getStartTimeMs() - oldestMs < IDLE_MS);
     }
 
     private void checkMembers() {

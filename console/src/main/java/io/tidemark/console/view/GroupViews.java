@@ -93,7 +93,7 @@ final class GroupViews {
                 .flatMap(group -> committed(group.getValue()))
                 .toList();
         Ends ends = ends(page.items().stream().map(Map.Entry::getValue).toList());
-        Map<TopicPartition, Long> recordEnds = recordEnds(groups, offsets, ends.stable);
+        Map<TopicPartition, Long> recordEnds = recordEnds(groups, offsets, ends.written);
         InFlight inFlight = InFlight.read(
                 groups, "", page.items().stream().map(Map.Entry::getValue).toList());
         return page.map(group -> row(
@@ -121,12 +121,13 @@ final class GroupViews {
         Map<TopicPartition, GroupLag> lags = lags(
                 groups,
                 page.items().stream()
-                        .filter(offset -> ends.stable.containsKey(partitionOf(offset)))
+                        .filter(offset -> ends.written.containsKey(partitionOf(offset)))
                         .toList());
         List<CommittedOffset> others = committed(group)
                 .filter(offset -> !lags.containsKey(partitionOf(offset)))
                 .toList();
-        Map<TopicPartition, Standing> standings = standings(group, ends, recordEnds(groups, others, ends.stable), lags);
+        Map<TopicPartition, Standing> standings =
+                standings(group, ends, recordEnds(groups, others, ends.written), lags);
         InFlight inFlight = InFlight.read(groups, id, List.of(group));
         return new Detail(
                 row(id, group, standings.values(), inFlight),
@@ -170,8 +171,11 @@ final class GroupViews {
         List<TopicPartition> partitions =
                 groups.stream().flatMap(GroupViews::partitionsOf).toList();
         // In this order, writes between the two lookups do not look like an open transaction.
-        Map<TopicPartition, OffsetRange> written = source.uncommittedOffsets(partitions.stream());
-        return new Ends(written, source.offsets(partitions.stream()));
+        Map<TopicPartition, OffsetRange> written = new HashMap<>(source.uncommittedOffsets(partitions.stream()));
+        Map<TopicPartition, OffsetRange> stable = source.offsets(partitions.stream());
+        stable.forEach((partition, later) ->
+                written.computeIfPresent(partition, (same, earlier) -> later.end() > earlier.end() ? later : earlier));
+        return new Ends(written, stable);
     }
 
     /** A member can be held back before its first commit, so assigned partitions count too. */
@@ -194,7 +198,7 @@ final class GroupViews {
             OffsetRange stable = ends.stable.get(partition);
             OffsetRange written = ends.written.get(partition);
             GroupLag read = lags.get(partition);
-            Long lag = commit == null ? null : lag(commit, ends.stable);
+            Long lag = commit == null ? null : lag(commit, ends.written);
             if ((read != null && read.records() == 0)
                     || (commit != null
                             && commit.getOffset() >= recordEnds.getOrDefault(partition, Long.MAX_VALUE)
@@ -208,7 +212,7 @@ final class GroupViews {
                             partition,
                             commit,
                             stable,
-                            written == null || stable == null ? null : Math.max(written.end(), stable.end()),
+                            written == null ? null : written.end(),
                             lag,
                             read == null || read.lagMs().isEmpty()
                                     ? null

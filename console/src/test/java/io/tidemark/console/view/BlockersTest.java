@@ -58,6 +58,20 @@ class BlockersTest {
     }
 
     @Test
+    void aMemberIsNotBlamedForTheRecordsThatATransactionHoldsBack() {
+        long ageMs = 5 * Blockers.IDLE_MS;
+        TransactionInfo old =
+                PAYMENTS.toBuilder().setStartTimeMs(NOW_MS - ageMs).build();
+        TransactionInfo young = PAYMENTS.toBuilder().setStartTimeMs(NOW_MS).build();
+
+        assertThat(find(at(7, 7, 58, ageMs), young)).containsExactly("TRANSACTION payments 51");
+        assertThat(find(at(6, 7, 58, ageMs), old)).containsExactly("TRANSACTION payments 51");
+        assertThat(find(at(6, 7, 58, ageMs))).containsExactly("TRANSACTION  51");
+        assertThat(find(at(6, 7, 58, ageMs), young)).containsExactly("TRANSACTION payments 51", "NO_COMMITS m1 52");
+        assertThat(find(at(20, 7, 58, ageMs), old)).containsExactly("NO_COMMITS m1 38");
+    }
+
+    @Test
     void theMemberThatHoldsAPartitionIsNamed() {
         assertThat(find(at(5, 7, 7, Blockers.IDLE_MS))).containsExactly("NO_COMMITS m1 2");
 
@@ -98,7 +112,12 @@ class BlockersTest {
                 .setCommitTimestampMs(NOW_MS - ageMs)
                 .build();
         return new Standing(
-                PARTITION, commit, new OffsetRange(2, stable), highWatermark, Math.max(0, stable - committed), ageMs);
+                PARTITION,
+                commit,
+                new OffsetRange(2, stable),
+                highWatermark,
+                Math.max(0, highWatermark - committed),
+                ageMs);
     }
 
     private List<String> find(Standing standing, TransactionInfo... open) {

@@ -119,8 +119,9 @@ class ConsoleTest {
                     .contains(
                             "\"end\":\"0\"",
                             "\"highWatermark\":\"1\"",
+                            "\"lag\":\"1\"",
                             "\"cause\":\"TRANSACTION\",\"name\":\"forgotten\""));
-            assertThat(ADMIN.get("groups?q=waiting")).contains("\"lag\":\"0\"", "\"held\":\"1\"");
+            assertThat(ADMIN.get("groups?q=waiting")).contains("\"lag\":\"1\"", "\"held\":\"1\"");
             assertThat(ADMIN.get("transactions?q=stuck")).contains("forgotten", "\"partitions\":[0]");
             assertThat(ADMIN.get("search?name=stuck&text=x")).contains("\"items\":[]", "\"held\":\"1\"");
             assertThat(ADMIN.get("search?name=stuck&text=x&isolation=read_uncommitted"))

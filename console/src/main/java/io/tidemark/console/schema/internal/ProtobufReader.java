@@ -21,8 +21,8 @@ final class ProtobufReader implements PayloadReader {
     /** An empty message takes two bytes in the record, and hundreds in memory. */
     static final int MESSAGES_MAX = 50_000;
 
-    /** A message in memory has a slot for each of its oneofs and optional fields. So many count as one more message. */
-    private static final int ONEOFS_PER_MESSAGE = 32;
+    /** Each declared field costs time, and may cost memory, even if it is absent. So many count as one more message. */
+    private static final int FIELDS_PER_MESSAGE = 32;
 
     private final FileDescriptor file;
     private final TypeRegistry types;
@@ -88,7 +88,7 @@ final class ProtobufReader implements PayloadReader {
 
         void check(Descriptor type, CodedInputStream in, int depth) throws IOException {
             PayloadReader.checkDepth(depth);
-            messages += 1 + type.getOneofCount() / ONEOFS_PER_MESSAGE;
+            messages += 1 + type.getFieldCount() / FIELDS_PER_MESSAGE;
             if (messages > MESSAGES_MAX) {
                 throw new UndecodableException("it has more than " + MESSAGES_MAX + " nested messages");
             } else if (type.getFullName().equals(Any.getDescriptor().getFullName())) {

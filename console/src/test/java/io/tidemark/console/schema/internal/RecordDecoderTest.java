@@ -154,6 +154,22 @@ class RecordDecoderTest {
     }
 
     @Test
+    void absentFieldsOfAWideMessageCountTowardsTheLimit() {
+        StringBuilder wide = new StringBuilder("message List { repeated Wide items = 1; } message Wide {");
+        for (int tag = 1; tag <= 1_000; tag++) {
+            wide.append(" optional int32 f")
+                    .append(tag)
+                    .append(" = ")
+                    .append(tag)
+                    .append(';');
+        }
+        registry.schema(1, "PROTOBUF", wide + " }");
+
+        assertThat(json(1, hex("00 0a00 0a020801"))).isEqualTo("{'items':[{},{'f1':1}]}");
+        assertThat(problem(1, hex("00" + "0a00".repeat(2_000)))).contains("nested messages");
+    }
+
+    @Test
     void corruptRecordsNeverThrow() throws IOException {
         registry.subject("a", "AVRO", ADDRESS);
         registry.schema(1, "AVRO", ORDER, "a");

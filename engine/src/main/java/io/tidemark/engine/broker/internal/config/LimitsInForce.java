@@ -62,6 +62,9 @@ public final class LimitsInForce implements AutoCloseable {
 
     /** Applies the stored limits without blocking. The override of a new host name follows when it is resolved. */
     public synchronized void onClusterConfigs(Map<String, String> changed) {
+        if (changed.equals(clusterConfigs)) {
+            return;
+        }
         List<ConfigEntry> before = describe();
         clusterConfigs = changed;
         List<ConfigEntry> after = describe();
