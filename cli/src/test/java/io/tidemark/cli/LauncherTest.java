@@ -140,6 +140,17 @@ class LauncherTest {
     }
 
     @Test
+    void onlyTheCommandsThatDecodeRecordsGetTheFormatLibraries() throws Exception {
+        Path launcher = unpackedDistribution();
+        Map<String, String> java17 = Map.of("JAVA_HOME", fakeJava("17.0.1").toString());
+
+        assertThat(run(launcher, java17, "consume", "orders").output()).contains("/lib/schemas/*\n");
+        assertThat(run(launcher, java17, "console").output()).contains("/lib/schemas/*\n");
+        assertThat(run(launcher, java17, "server", "--config", "console").output())
+                .doesNotContain("lib/schemas");
+    }
+
+    @Test
     void asksForLargePagesForServersOnlyAndWhereThereAreSome() throws Exception {
         Path modes = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
         boolean hasLargePages =

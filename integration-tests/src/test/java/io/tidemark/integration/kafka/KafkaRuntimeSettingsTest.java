@@ -105,6 +105,13 @@ class KafkaRuntimeSettingsTest {
     }
 
     @Test
+    void anotherSpellingOfTheIdDoesNotListTheLoggersAgain() {
+        ConfigResource padded = new ConfigResource(ConfigResource.Type.BROKER_LOGGER, "01");
+
+        fails(ADMIN.describeConfigs(List.of(padded)).all(), Errors.INVALID_REQUEST);
+    }
+
+    @Test
     void noLevelRevealsTheTraffic() throws Exception {
         Logger frames = LoggerFactory.getLogger("io.grpc.netty.NettyServerHandler");
 

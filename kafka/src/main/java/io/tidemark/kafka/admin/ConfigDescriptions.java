@@ -21,10 +21,12 @@ import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ConfigEntry;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -86,8 +88,9 @@ final class ConfigDescriptions {
 
     private static List<DescribeConfigsResourceResult> select(
             List<DescribeConfigsResourceResult> all, List<String> names, DescribeConfigsRequestData request) {
+        Set<String> wanted = new HashSet<>(names);
         return all.stream()
-                .filter(config -> names.isEmpty() || names.contains(config.name()))
+                .filter(config -> wanted.isEmpty() || wanted.contains(config.name()))
                 .map(config -> request.includeSynonyms() ? config : config.setSynonyms(List.of()))
                 .map(config -> request.includeDocumentation() ? config : config.setDocumentation(null))
                 .toList();

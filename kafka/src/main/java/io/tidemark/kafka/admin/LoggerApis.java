@@ -10,7 +10,6 @@ import io.tidemark.v1.AlterConfigsRequest;
 import io.tidemark.v1.AlterConfigsResponse;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -32,12 +31,13 @@ final class LoggerApis {
     }
 
     List<DescribeConfigsResourceResult> describe(KafkaCall call, ConfigTarget target) {
-        Map<String, String> levels = requests.describe(call.context());
-        if (target.brokerId() != brokerId) {
+        authorizer.require(call.context(), Permission.CLUSTER_DESCRIBE_CONFIGS, Authorizer.CLUSTER);
+        // Only one spelling of the id is accepted, so that a request lists the loggers at most once.
+        if (!target.name().equals(String.valueOf(brokerId))) {
             throw Errors.INVALID_REQUEST.exception(
                     "this is broker " + brokerId + "; send the request to the broker that it names");
         }
-        return levels.entrySet().stream()
+        return requests.describe(call.context()).entrySet().stream()
                 .map(level -> new DescribeConfigsResourceResult()
                         .setName(level.getKey())
                         .setValue(level.getValue())
