@@ -30,7 +30,7 @@ public final class KeyedTasks {
     /** Starts the first part after everything asked before, and the work with its result. */
     public <T> void runAfter(
             PartitionKey key, Supplier<CompletableFuture<T>> first, java.util.function.Consumer<? super T> work) {
-        tails.compute(key, (unused, tail) -> {
+        CompletableFuture<Void> last = tails.compute(key, (same, tail) -> {
             CompletableFuture<Void> start = tail == null ? CompletableFuture.completedFuture(null) : tail;
             return start.thenCompose(done -> first.get())
                     .thenAcceptAsync(work, threads)
@@ -42,6 +42,12 @@ public final class KeyedTasks {
                         return null;
                     });
         });
+        var unused = last.thenRun(() -> tails.remove(key, last));
+    }
+
+    /** The number of partitions with unfinished work. */
+    int busy() {
+        return tails.size();
     }
 
     /** Completes when everything asked for so far is done. */
