@@ -41,7 +41,13 @@ final class Followers {
         return progressOf.values();
     }
 
-    List<Long> lagsMs(ReplicaLog log, long nowMs) {
-        return all().stream().map(progress -> progress.lagMs(log, nowMs)).toList();
+    void watch(long nowMs) {
+        all().forEach(progress -> progress.watch(nowMs));
+    }
+
+    List<Long> lagsMs(ReplicaLog log, InSyncReplicas isr, long nowMs) {
+        return all().stream()
+                .map(progress -> progress.lagMs(log, isr.isCommitted(progress.replica), nowMs))
+                .toList();
     }
 }

@@ -55,6 +55,7 @@ final class PartitionLeader {
         if (!leadership.isEpochKnown()) {
             log.beginEpoch(leadership.leaderEpoch, out);
         }
+        leadership.followers.watch(nowMs);
         for (ReplicaProgress progress : leadership.followers.all()) {
             if (leadership.isr.isCommitted(progress.replica)) {
                 progress.startCaughtUp(nowMs);
@@ -73,6 +74,7 @@ final class PartitionLeader {
     void onAssignment(PartitionAssignment assignment, long nowMs, Effects out) {
         boolean isNewer = assignment.partitionEpoch() > leadership.assignment().partitionEpoch();
         leadership.setAssignment(assignment);
+        leadership.followers.watch(nowMs);
         reads.onReplicasChanged(out);
         if (isNewer) {
             commitIsr(assignment, out);

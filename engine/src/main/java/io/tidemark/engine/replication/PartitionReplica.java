@@ -323,7 +323,7 @@ public final class PartitionReplica {
 
     /** Time since each of {@link ReplicaState#followers} was last caught up; -1 if unknown. */
     public List<Long> followerLagsMs(long nowMs) {
-        return leader == null ? List.of() : leader.leadership().followers.lagsMs(log, nowMs);
+        return leader == null ? List.of() : leader.leadership().followers.lagsMs(log, leader.leadership().isr, nowMs);
     }
 
     /** The replica as it stands. */

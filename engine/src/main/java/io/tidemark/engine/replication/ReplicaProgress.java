@@ -20,6 +20,10 @@ final class ReplicaProgress {
     private long sampledMs = NEVER;
     private long sampledLeaderEnd;
     private long lastCaughtUpMs = NEVER;
+
+    /** Where its lag counts from while {@link #lastCaughtUpMs} is unknown. Only for reports. */
+    private long behindSinceMs = NEVER;
+
     private long joinedMs = NEVER;
     private long arrivalFloorMs;
     private long fetchedRound;
@@ -39,6 +43,13 @@ final class ReplicaProgress {
         lastCaughtUpMs = nowMs;
     }
 
+    /** Starts the lag of a follower that has just been assigned, or that this leader has just taken over. */
+    void watch(long nowMs) {
+        if (behindSinceMs == NEVER) {
+            behindSinceMs = nowMs;
+        }
+    }
+
     /** Forgets the progress of an older incarnation of the follower (guard G18). */
     void forgetOlderIncarnation(long registeredBrokerEpoch) {
         if (brokerEpoch == UNKNOWN || registeredBrokerEpoch <= brokerEpoch) {
@@ -49,6 +60,7 @@ final class ReplicaProgress {
         flushedOffset = UNKNOWN;
         logStartOffset = UNKNOWN;
         sampledMs = NEVER;
+        behindSinceMs = Math.max(behindSinceMs, lastCaughtUpMs);
         lastCaughtUpMs = NEVER;
         joinedMs = NEVER;
     }
@@ -124,12 +136,16 @@ final class ReplicaProgress {
         return lastCaughtUpMs != NEVER && nowMs - lastCaughtUpMs <= lagMaxMs;
     }
 
-    /** Time since it was last caught up; {@link #UNKNOWN} if it has not been in this leader epoch. */
-    long lagMs(ReplicaLog log, long nowMs) {
-        if (isFetching() && isCaughtUp(log, 0, nowMs)) {
+    /**
+     * Time since it was last caught up, or since this leader has known it if it never was. Outside the ISR the time runs even if
+     * nothing is written, because the follower may have stopped.
+     */
+    long lagMs(ReplicaLog log, boolean isInSync, long nowMs) {
+        if (isInSync && isFetching() && isCaughtUp(log, 0, nowMs)) {
             return 0;
         }
-        return lastCaughtUpMs == NEVER ? UNKNOWN : nowMs - lastCaughtUpMs;
+        long sinceMs = lastCaughtUpMs == NEVER ? behindSinceMs : lastCaughtUpMs;
+        return sinceMs == NEVER ? UNKNOWN : nowMs - sinceMs;
     }
 
     long endOffset() {
