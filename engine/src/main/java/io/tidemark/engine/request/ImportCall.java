@@ -40,12 +40,17 @@ final class ImportCall implements ProduceReply {
 
     private static final int REORDER_MS = 1_000;
     private static final String NO_MEMORY = "the memory for unacknowledged writes is used up; retry with back-off";
+    private static final String NO_PRODUCER_ROOM =
+            "the memory for copied producers is used up; the copy continues without their state once that is recorded";
 
     private final DataPath path;
     private final TopicAccess topics;
     private final PartitionKey key;
     private final MemoryPool.Lease lease;
     private final Consumer<ImportResponse> answer;
+
+    /** Set on the shard, before anything there can respond. */
+    private boolean dropsProducers;
 
     ImportCall(DataPath path, PartitionKey key, RequestContext context, Consumer<ImportResponse> answer) {
         this.path = path;
@@ -119,11 +124,15 @@ final class ImportCall implements ProduceReply {
         if (holdOrRefuse(request, run.size())) {
             submit((host, nowMs) -> {
                 Refusal denied = deletion.authorize(host);
-                if (denied == null) {
-                    Set<Long> kept = keptProducers(host, run, nowMs);
-                    host.importBatches(this, token -> toInput(token, request, run, kept, nowMs), nowMs);
-                } else {
+                if (denied != null) {
                     refuse(denied);
+                    return;
+                }
+                Set<Long> kept = keptProducers(host, run, nowMs);
+                if (dropsProducers && request.getNeedsProducerRoom()) {
+                    refuse(Refusal.overloaded(NO_PRODUCER_ROOM));
+                } else {
+                    host.importBatches(this, token -> toInput(token, request, run, kept, nowMs), nowMs);
                 }
             });
         }
@@ -156,6 +165,8 @@ final class ImportCall implements ProduceReply {
             if (!isNew || quota.admitsCopy(host, added, path.memory().limits(), nowMs)) {
                 kept.add(producerId);
                 added += isNew ? 1 : 0;
+            } else {
+                dropsProducers = true;
             }
         }
         return kept;
@@ -218,6 +229,6 @@ final class ImportCall implements ProduceReply {
 
     private void finish(ImportResponse.Builder response) {
         lease.release();
-        answer.accept(response.build());
+        answer.accept(response.setProducersDropped(dropsProducers).build());
     }
 }

@@ -5,14 +5,12 @@ import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.internal.Account;
 import io.tidemark.engine.memory.internal.Budget;
 import io.tidemark.engine.memory.internal.Ledger;
-import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.security.FairShare;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Bounds the producer state of one shard by refusing new producers. Evicting old ones instead could turn a retry into a
@@ -23,12 +21,8 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class ProducerQuota {
     private static final long RECOUNT_MS = 1_000;
 
-    /** An hour, which is far above the default delivery timeouts of clients. */
-    private static final long RETRIES_MS = 3_600_000;
-
     private final Collection<PartitionHost> hosts;
     private final Map<PartitionHost, String> users = new HashMap<>();
-    private final Map<PartitionKey, Long> droppedCopyMs = new ConcurrentHashMap<>();
     private int shardCount = 1;
     private long recountAtMs = Long.MIN_VALUE;
     private Account producers = accountOf(1);
@@ -94,16 +88,10 @@ public final class ProducerQuota {
         recountIfDue(nowMs);
         if (producers.used() >= ceiling(limits) / 2
                 || host.replica().producerCount() + admitted >= ceiling(limits) / 4) {
-            droppedCopyMs.put(host.key(), nowMs);
             return false;
         }
         producers.add(FairShare.EXEMPT, 1);
         return true;
-    }
-
-    /** Whether {@link #admitsCopy} has refused a producer of the partition that may still retry. Any thread may call it. */
-    public boolean hasDroppedCopies(PartitionKey key) {
-        return droppedCopyMs.containsKey(key);
     }
 
     private long ceiling(MemoryLimits limits) {
@@ -126,7 +114,6 @@ public final class ProducerQuota {
     void recountIfDue(long nowMs) {
         if (nowMs >= recountAtMs) {
             recountAtMs = nowMs + RECOUNT_MS;
-            droppedCopyMs.values().removeIf(droppedMs -> nowMs - droppedMs >= RETRIES_MS);
             producers.reset(hosts.stream()
                     .mapToLong(each -> each.replica().producerCount())
                     .sum());

@@ -8,7 +8,6 @@ import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.request.ImportRequests;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.metadata.image.MirrorLinks;
-import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;
@@ -77,15 +76,15 @@ class CopiedProducersTest {
 
     @Test
     void newProducersThatFindNoRoomAreReportedAndDisplaceNone() {
-        var key = new PartitionKey(SteppedBroker.TOPIC_ID, 0);
-        ProducerQuota quota = broker.path().directory().shardFor(key).producerQuota();
-        copyNewProducers(1_000);
-        assertThat(quota.hasDroppedCopies(key)).isFalse();
+        assertThat(copyNewProducers(1_000).getProducersDropped()).isFalse();
         while (endOffset < TOO_MANY) {
             copyNewProducers(1_000);
         }
-        assertThat(quota.hasDroppedCopies(key)).isTrue();
-        copy(List.of(batch(endOffset, TOO_MANY, 0, "copied"), batch(endOffset + 1, 0, 1, "second")));
+        List<ByteString> mixed = List.of(batch(endOffset, TOO_MANY, 0, "copied"), batch(endOffset + 1, 0, 1, "second"));
+        ImportResponse refused = send(request(mixed).setNeedsProducerRoom(true));
+        assertThat(refused.getError()).isEqualTo(ErrorCode.ERROR_CODE_OVERLOADED);
+        assertThat(refused.getProducersDropped()).isTrue();
+        assertThat(copy(mixed).getProducersDropped()).isTrue();
         promote();
 
         ProduceResponse retry = write(0, 1, "second");
@@ -109,26 +108,34 @@ class CopiedProducersTest {
     }
 
     /** Each batch has one record, and its offset as the producer id. */
-    private void copyNewProducers(int count) {
+    private ImportResponse copyNewProducers(int count) {
         List<ByteString> batches = new ArrayList<>();
         for (long offset = endOffset; offset < endOffset + count; offset++) {
             batches.add(batch(offset, offset, 0, "copied"));
         }
-        copy(batches);
+        return copy(batches);
     }
 
-    private void copy(List<ByteString> batches) {
-        ImportRequest request = ImportRequest.newBuilder()
+    private ImportResponse copy(List<ByteString> batches) {
+        ImportResponse response = send(request(batches));
+        assertThat(response.getError()).isEqualTo(ErrorCode.ERROR_CODE_UNSPECIFIED);
+        endOffset += batches.size();
+        return response;
+    }
+
+    private ImportRequest.Builder request(List<ByteString> batches) {
+        return ImportRequest.newBuilder()
                 .setTopicId(Uuids.toBytes(SteppedBroker.TOPIC_ID))
                 .setOwner(OWNER)
                 .setExpectedEndOffset(endOffset)
-                .setBatches(ByteString.copyFrom(ByteString.copyFrom(batches).toByteArray()))
-                .build();
+                .setBatches(ByteString.copyFrom(ByteString.copyFrom(batches).toByteArray()));
+    }
+
+    private ImportResponse send(ImportRequest.Builder request) {
         List<ImportResponse> responses = new ArrayList<>();
-        new ImportRequests(broker.path()).importBatches(RequestContext.LOCAL, request, responses::add);
+        new ImportRequests(broker.path()).importBatches(RequestContext.LOCAL, request.build(), responses::add);
         broker.run();
-        assertThat(responses.get(0).getError()).isEqualTo(ErrorCode.ERROR_CODE_UNSPECIFIED);
-        endOffset += batches.size();
+        return responses.get(0);
     }
 
     private ProduceResponse write(long producerId, int sequence, String value) {

@@ -23,6 +23,7 @@ import io.tidemark.mirror.copy.CopyState;
 import io.tidemark.mirror.copy.CopyStatus;
 import io.tidemark.mirror.sync.Cuts;
 import io.tidemark.mirror.sync.Links;
+import io.tidemark.mirror.sync.internal.DroppedProducers;
 import io.tidemark.v1.DescribeMirrorRequest;
 import io.tidemark.v1.MirrorCutHold;
 import io.tidemark.v1.MirrorDescription;
@@ -113,6 +114,10 @@ final class LinkDescriptions {
                 description.addPartitions(status == null ? withoutCopier(image, topic, number) : status);
             }
         }
+        if (MirrorLinks.isFollowing(link)) {
+            DroppedProducers.omission(description.getPartitionsList())
+                    .ifPresent(omission -> description.getReportBuilder().addOmissions(omission));
+        }
         return description.build();
     }
 
@@ -185,7 +190,7 @@ final class LinkDescriptions {
                     boolean misdated = status.transactions() == CopyStatus.Transactions.MISDATED;
                     result.add(stored(image, topic, status.partition().partition())
                             .setState(stateOf(status.state()))
-                            .setMessage(messageOf(status))
+                            .setMessage(status.message())
                             .setEndOffset(status.committedOffset())
                             .setSourceEndOffset(status.sourceEndOffset())
                             .setLagRecords(status.lagRecords())
@@ -200,22 +205,6 @@ final class LinkDescriptions {
             }
             return result;
         });
-    }
-
-    /** The risk outlasts the loss of the source, so it is added to any other message. */
-    private String messageOf(CopyStatus status) {
-        PartitionKey key = status.partition();
-        if (!target.broker()
-                .dataPath()
-                .directory()
-                .shardFor(key)
-                .producerQuota()
-                .hasDroppedCopies(key)) {
-            return status.message();
-        }
-        return (status.message().isEmpty() ? "" : status.message() + "; ")
-                + "a batch that is retried after a switch may be stored twice, because this cluster has no room for all copied"
-                + " producers; stop the producers before a switchover, or raise the heap of this cluster's brokers";
     }
 
     private static MirrorPartitionState stateOf(CopyState state) {
@@ -267,6 +256,7 @@ final class LinkDescriptions {
                 .setPartition(number)
                 .setSourceTopic(topic.status().getOrigins(0).getTopic())
                 .addAllGaps(row.getGapsList())
-                .setTornCuts(row.getTornCuts());
+                .setTornCuts(row.getTornCuts())
+                .setProducersDropped(DroppedProducers.isRecent(row));
     }
 }
