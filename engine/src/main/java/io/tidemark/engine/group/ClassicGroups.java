@@ -79,7 +79,7 @@ final class ClassicGroups {
                 || request instanceof KafkaGroupRequest.ClassicHeartbeat;
     }
 
-    void onRequest(long token, GroupRequest request, GroupTime time, Consumer<GroupEffect> out) {
+    void onRequest(long token, GroupRequest request, GroupTopics topics, GroupTime time, Consumer<GroupEffect> out) {
         ClassicRebalance rebalance = open(request.groupId(), time, out);
         if (request instanceof KafkaGroupRequest.Join join) {
             GroupReply refusal = join(token, join, rebalance, time.nowMs());
@@ -94,7 +94,7 @@ final class ClassicGroups {
             writes.answerHeartbeat(request.groupId(), new GroupEffect.Answer(token, reply), out);
         } else if (request instanceof KafkaGroupRequest.CommitOffsets commit) {
             GroupError error = rebalance.checkCommit(commit.caller());
-            rebalance.answer(token, outcome(error == GroupError.NONE ? commit(commit) : error));
+            rebalance.answer(token, outcome(error == GroupError.NONE ? commit(commit, topics) : error));
         } else if (request instanceof KafkaGroupRequest.RemoveMembers remove) {
             List<GroupError> errors = new ArrayList<>();
             remove.members().forEach(member -> errors.add(rebalance.leave(member)));
@@ -173,9 +173,9 @@ final class ClassicGroups {
         return isNew ? GroupError.NONE : group.classic().identify(request.memberId(), member.instanceId());
     }
 
-    private GroupError commit(KafkaGroupRequest.CommitOffsets request) {
+    private GroupError commit(KafkaGroupRequest.CommitOffsets request, GroupTopics topics) {
         GroupDraft draft = writes.draft(request.groupId());
-        OffsetChanges.store(draft, request);
+        OffsetChanges.store(draft, request, topics);
         GroupError error = writes.check(draft);
         if (error == GroupError.NONE) {
             writes.decide(draft);

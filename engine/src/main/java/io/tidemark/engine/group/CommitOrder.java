@@ -21,13 +21,14 @@ final class CommitOrder {
     }
 
     /** Applies a commit that is in order, and was sent to a coordinator with one of these leader epochs. */
-    GroupReply commit(GroupDraft draft, GroupRequest.Commit request, int firstLeaderEpoch, int leaderEpoch) {
+    GroupReply commit(
+            GroupDraft draft, GroupRequest.Commit request, GroupTopics topics, int firstLeaderEpoch, int leaderEpoch) {
         int addressed = request.coordinatorEpoch().orElse(leaderEpoch);
         if (addressed < firstLeaderEpoch || addressed > leaderEpoch) {
             return Membership.failed(GroupError.NOT_COORDINATOR);
         }
         return isInOrder(request, draft.group())
-                ? OffsetChanges.commit(draft, request)
+                ? OffsetChanges.commit(draft, request, topics)
                 : Membership.failed(GroupError.OVERTAKEN);
     }
 

@@ -2,10 +2,9 @@
 package io.tidemark.engine.group;
 
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.v1.LogFork;
 import io.tidemark.wire.internal.LogForks;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,52 +12,30 @@ import org.jspecify.annotations.Nullable;
  * epoch and not every reader checks it, so they would skip the records that have taken those offsets.
  */
 final class ForkedCommits {
-    /**
-     * How long such a commit may be repeated. Some libraries commit epoch 0 with every offset, so later commits are stored as they
-     * are. For the same reason, only a group that has yet to pass the fork is held there. Without an earlier commit, only an epoch
-     * above 0 shows that.
-     */
+    /** How long such a commit may be repeated. An application that makes up its epochs is not held at the fork for longer. */
     static final long REPEATS_MS = 60_000;
 
     private ForkedCommits() {}
 
-    /** The request with its offsets lowered, if it is a commit outside a transaction. */
-    static GroupRequest lowered(GroupRequest request, Group group, GroupTopics topics) {
-        if (topics.promotions().isEmpty()) {
-            return request;
-        } else if (request instanceof KafkaGroupRequest.CommitOffsets commit) {
-            return new KafkaGroupRequest.CommitOffsets(
-                    commit.groupId(),
-                    commit.caller(),
-                    lowered(commit.offsets(), group, topics),
-                    commit.knowsMemberEpochs());
-        } else if (request instanceof GroupRequest.Commit commit) {
-            return new GroupRequest.Commit(
-                    commit.groupId(),
-                    commit.memberId(),
-                    commit.committerId(),
-                    commit.memberEpoch(),
-                    commit.sequence(),
-                    commit.coordinatorEpoch(),
-                    lowered(commit.offsets(), group, topics),
-                    commit.replacesUpTo(),
-                    commit.leaderEpochs());
+    /** The offset to store for a commit outside a transaction. */
+    static CommittedOffset lowered(PartitionKey key, CommittedOffset sent, Group group, GroupTopics topics) {
+        List<LogFork> promotions = topics.promotions().get(key.topicId());
+        if (promotions == null || sent.leaderEpoch() < 0 || sent.share() != null) {
+            return sent;
         }
-        return request;
+        CommittedOffset stored = group.offsets().get(key);
+        long fork = LogForks.sharedEnd(promotions, key.partition(), sent.leaderEpoch());
+        return fork != LogForks.PENDING && sent.offset() > fork && hasYetToPass(stored, sent.leaderEpoch(), fork)
+                ? atFork(sent, stored, fork)
+                : sent;
     }
 
-    private static SortedMap<PartitionKey, CommittedOffset> lowered(
-            SortedMap<PartitionKey, CommittedOffset> offsets, Group group, GroupTopics topics) {
-        SortedMap<PartitionKey, CommittedOffset> result = new TreeMap<>(offsets);
-        result.replaceAll((key, sent) -> {
-            CommittedOffset stored = group.offsets().get(key);
-            long fork = LogForks.sharedEnd(
-                    topics.promotions().getOrDefault(key.topicId(), List.of()), key.partition(), sent.leaderEpoch());
-            boolean isPastFork = sent.leaderEpoch() >= 0 && fork != LogForks.PENDING && sent.offset() > fork;
-            boolean hasYetToPass = stored == null ? sent.leaderEpoch() > 0 : stored.offset() <= fork;
-            return isPastFork && sent.share() == null && hasYetToPass ? atFork(sent, stored, fork) : sent;
-        });
-        return result;
+    /** Epoch 0 may be a field that was left unset, so it counts only if the group's last commit is from before the switch too. */
+    private static boolean hasYetToPass(@Nullable CommittedOffset stored, int leaderEpoch, long fork) {
+        if (stored == null) {
+            return leaderEpoch > 0;
+        }
+        return stored.offset() <= fork && (leaderEpoch > 0 || stored.isMirrored() || stored.leaderEpoch() == 0);
     }
 
     /** A repetition keeps the time of the first commit, which limits the repetitions. */

@@ -151,8 +151,7 @@ public final class GroupCoordinator {
     }
 
     /** A client asks something; answered by {@link Answer} with the token, once. */
-    public void onRequest(long token, GroupRequest sent, GroupTime time, Consumer<GroupEffect> out) {
-        GroupRequest request = ForkedCommits.lowered(sent, writes.decided().group(sent.groupId()), topics);
+    public void onRequest(long token, GroupRequest request, GroupTime time, Consumer<GroupEffect> out) {
         classic.dropStaleIds(request.groupId());
         if (!isLoaded) {
             fail(token, GroupError.COORDINATOR_LOADING, out);
@@ -172,7 +171,7 @@ public final class GroupCoordinator {
         } else if (allowsMigration && MixedGroups.handles(writes.decided().group(request.groupId()), request)) {
             onMixed(token, request, time, out);
         } else if (classic.handles(request)) {
-            classic.onRequest(token, request, time, out);
+            classic.onRequest(token, request, topics, time, out);
         } else {
             onChange(token, request, time, out);
         }
@@ -271,7 +270,7 @@ public final class GroupCoordinator {
         if (request instanceof GroupRequest.Leave leave) {
             return membership.leave(draft, leave, topics, wallMs);
         } else if (request instanceof GroupRequest.Commit commit) {
-            return commits.commit(draft, commit, firstLeaderEpoch, leaderEpoch);
+            return commits.commit(draft, commit, topics, firstLeaderEpoch, leaderEpoch);
         } else if (request instanceof GroupRequest.CommitInTransaction commit) {
             return TransactionalOffsets.add(draft, commit, writes.decided(), sessions, wallMs);
         } else if (request instanceof GroupRequest.EndTransaction marker) {

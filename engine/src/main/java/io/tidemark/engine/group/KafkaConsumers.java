@@ -183,7 +183,7 @@ final class KafkaConsumers {
                         member.isClassic() ? GroupError.ILLEGAL_GENERATION : GroupError.STALE_MEMBER_EPOCH);
             }
         }
-        OffsetChanges.store(draft, request);
+        OffsetChanges.store(draft, request, topics);
         return new GroupReply.Done();
     }
 

@@ -26,7 +26,7 @@ final class OffsetChanges {
 
     private OffsetChanges() {}
 
-    static GroupReply commit(GroupDraft draft, GroupRequest.Commit request) {
+    static GroupReply commit(GroupDraft draft, GroupRequest.Commit request, GroupTopics topics) {
         Group group = draft.group();
         if (request.memberId().isEmpty()) {
             if (group.hasMembers()) {
@@ -56,7 +56,9 @@ final class OffsetChanges {
                         group.groupId(),
                         key,
                         ShareOffsets.stored(
-                                draft.group(), offset, request.leaderEpochs().get(key))));
+                                draft.group(),
+                                ForkedCommits.lowered(key, offset, group, topics),
+                                request.leaderEpochs().get(key))));
                 committed.add(key);
             }
         });
@@ -97,8 +99,11 @@ final class OffsetChanges {
     }
 
     /** Stores the offsets of a Kafka client that has passed its protocol's checks. */
-    static void store(GroupDraft draft, KafkaGroupRequest.CommitOffsets request) {
-        request.offsets().forEach((key, offset) -> draft.emit(new GroupRecord.Offset(request.groupId(), key, offset)));
+    static void store(GroupDraft draft, KafkaGroupRequest.CommitOffsets request, GroupTopics topics) {
+        Group group = draft.group();
+        request.offsets()
+                .forEach((key, offset) -> draft.emit(new GroupRecord.Offset(
+                        request.groupId(), key, ForkedCommits.lowered(key, offset, group, topics))));
         TransactionalOffsets.supersede(draft, request.offsets().keySet());
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.LogFork;
+import io.tidemark.v1.ShareState;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -20,16 +21,21 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The partition was promoted at offset 500 in epoch 1000, and again at offset 600 in epoch 2000. */
 class ForkedCommitsTest {
     private static final PartitionKey KEY = new PartitionKey(new UUID(1, 1), 0);
-    private static final GroupTopics TOPICS = new GroupTopics(
-            new TreeMap<>(),
-            new TreeSet<>(Set.of(KEY.topicId())),
-            new TreeSet<>(),
-            new TreeMap<>(),
-            new TreeMap<>(),
-            new TreeSet<>(),
-            new TreeMap<>(Map.of(KEY.topicId(), List.of(fork(1_000, 500), fork(2_000, 600)))));
+    private static final GroupTopics TOPICS =
+            topics(Map.of(KEY.topicId(), List.of(fork(1_000, 500), fork(2_000, 600))));
 
     private Group group = Group.nothing("g");
+
+    private static GroupTopics topics(Map<UUID, List<LogFork>> promotions) {
+        return new GroupTopics(
+                new TreeMap<>(),
+                new TreeSet<>(Set.of(KEY.topicId())),
+                new TreeSet<>(),
+                new TreeMap<>(),
+                new TreeMap<>(),
+                new TreeSet<>(),
+                new TreeMap<>(promotions));
+    }
 
     private static LogFork fork(int leaderEpoch, long offset) {
         return LogFork.newBuilder()
@@ -43,6 +49,13 @@ class ForkedCommitsTest {
     void aPositionEndsAtTheFirstForkAfterItsEpoch(long offset, int leaderEpoch, long expected) {
         commit(490, CommittedOffset.MIRRORED, 0);
         assertThat(commit(offset, leaderEpoch, 0)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1,510", "1000,510", "0,500"})
+    void epoch0CountsOnlyAfterACommitFromBeforeTheSwitch(int earlierEpoch, long expected) {
+        commit(495, earlierEpoch, 0);
+        assertThat(commit(510, 0, 1)).isEqualTo(expected);
     }
 
     @Test
@@ -61,6 +74,23 @@ class ForkedCommitsTest {
     }
 
     @Test
+    void aCommitOfTidemarksClientIsLoweredToo() {
+        var commit = new GroupRequest.Commit(
+                "g",
+                "",
+                "",
+                0,
+                0,
+                OptionalInt.empty(),
+                new TreeMap<>(Map.of(KEY, new CommittedOffset(700, 3, "", 0))),
+                new TreeMap<>(),
+                new TreeMap<>());
+        GroupDraft draft = new GroupDraft(group, any -> true);
+        OffsetChanges.commit(draft, commit, TOPICS);
+        assertThat(draft.group().offsets()).containsEntry(KEY, new CommittedOffset(500, 3, "", 0));
+    }
+
+    @Test
     void theResetOfAQueueKeepsItsLeaderEpochsInAPromotedCluster() {
         var reset = new GroupRequest.Commit(
                 "g",
@@ -69,10 +99,15 @@ class ForkedCommitsTest {
                 0,
                 0,
                 OptionalInt.empty(),
-                new TreeMap<>(Map.of(KEY, new CommittedOffset(700, -1, "", 0))),
+                new TreeMap<>(
+                        Map.of(KEY, new CommittedOffset(700, -1, "", 0).withShare(ShareState.getDefaultInstance()))),
                 new TreeMap<>(),
                 new TreeMap<>(Map.of(KEY, 2_001)));
-        assertThat(ForkedCommits.lowered(reset, group, TOPICS)).isEqualTo(reset);
+        GroupDraft promoted = new GroupDraft(group, any -> true);
+        GroupDraft plain = new GroupDraft(group, any -> true);
+        OffsetChanges.commit(promoted, reset, TOPICS);
+        OffsetChanges.commit(plain, reset, topics(Map.of()));
+        assertThat(promoted.records()).isNotEmpty().isEqualTo(plain.records());
     }
 
     @Test
@@ -87,9 +122,9 @@ class ForkedCommitsTest {
                 "g",
                 new KafkaGroupRequest.Identity("", "", -1),
                 new TreeMap<>(Map.of(KEY, new CommittedOffset(offset, leaderEpoch, "", wallMs))));
-        var lowered = (KafkaGroupRequest.CommitOffsets) ForkedCommits.lowered(sent, group, TOPICS);
-        CommittedOffset stored = Objects.requireNonNull(lowered.offsets().get(KEY));
-        group = group.with(new GroupRecord.Offset("g", KEY, stored));
-        return stored.offset();
+        GroupDraft draft = new GroupDraft(group, any -> true);
+        OffsetChanges.store(draft, sent, TOPICS);
+        group = draft.group();
+        return Objects.requireNonNull(group.offsets().get(KEY)).offset();
     }
 }

@@ -129,7 +129,7 @@ class MirroredCommitTest {
     }
 
     private long commit(long offset, int leaderEpoch, long replacesUpTo) {
-        OffsetChanges.commit(draft, request(offset, leaderEpoch, replacesUpTo));
+        OffsetChanges.commit(draft, request(offset, leaderEpoch, replacesUpTo), UNFORKED);
         return Objects.requireNonNull(draft.group().offsets().get(KEY)).offset();
     }
 }
