@@ -28,6 +28,7 @@ final class Follower implements KafkaCall.ConnectionState {
     private boolean isFranzGo;
     private boolean isJava;
     private boolean isLibrdkafka;
+    private boolean tracksEpochs;
 
     private Follower() {}
 
@@ -41,6 +42,12 @@ final class Follower implements KafkaCall.ConnectionState {
         isFranzGo = lower.equals("kgo");
         isJava = lower.equals("apache-kafka-java");
         isLibrdkafka = lower.contains("rdkafka") || lower.startsWith("confluent-kafka");
+        tracksEpochs = !lower.isEmpty() && !lower.equals("sarama");
+    }
+
+    /** False for sarama, and for the libraries that give no name, such as kafka-go. Their leader epoch 0 is an unset field. */
+    boolean tracksEpochs() {
+        return tracksEpochs;
     }
 
     /**

@@ -111,6 +111,23 @@ final class RedirectResponses {
         return refusal;
     }
 
+    /** The same for a refused fetch. */
+    static FetchResponseData hint(FetchResponseData refusal, Set<Integer> nodeIds, Site site) {
+        for (int id : nodeIds) {
+            RedirectBroker broker = site.inPlaceOf(id);
+            refusal.nodeEndpoints()
+                    .add(new FetchResponseData.NodeEndpoint()
+                            .setNodeId(id)
+                            .setHost(broker.getHost())
+                            .setPort(broker.getPort()));
+        }
+        int anyId = nodeIds.iterator().next();
+        refusal.responses().forEach(topic -> topic.partitions()
+                .forEach(partition ->
+                        partition.currentLeader().setLeaderId(anyId).setLeaderEpoch(0)));
+        return refusal;
+    }
+
     static FetchResponseData refuse(FetchRequestData request) {
         FetchResponseData response = new FetchResponseData();
         for (var topic : request.topics()) {

@@ -49,7 +49,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Redirection {
     /** The first version of Produce with leader hints (KIP-951). */
-    private static final int HINTS_VERSION = 10;
+    private static final int PRODUCE_HINTS_VERSION = 10;
+
+    private static final int FETCH_HINTS_VERSION = 16;
 
     private final Supplier<ClusterImage> images;
     private final Authorizer authorizer;
@@ -102,6 +104,7 @@ final class Redirection {
 
     private CompletableFuture<? extends ApiMessage> pass(
             KafkaApi api, KafkaCall call, ApiMessage request, ClusterImage image) {
+        Arrivals.onRequest(call, request, image);
         return request instanceof ConsumerGroupHeartbeatRequestData heartbeat
                         && Follower.of(call).isFranzGo()
                 ? FormerAssignments.heartbeat(api, call, heartbeat, image, formerIds.byFormerId(image))
@@ -189,8 +192,11 @@ final class Redirection {
         }
 
         private CompletableFuture<? extends ApiMessage> metadata(MetadataRequestData request) {
-            boolean wasRefused = refused.contains(call.context(), client.openedNanos, System.nanoTime());
             boolean namesTopics = request.topics() != null && !request.topics().isEmpty();
+            // franz-go closes idle connections, so it usually opens one for this request.
+            boolean wasRefused = client.isFranzGo() && namesTopics
+                    ? refused.contains(call.context(), System.nanoTime())
+                    : refused.contains(call.context(), client.openedNanos, System.nanoTime());
             Site site = namesTopics ? destinations.of(names(request)) : ofUnnamed(request, wasRefused);
             boolean redirects = site != null && (wasRefused || client.isJava());
             if (site == null && (namesTopics || destinations.isResident())) {
@@ -238,9 +244,7 @@ final class Redirection {
                 return pass();
             }
             onRefusal();
-            // franz-go's producer asks for metadata only every five seconds, but follows a hint at once. A hint moves
-            // all its topics.
-            boolean hints = client.isFranzGo() && call.version() >= HINTS_VERSION && destinations.ofAll() != null;
+            boolean hints = takesHints(PRODUCE_HINTS_VERSION);
             return pass().thenApply(response -> {
                 ProduceResponseData refusal = RedirectResponses.refuse((ProduceResponseData) response, site);
                 return hints
@@ -248,6 +252,11 @@ final class Redirection {
                                 refusal, destinations.image().brokers().keySet(), site)
                         : refusal;
             });
+        }
+
+        /** franz-go may wait five seconds for metadata, but follows a hint at once. A hint moves all its topics. */
+        private boolean takesHints(int firstVersion) {
+            return client.isFranzGo() && call.version() >= firstVersion && destinations.ofAll() != null;
         }
 
         private CompletableFuture<? extends ApiMessage> fetch(FetchRequestData request) {
@@ -260,12 +269,18 @@ final class Redirection {
                         : CompletableFuture.completedFuture(
                                 new FetchResponseData().setErrorCode(Errors.FETCH_SESSION_ID_NOT_FOUND.code()));
             }
-            if (destinations.of(request.topics().stream().map(this::nameOf).toList()) == null) {
+            Site site =
+                    destinations.of(request.topics().stream().map(this::nameOf).toList());
+            if (site == null) {
                 client.checkedFetchIndex = image.index();
                 return pass();
             }
             onRefusal();
-            return CompletableFuture.completedFuture(RedirectResponses.refuse(request));
+            FetchResponseData refusal = RedirectResponses.refuse(request);
+            return CompletableFuture.completedFuture(
+                    takesHints(FETCH_HINTS_VERSION)
+                            ? RedirectResponses.hint(refusal, image.brokers().keySet(), site)
+                            : refusal);
         }
 
         private CompletableFuture<? extends ApiMessage> shareFetch(ShareFetchRequestData request) {

@@ -39,6 +39,11 @@ final class RefusedClients {
         }
     }
 
+    /** Whether the caller, or another client with its host, user and client id, was refused recently. */
+    boolean contains(RequestContext caller, long nowNanos) {
+        return contains(caller, nowNanos - RELEVANT_NANOS, nowNanos);
+    }
+
     /** Whether the caller was refused after a connection was opened. A later connection may be that of a tool with the same client id. */
     synchronized boolean contains(RequestContext caller, long openedNanos, long nowNanos) {
         Long atNanos = refusedNanos.get(Client.of(caller));
