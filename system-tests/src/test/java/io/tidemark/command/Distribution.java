@@ -42,13 +42,20 @@ record Distribution(Path home) {
 
     /** Runs a command in a directory with nothing to read. */
     Ended run(Path directory, Map<String, String> environment, List<String> words) {
+        return run(directory, environment, words, LIMIT_SECONDS);
+    }
+
+    /** The same for a command that needs a time limit of its own. */
+    Ended run(Path directory, Map<String, String> environment, List<String> words, int limitSeconds) {
         try {
             Process process = command(directory, environment, words).start();
             try {
-                if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
-                    throw new AssertionError("hangs: " + words);
+                if (!process.waitFor(limitSeconds, TimeUnit.SECONDS)) {
+                    throw new AssertionError("hangs: " + words + " after:\n" + text(directory.resolve("out"))
+                            + text(directory.resolve("err")));
                 }
             } finally {
+                process.descendants().forEach(ProcessHandle::destroyForcibly);
                 process.destroyForcibly();
             }
             return new Ended(process.exitValue(), text(directory.resolve("out")), text(directory.resolve("err")));

@@ -16,6 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 @Timeout(400)
 class MirrorDemoTest {
+    /** The demo starts nine processes. It reports a stall itself after two minutes, and must get that far. */
+    private static final int LIMIT_SECONDS = 380;
+
     @Test
     void accountsForEveryRecordOfARunningApplicationAndLeavesNothingBehind(@TempDir Path directory) throws IOException {
         Path temporary = Files.createDirectories(directory.resolve("tmp"));
@@ -24,7 +27,8 @@ class MirrorDemoTest {
                 .run(
                         directory,
                         Map.of("TIDEMARK_JVM_OPTIONS", "-Djava.io.tmpdir=" + temporary),
-                        List.of("demo", "--scenario", "mirror"));
+                        List.of("demo", "--scenario", "mirror"),
+                        LIMIT_SECONDS);
 
         assertThat(demo.exitCode()).as(demo.out() + demo.err()).isZero();
         assertThat(demo.out()).contains("PASSED: without a restart");
