@@ -194,7 +194,7 @@ final class Redirection {
         private CompletableFuture<? extends ApiMessage> metadata(MetadataRequestData request) {
             boolean namesTopics = request.topics() != null && !request.topics().isEmpty();
             // franz-go closes idle connections, so it usually opens one for this request.
-            boolean wasRefused = client.isFranzGo() && namesTopics
+            boolean wasRefused = (client.isFranzGo() && namesTopics)
                     ? refused.contains(call.context(), System.nanoTime())
                     : refused.contains(call.context(), client.openedNanos, System.nanoTime());
             Site site = namesTopics ? destinations.of(names(request)) : ofUnnamed(request, wasRefused);

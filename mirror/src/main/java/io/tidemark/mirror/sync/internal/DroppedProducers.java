@@ -8,12 +8,11 @@ import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorProblem;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /** The copies that had no room for the state of some producers, and so cannot recognize all retries after a switch. */
 public final class DroppedProducers {
-    /** Far above the default delivery timeouts of clients. */
-    private static final long RETRIES_MS = TimeUnit.HOURS.toMillis(1);
+    /** An hour, which is far above the default delivery timeouts of clients. */
+    private static final long RETRIES_MS = 3_600_000;
 
     private DroppedProducers() {}
 
