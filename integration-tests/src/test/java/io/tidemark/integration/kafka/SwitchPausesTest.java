@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ApiVersionsRequestData;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -111,7 +112,7 @@ class SwitchPausesTest {
 
     @Test
     @Tag("full")
-    void aDrainHoldsOnlyTheConnectionsThatHaveNoOtherTopic() throws IOException {
+    void aDrainHoldsNoFetchAndOnlyTheWritesOfConnectionsWithoutAnotherTopic() throws IOException {
         eastAdmin.createTopic("own", 1, 1, Map.of());
         mirror(link().addTopics(TOPIC));
         MemoryRecords batch = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(new byte[1]));
@@ -131,6 +132,12 @@ class SwitchPausesTest {
             eventually(() ->
                     assertThat(topic(eastAdmin).getStatus().getState()).isEqualTo(TopicState.TOPIC_STATE_READ_ONLY));
             assertThat(mixed.produce(11, "own", batch).errorCode()).isZero();
+            FetchRequestData longPoll = KafkaSocket.fetchRequest("own", Uuid.ZERO_UUID, 1)
+                    .setMinBytes(1)
+                    .setMaxWaitMs(3_600_000);
+            assertThat(mixed.fetch(12, longPoll).errorCode())
+                    .as("a fetch that would outlast the drain")
+                    .isZero();
 
             held.send(KafkaSocket.frame(11, KafkaSocket.produceRequest(TOPIC, batch)));
             assertThat(mixed.produce(11, TOPIC, batch).errorCode()).isNotZero();

@@ -53,6 +53,9 @@ final class Redirection {
 
     private static final int FETCH_HINTS_VERSION = 16;
 
+    /** Nothing wakes a waiting fetch when a drain ends, and franz-go's would wait for five seconds. */
+    private static final int DRAIN_POLL_MS = 100;
+
     private final Supplier<ClusterImage> images;
     private final Authorizer authorizer;
     private final RefusedClients refused = new RefusedClients();
@@ -95,6 +98,10 @@ final class Redirection {
             Arrivals.onFindCoordinator(call, image);
         } else if (request instanceof ProduceRequestData produce && DrainWait.begins(call, produce, image)) {
             return DrainWait.await(call, produce, images).thenCompose(ended -> handle(api, call, request));
+        } else if (request instanceof FetchRequestData fetch && SiteMoves.isDraining(image)) {
+            fetch.setMaxWaitMs(Math.min(fetch.maxWaitMs(), DRAIN_POLL_MS));
+        } else if (request instanceof ShareFetchRequestData fetch && SiteMoves.isDraining(image)) {
+            fetch.setMaxWaitMs(Math.min(fetch.maxWaitMs(), DRAIN_POLL_MS));
         }
         if (!SiteMoves.hasAny(image) || SiteMoves.isPinned(call.context().clientId())) {
             return pass(api, call, request, image);

@@ -60,9 +60,23 @@ public final class SiteMoves {
         if (!redirect.getEnabled() || !redirect.getPromoted()) {
             return false;
         }
-        MirrorNameFence fence = image.rows(OwnedNames.FENCES).get(holder(redirect));
-        return (fence != null && fence.getActive() && fence.getCreatedVersion() == redirect.getCreatedVersion())
+        return hasFence(image, redirect)
                 || isReversal(image.rows(MirrorLinks.TABLE).get(redirect.getLink()), redirect);
+    }
+
+    /** Whether a switchover is draining this cluster, and will then redirect clients. It is cheap enough for every request. */
+    public static boolean isDraining(ClusterImage image) {
+        for (MirrorRedirect redirect : image.rows(REDIRECTS).values()) {
+            if (redirect.getEnabled() && !redirect.getPromoted() && hasFence(image, redirect)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean hasFence(ClusterImage image, MirrorRedirect redirect) {
+        MirrorNameFence fence = image.rows(OwnedNames.FENCES).get(holder(redirect));
+        return fence != null && fence.getActive() && fence.getCreatedVersion() == redirect.getCreatedVersion();
     }
 
     private static boolean isReversal(@Nullable MirrorLink link, MirrorRedirect redirect) {
