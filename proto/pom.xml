@@ -27,6 +27,8 @@
         <configuration>
           <protocVersion>${protoc.version}</protocVersion>
           <sourceDirectories><sourceDirectory>src/main/proto</sourceDirectory></sourceDirectories>
+          <!-- Not the default, where a build of 0.3.0 has left the same classes in subdirectories. -->
+          <outputDirectory>${project.build.directory}/generated-sources/messages</outputDirectory>
           <ignoreProjectDependencies>true</ignoreProjectDependencies>
           <binaryMavenPlugins>
             <binaryMavenPlugin><groupId>io.grpc</groupId><artifactId>protoc-gen-grpc-java</artifactId><version>${protoc-gen-grpc-java.version}</version></binaryMavenPlugin>
@@ -38,7 +40,7 @@
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
           <!-- Generated messages are seen, but neither linted nor documented: the .proto files document them. -->
-          <sourcepath>src/main/java;${project.build.directory}/generated-sources/protobuf</sourcepath>
+          <sourcepath>src/main/java;${project.build.directory}/generated-sources/messages</sourcepath>
           <excludePackageNames>io.tidemark.v1:${internal.packages}</excludePackageNames>
         </configuration>
       </plugin>
