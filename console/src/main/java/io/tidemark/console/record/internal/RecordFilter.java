@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.console.record.internal;
 
+import com.google.gson.JsonPrimitive;
 import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.console.schema.internal.Decoding;
 import java.nio.ByteBuffer;
@@ -16,7 +17,10 @@ final class RecordFilter {
 
     private static final int BYTES_PER_CHAR_MAX = 4;
 
+    private static final int UPPER_CASE_CHARS = 64;
+
     private final String key;
+    private final String keyJson;
     private final byte[] keyBytes;
     private final String text;
 
@@ -26,8 +30,9 @@ final class RecordFilter {
      */
     RecordFilter(String key, String text) {
         this.key = key;
+        this.keyJson = new JsonPrimitive(key).toString();
         this.keyBytes = key.getBytes(StandardCharsets.UTF_8);
-        this.text = text.toUpperCase(Locale.ROOT);
+        this.text = upperCase(text);
     }
 
     boolean needsKey() {
@@ -41,8 +46,8 @@ final class RecordFilter {
     boolean matchesKey(byte @Nullable [] bytes, @Nullable Decoding decoded) {
         if (key.isEmpty() || Arrays.equals(bytes, keyBytes)) {
             return true;
-        } else if (decoded != null && decoded.json() != null) {
-            return decoded.json().equals(key) || decoded.json().equals('"' + key + '"');
+        } else if (decoded != null && (key.equals(decoded.json()) || keyJson.equals(decoded.json()))) {
+            return true;
         } else if (bytes != null && bytes.length == Long.BYTES) {
             return key.equals(String.valueOf(ByteBuffer.wrap(bytes).getLong()));
         }
@@ -61,7 +66,20 @@ final class RecordFilter {
     }
 
     private boolean isIn(@Nullable String content) {
-        return content != null && content.toUpperCase(Locale.ROOT).contains(text);
+        return content != null && upperCase(content).contains(text);
+    }
+
+    /** In pieces, because the JDK copies its result for every letter that grows, such as the sharp s. */
+    private static String upperCase(String content) {
+        StringBuilder upper = new StringBuilder(content.length());
+        for (int start = 0, end; start < content.length(); start = end) {
+            end = Math.min(content.length(), start + UPPER_CASE_CHARS);
+            if (end < content.length() && Character.isLowSurrogate(content.charAt(end))) {
+                end++;
+            }
+            upper.append(content.substring(start, end).toUpperCase(Locale.ROOT));
+        }
+        return upper.toString();
     }
 
     private boolean isIn(byte @Nullable [] bytes) {

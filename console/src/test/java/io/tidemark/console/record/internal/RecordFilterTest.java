@@ -10,6 +10,7 @@ import io.tidemark.console.schema.internal.Decoding;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class RecordFilterTest {
     @Test
@@ -46,6 +47,39 @@ class RecordFilterTest {
                 .isTrue();
         assertThat(filter.matchesText(record(new byte[1], new Header("state", "Paid".getBytes(UTF_8))), null, null))
                 .isTrue();
+    }
+
+    @Test
+    void aKeyIsFoundAlsoIfItsJsonEscapesItOrItDecodesByChance() {
+        assertThat(new RecordFilter("corp\\ann", "")
+                        .matchesKey(new byte[6], new Decoding(1, "Avro", "\"corp\\\\ann\"", null)))
+                .isTrue();
+        // Its bytes are also schema id 1 and the Avro string "ab".
+        long number = 0x1_04_61_62L;
+        assertThat(new RecordFilter(String.valueOf(number), "")
+                        .matchesKey(
+                                ByteBuffer.allocate(8).putLong(number).array(),
+                                new Decoding(1, "Avro", "\"ab\"", null)))
+                .isTrue();
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void lettersThatGrowInUpperCaseDoNotStallASearch() {
+        Decoding value = new Decoding(1, "Avro", "ß".repeat(1_000_000) + "!", null);
+
+        assertThat(new RecordFilter("", "ss!").matchesText(record(new byte[1]), null, value))
+                .isTrue();
+    }
+
+    @Test
+    void aLetterOfTwoCharsIsFoundAtAnyPosition() {
+        for (int before = 0; before < 200; before++) {
+            byte[] value = ("x".repeat(before) + Character.toString(0x10428)).getBytes(UTF_8);
+
+            assertThat(new RecordFilter("", Character.toString(0x10400)).matchesText(record(value), null, null))
+                    .isTrue();
+        }
     }
 
     private static ConsumerRecord record(byte[] value, Header... headers) {
