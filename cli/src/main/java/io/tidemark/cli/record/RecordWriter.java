@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.record;
 
-import com.google.gson.JsonParser;
 import io.tidemark.cli.terminal.Json;
 import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.console.schema.internal.Decoding;
@@ -14,7 +13,6 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +50,7 @@ final class RecordWriter {
 
     void write(ConsumerRecord record) throws IOException {
         if (json) {
-            print(Json.compact(json(record)).getBytes(StandardCharsets.UTF_8));
+            print(line(record).getBytes(StandardCharsets.UTF_8));
         } else {
             if (keySeparator != null) {
                 print(shown(record.key(), decoded.key(record)));
@@ -78,31 +76,35 @@ final class RecordWriter {
                         : bytes);
     }
 
-    private RecordJson json(ConsumerRecord record) {
+    /** The bytes stay beside their decoded form, so that {@code produce} can still read the line. */
+    private String line(ConsumerRecord record) {
+        String raw = Json.compact(json(record));
+        String added = fields("key", decoded.key(record)) + fields("value", decoded.value(record));
+        return added.isEmpty() ? raw : raw.substring(0, raw.length() - 1) + added + "}";
+    }
+
+    /** Decoded JSON is inserted as text, since a tree of it can be a hundred times as large. */
+    private static String fields(String name, @Nullable Decoding decoding) {
+        if (decoding == null) {
+            return "";
+        }
+        String result = decoding.json() == null
+                ? "DecodeError\":" + Json.compact(String.valueOf(decoding.problem()))
+                : "Decoded\":" + decoding.json();
+        return ",\"" + name + "SchemaId\":" + decoding.schemaId() + ",\"" + name + result;
+    }
+
+    private static RecordJson json(ConsumerRecord record) {
         return new RecordJson(
                 record.topic(),
                 record.partition(),
                 record.offset(),
                 record.timestampMs(),
-                part("key", record.key(), decoded.key(record)),
-                part("value", record.value(), decoded.value(record)),
+                bytes("key", record.key()),
+                bytes("value", record.value()),
                 record.headers().stream()
                         .map(header -> new HeaderJson(header.key(), bytes("value", header.value())))
                         .toList());
-    }
-
-    /** The bytes stay beside their decoded form, so that {@code produce} can still read the line. */
-    private static Map<String, ?> part(String name, byte @Nullable [] bytes, @Nullable Decoding decoding) {
-        Map<String, @Nullable Object> fields = new LinkedHashMap<>(bytes(name, bytes));
-        if (decoding != null) {
-            fields.put(name + "SchemaId", decoding.schemaId());
-            if (decoding.json() == null) {
-                fields.put(name + "DecodeError", decoding.problem());
-            } else {
-                fields.put(name + "Decoded", JsonParser.parseString(decoding.json()));
-            }
-        }
-        return fields;
     }
 
     /** Returns one entry: the text if the bytes are UTF-8, otherwise Base64 under a name with that suffix. */

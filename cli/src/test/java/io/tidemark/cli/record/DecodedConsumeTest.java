@@ -4,12 +4,14 @@ package io.tidemark.cli.record;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import com.sun.net.httpserver.HttpServer;
 import io.tidemark.cli.CommandRun;
 import io.tidemark.cli.FakeCluster;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.ConsumerRecord;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -28,17 +30,9 @@ class DecodedConsumeTest {
         for (String value : List.of("\0\0\0\0\1{ \"n\": 1.10 }", "plain", "\0\0\0\0\1{", "\0\0\0\0\1[")) {
             log.add(new ConsumerRecord("orders", 0, log.size(), 0, null, value.getBytes(UTF_8), List.of()));
         }
-        HttpServer registry = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        registry.createContext("/schemas/ids/1", exchange -> {
-            try (exchange) {
-                exchange.sendResponseHeaders(200, 0);
-                exchange.getResponseBody().write("{\"schemaType\":\"JSON\",\"schema\":\"{}\"}".getBytes(UTF_8));
-            }
-        });
-        registry.start();
+        HttpServer registry = registry();
         try {
-            String flag = "--schema-registry=http://127.0.0.1:"
-                    + registry.getAddress().getPort();
+            String flag = flag(registry);
             CommandRun text = CommandRun.of(cluster, "consume", "orders", flag);
             CommandRun json = CommandRun.of(cluster, "consume", "orders", flag, "-o", "json");
 
@@ -49,6 +43,45 @@ class DecodedConsumeTest {
         } finally {
             registry.stop(0);
         }
+    }
+
+    @Test
+    void aRecordWithManyValuesIsPrintedWithoutATreeOfThem() throws IOException {
+        cluster.create("orders", 1, 1);
+        byte[] value = ("\0\0\0\0\1[" + "{},".repeat(150_000) + "{}]").getBytes(UTF_8);
+        Objects.requireNonNull(cluster.logs.get(new TopicPartition("orders", 0)))
+                .add(new ConsumerRecord("orders", 0, 0, 0, value, value, List.of()));
+        HttpServer registry = registry();
+        try {
+            ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+            long before = threads.getCurrentThreadAllocatedBytes();
+            CommandRun json = CommandRun.of(cluster, "consume", "orders", flag(registry), "-o", "json");
+
+            assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(96 << 20);
+            assertThat(json.out()
+                            .substring(json.out().indexOf("\"headers\""))
+                            .replace("{},", "")
+                            .strip())
+                    .endsWith("\"keySchemaId\":1,\"keyDecoded\":[{}],\"valueSchemaId\":1,\"valueDecoded\":[{}]}");
+        } finally {
+            registry.stop(0);
+        }
+    }
+
+    private static HttpServer registry() throws IOException {
+        HttpServer registry = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        registry.createContext("/schemas/ids/1", exchange -> {
+            try (exchange) {
+                exchange.sendResponseHeaders(200, 0);
+                exchange.getResponseBody().write("{\"schemaType\":\"JSON\",\"schema\":\"{}\"}".getBytes(UTF_8));
+            }
+        });
+        registry.start();
+        return registry;
+    }
+
+    private static String flag(HttpServer registry) {
+        return "--schema-registry=http://127.0.0.1:" + registry.getAddress().getPort();
     }
 
     @ParameterizedTest
