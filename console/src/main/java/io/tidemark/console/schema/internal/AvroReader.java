@@ -32,11 +32,12 @@ final class AvroReader implements PayloadReader {
 
     private final Schema root;
 
-    AvroReader(List<SchemaText> texts) {
+    AvroReader(List<SchemaText> texts, FullNames names) throws IOException {
         // The registry has accepted the schema, perhaps with an older version of Avro.
         Schema.Parser parser = new Schema.Parser(NameValidator.NO_VALIDATION).setValidateDefaults(false);
         Schema last = null;
         for (SchemaText text : texts) {
+            names.addAvro(text.text());
             last = parser.parse(text.text());
         }
         root = Objects.requireNonNull(last);

@@ -84,8 +84,10 @@ final class ProtoFiles {
                     + " message Decimal { bytes value = 1; uint32 precision = 2; int32 scale = 3; }");
 
     private final Map<String, FileDescriptor> byPath = new HashMap<>();
+    private final FullNames names;
 
-    ProtoFiles() throws UndecodableException {
+    ProtoFiles(FullNames names) throws UndecodableException {
+        this.names = names;
         Stream.of(
                         AnyProto.getDescriptor(),
                         ApiProto.getDescriptor(),
@@ -154,8 +156,10 @@ final class ProtoFiles {
                 file.addEnumType(constants(constants));
             }
         }
+        FileDescriptorProto complete = file.build();
+        names.addProtobuf(complete);
         try {
-            FileDescriptor built = FileDescriptor.buildFrom(file.build(), imports.toArray(FileDescriptor[]::new));
+            FileDescriptor built = FileDescriptor.buildFrom(complete, imports.toArray(FileDescriptor[]::new));
             byPath.put(text.name(), built);
             return built;
         } catch (DescriptorValidationException invalid) {

@@ -13,8 +13,10 @@ import com.google.protobuf.util.JsonFormat;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.Writer;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /** Reads Protobuf. The payload starts with the position of its message type in the file. */
 final class ProtobufReader implements PayloadReader {
@@ -24,12 +26,17 @@ final class ProtobufReader implements PayloadReader {
     /** Each declared field costs time, and may cost memory, even if it is absent. So many count as one more message. */
     private static final int FIELDS_PER_MESSAGE = 32;
 
+    private static final int NAME_CHARS_PER_MESSAGE = 128;
+
+    /** The content of an Any is copied once more for each Any around it. */
+    private static final int PACKED_BYTES_MAX = 4 * RecordDecoder.BYTES_MAX;
+
     private final FileDescriptor file;
     private final TypeRegistry types;
     private final JsonFormat.Printer printer;
 
-    ProtobufReader(List<SchemaText> texts) throws UndecodableException {
-        ProtoFiles files = new ProtoFiles();
+    ProtobufReader(List<SchemaText> texts, FullNames names) throws UndecodableException {
+        ProtoFiles files = new ProtoFiles(names);
         FileDescriptor last = null;
         for (SchemaText text : texts) {
             last = files.add(text);
@@ -85,33 +92,73 @@ final class ProtobufReader implements PayloadReader {
     /** Measures a message before it is parsed, and finds the fields that its JSON would silently lack. */
     private final class Survey {
         private int messages;
+        private int packedBytes;
 
         void check(Descriptor type, CodedInputStream in, int depth) throws IOException {
             PayloadReader.checkDepth(depth);
-            messages += 1 + type.getFieldCount() / FIELDS_PER_MESSAGE;
-            if (messages > MESSAGES_MAX) {
-                throw new UndecodableException("it has more than " + MESSAGES_MAX + " nested messages");
-            } else if (type.getFullName().equals(Any.getDescriptor().getFullName())) {
+            count(1 + type.getFieldCount() / FIELDS_PER_MESSAGE);
+            if (type.equals(Any.getDescriptor())) {
                 checkPacked(Any.parseFrom(in), depth);
                 return;
+            } else if (type.getFullName().equals(Any.getDescriptor().getFullName())) {
+                throw new UndecodableException("the schema defines its own " + type.getFullName());
             }
+            Set<FieldDescriptor> seen = new HashSet<>();
             for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
                 FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
                 if (field == null || !fits(field, WireFormat.getTagWireType(tag))) {
                     throw new UndecodableException("it does not match the schema: " + type.getFullName()
                             + " has no such field " + WireFormat.getTagFieldNumber(tag));
                 } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
+                    // The parser would merge the occurrences, and could form an Any that was never measured.
+                    if (!field.isRepeated() && !seen.add(field)) {
+                        throw new UndecodableException("it has " + field.getFullName() + " more than once");
+                    }
                     int outer = in.pushLimit(in.readRawVarint32());
                     check(field.getMessageType(), in, depth + 1);
                     in.popLimit(outer);
+                } else if (field.getJavaType() == FieldDescriptor.JavaType.ENUM) {
+                    checkConstants(field, tag, in);
                 } else {
                     in.skipField(tag);
                 }
             }
         }
 
+        private void count(int more) throws UndecodableException {
+            messages += more;
+            if (messages > MESSAGES_MAX) {
+                throw new UndecodableException(
+                        "it has more than " + MESSAGES_MAX + " nested messages and unknown enum values");
+            }
+        }
+
+        /** The parser builds a descriptor for each unknown number, which is as large as a message. */
+        private void checkConstants(FieldDescriptor field, int tag, CodedInputStream in) throws IOException {
+            if (WireFormat.getTagWireType(tag) != WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+                checkConstant(field, in.readEnum());
+                return;
+            }
+            int outer = in.pushLimit(in.readRawVarint32());
+            while (!in.isAtEnd()) {
+                checkConstant(field, in.readEnum());
+            }
+            in.popLimit(outer);
+        }
+
+        private void checkConstant(FieldDescriptor field, int number) throws UndecodableException {
+            if (field.getEnumType().findValueByNumber(number) == null) {
+                // The descriptor's names repeat the enum's.
+                count(1 + field.getEnumType().getFullName().length() / NAME_CHARS_PER_MESSAGE);
+            }
+        }
+
         private void checkPacked(Any any, int depth) throws IOException {
-            if (!any.getTypeUrl().isEmpty()) {
+            packedBytes += any.getValue().size();
+            if (packedBytes > PACKED_BYTES_MAX) {
+                throw new UndecodableException(
+                        "its nested values of type Any add up to more than " + (PACKED_BYTES_MAX >> 20) + " MiB");
+            } else if (!any.getTypeUrl().isEmpty()) {
                 Descriptor packed = types.getDescriptorForTypeUrl(any.getTypeUrl());
                 if (packed == null) {
                     throw new UndecodableException(

@@ -20,6 +20,9 @@ final class SchemaCache {
     /** Binary data can look as if it named a schema. Such keys or values must not cost one request each. */
     static final int FAILURES_MAX = 50;
 
+    /** So many characters of full names take about the memory that one character of a schema takes when it is parsed. */
+    private static final int NAME_CHARS_PER_CHAR = 8;
+
     /** Each has its own allowance of failures, so that binary keys cannot keep values from being decoded. */
     enum Part {
         KEY,
@@ -67,7 +70,10 @@ final class SchemaCache {
         try {
             List<SchemaText> texts = registry.read(id);
             int length = texts.stream().mapToInt(text -> text.text().length()).sum();
-            return keep(id, new Entry(parse(texts), "", length, Long.MAX_VALUE));
+            FullNames names = new FullNames();
+            PayloadReader reader = parse(texts, names);
+            return keep(
+                    id, new Entry(reader, "", Math.max(length, names.chars() / NAME_CHARS_PER_CHAR), Long.MAX_VALUE));
         } catch (RegistryClient.UnavailableException down) {
             // Longer than the attempt took, so that a silent registry cannot take all of a reader's time.
             outage = failed(String.valueOf(down.getMessage()), 1_000 + 3 * (clockMs.getAsLong() - nowMs));
@@ -83,11 +89,11 @@ final class SchemaCache {
         }
     }
 
-    private static PayloadReader parse(List<SchemaText> texts) throws IOException {
+    private static PayloadReader parse(List<SchemaText> texts, FullNames names) throws IOException {
         String type = texts.get(texts.size() - 1).type();
         return switch (type) {
-            case "AVRO" -> new AvroReader(texts);
-            case "PROTOBUF" -> new ProtobufReader(texts);
+            case "AVRO" -> new AvroReader(texts, names);
+            case "PROTOBUF" -> new ProtobufReader(texts, names);
             case "JSON" -> new JsonTextReader();
             default -> throw new UndecodableException("schemas of type " + type + " are not supported");
         };

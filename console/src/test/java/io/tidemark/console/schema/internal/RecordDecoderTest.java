@@ -170,6 +170,45 @@ class RecordDecoderTest {
     }
 
     @Test
+    void aProtobufRecordCannotHideItsSizeFromTheLimits() {
+        registry.schema(1, "PROTOBUF", NODE);
+        registry.schema(2, "PROTOBUF", "syntax = 'proto3'; message M { repeated E e = 1; } enum E { A = 0; }");
+        registry.schema(
+                3, "PROTOBUF", "syntax = 'proto3'; package google.protobuf; message Any { repeated Any a = 3; }");
+        ByteString copied = field(3, ByteString.copyFromUtf8("x".repeat(1 << 20)));
+        for (int i = 0; i < 10; i++) {
+            copied = packed(copied);
+        }
+        ByteString many = ByteString.fromHex("0a00".repeat(ProtobufReader.MESSAGES_MAX));
+        ByteString split = packed(ByteString.EMPTY).concat(field(2, field(2, many)));
+
+        assertThat(problem(1, first(copied))).contains("values of type Any");
+        assertThat(problem(1, first(split))).contains("more than once");
+        assertThat(json(2, hex("00 0a020007 0809"))).isEqualTo("{'e':['A',7,9]}");
+        assertThat(problem(2, first(field(1, ByteString.fromHex("07".repeat(ProtobufReader.MESSAGES_MAX))))))
+                .contains("unknown enum values");
+        assertThat(problem(3, hex("00 1a00"))).contains("its own google.protobuf.Any");
+    }
+
+    @Test
+    void aLongNamespaceCannotMultiplyASchema() {
+        String name = "n".repeat(20_000);
+        StringBuilder fields = new StringBuilder();
+        StringBuilder aliases = new StringBuilder("\"a\"");
+        for (int i = 1; i <= 1_000; i++) {
+            fields.append("optional int32 f" + i + " = " + i + ";");
+            aliases.append(",\"a" + i + "\"");
+        }
+        registry.schema(1, "PROTOBUF", "message " + name + " {" + fields + "}");
+        registry.schema(2, "PROTOBUF", "package " + "a.".repeat(3_000) + "a; message M {}");
+        registry.schema(3, "AVRO", ADDRESS.replace("\"shop\"", '"' + name + "\",\"aliases\":[" + aliases + "]"));
+
+        for (int id = 1; id <= 3; id++) {
+            assertThat(problem(id, new byte[1])).contains("full names");
+        }
+    }
+
+    @Test
     void corruptRecordsNeverThrow() throws IOException {
         registry.subject("a", "AVRO", ADDRESS);
         registry.schema(1, "AVRO", ORDER, "a");
@@ -298,13 +337,16 @@ class RecordDecoderTest {
 
     /** A node whose Any holds this node. */
     private static ByteString packed(ByteString node) {
-        ByteString any =
-                Any.newBuilder().setTypeUrl("x/Node").setValue(node).build().toByteString();
+        return field(
+                2, Any.newBuilder().setTypeUrl("x/Node").setValue(node).build().toByteString());
+    }
+
+    private static ByteString field(int number, ByteString content) {
         return UnknownFieldSet.newBuilder()
                 .addField(
-                        2,
+                        number,
                         UnknownFieldSet.Field.newBuilder()
-                                .addLengthDelimited(any)
+                                .addLengthDelimited(content)
                                 .build())
                 .build()
                 .toByteString();
