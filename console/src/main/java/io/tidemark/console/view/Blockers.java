@@ -28,7 +28,12 @@ final class Blockers {
     /** How long a member may leave records unread without a commit before it is reported. */
     static final long IDLE_MS = 60_000;
 
-    private static final int BLOCKERS_MAX = 20;
+    /** For each cause, so that many busy producers cannot hide another one. */
+    private static final int BLOCKERS_MAX = 5;
+
+    /** How many markers and aborted records may be taken to lie before a transaction whose age is unknown. */
+    private static final long SKIPPED_MAX = 1_000;
+
     private static final int PARTITIONS_MAX = 5;
     private static final int AWAY_EPOCH = -2;
 
@@ -149,10 +154,14 @@ final class Blockers {
             }
         }
         checkMembers();
-        return drafts.entrySet().stream()
-                .sorted(Comparator.comparing(draft -> draft.getKey().cause))
-                .limit(BLOCKERS_MAX)
+        List<Blocker> oldestFirst = drafts.entrySet().stream()
                 .map(draft -> blocker(draft.getKey(), draft.getValue()))
+                .sorted(Comparator.comparing(Blocker::ageMs, Comparator.nullsFirst(Comparator.reverseOrder())))
+                .toList();
+        return Stream.of(Cause.values())
+                .flatMap(cause -> oldestFirst.stream()
+                        .filter(blocker -> blocker.cause == cause)
+                        .limit(BLOCKERS_MAX))
                 .toList();
     }
 
@@ -221,10 +230,11 @@ final class Blockers {
     private boolean mayWaitOnlyFor(List<TransactionInfo> writers, Standing standing) {
         long held = Objects.requireNonNullElse(standing.held(), 0L);
         long oldestMs = nowMs - Objects.requireNonNullElse(standing.lagMs, 0L);
+        long before = Objects.requireNonNullElse(standing.lag, 0L) - held;
         return held > 0
-                && (Objects.requireNonNullElse(standing.lag, 0L) <= held
-                        || writers.isEmpty()
-                        || writers.get(0).getStartTimeMs() - oldestMs < IDLE_MS);
+                && (writers.isEmpty()
+                        ? before <= SKIPPED_MAX
+                        : before <= 0 || writers.get(0).getStartTimeMs() - oldestMs < IDLE_MS);
     }
 
     private void checkMembers() {

@@ -15,6 +15,7 @@ import io.tidemark.v1.GroupState;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicPartitions;
 import io.tidemark.v1.TransactionInfo;
+import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -69,6 +70,25 @@ class BlockersTest {
         assertThat(find(at(6, 7, 58, ageMs))).containsExactly("TRANSACTION  51");
         assertThat(find(at(6, 7, 58, ageMs), young)).containsExactly("TRANSACTION payments 51", "NO_COMMITS m1 52");
         assertThat(find(at(20, 7, 58, ageMs), old)).containsExactly("NO_COMMITS m1 38");
+    }
+
+    @Test
+    void aTransactionWithoutANameDoesNotExcuseAMemberThatIsFarBehindIt() {
+        assertThat(find(at(5, 90_000, 90_003, Blockers.IDLE_MS)))
+                .containsExactly("TRANSACTION  3", "NO_COMMITS m1 89998");
+    }
+
+    @Test
+    void manyYoungTransactionsHideNeitherTheOldestNorAnotherCause() {
+        TransactionInfo[] open = new TransactionInfo[30];
+        Arrays.setAll(open, i -> PAYMENTS.toBuilder()
+                .setTransactionalId("t" + i)
+                .setStartTimeMs(NOW_MS - 100 + i)
+                .build());
+
+        assertThat(find(at(5, 50, 80, 5 * Blockers.IDLE_MS), open))
+                .startsWith("TRANSACTION t0 30")
+                .endsWith("NO_COMMITS m1 75");
     }
 
     @Test
