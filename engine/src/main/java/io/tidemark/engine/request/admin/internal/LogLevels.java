@@ -15,9 +15,12 @@ final class LogLevels {
     static final String ROOT = "root";
     static final List<String> LEVELS = List.of("FATAL", "ERROR", "WARN", "INFO", "DEBUG", "TRACE");
 
-    /** Below INFO, these print the traffic, which includes passwords, tokens and records. */
-    private static final List<String> WIRE_LOGGERS =
-            List.of("io.grpc.netty", "org.apache.ratis.thirdparty.io.grpc.netty");
+    /** Below INFO, these print the traffic, which includes passwords, tokens and records. S3's signers print the session token. */
+    private static final List<String> WIRE_LOGGERS = List.of(
+            "io.grpc.netty",
+            "org.apache.ratis.thirdparty.io.grpc.netty",
+            "software.amazon.awssdk.http.auth",
+            "software.amazon.awssdk.auth.signer");
 
     private final LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
 
