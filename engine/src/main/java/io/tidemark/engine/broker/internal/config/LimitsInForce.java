@@ -9,21 +9,25 @@ import io.tidemark.metadata.control.internal.cluster.StoredLimits;
 import io.tidemark.v1.ConfigEntry;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Keeps a node's {@link ConnectionLimits} equal to its settings and the limits that are stored in the cluster. Thread-safe. */
 public final class LimitsInForce implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LimitsInForce.class);
+    private static final long RETRY_MS = 1_000;
 
     private final NodeValues config;
     private final ConnectionLimits target;
+    private final Names names;
 
     /** A name lookup can block, so it has its own thread. Only the latest change waits for it. */
     private final ThreadPoolExecutor resolver = new ThreadPoolExecutor(
@@ -41,14 +45,24 @@ public final class LimitsInForce implements AutoCloseable {
     /** The addresses of the host names in the overrides, as far as they are resolved. */
     private final Map<String, List<InetAddress>> resolved = new HashMap<>();
 
+    /** The name service. */
+    interface Names {
+        InetAddress[] addresses(String host) throws UnknownHostException;
+    }
+
     /** Applies the node's own settings. */
     public LimitsInForce(NodeValues config, ConnectionLimits target) throws StartupException {
+        this(config, target, InetAddress::getAllByName);
+    }
+
+    LimitsInForce(NodeValues config, ConnectionLimits target, Names names) throws StartupException {
+        this.names = names;
         this.config = config;
         this.target = target;
         overrides = StoredLimits.parseOverrides(value(StoredLimits.OVERRIDES));
         for (String host : overrides.keySet()) {
             try {
-                resolved.put(host, List.of(InetAddress.getAllByName(host)));
+                resolved.put(host, List.of(names.addresses(host)));
             } catch (UnknownHostException unknown) {
                 throw new StartupException("cannot resolve " + host + "; correct " + StoredLimits.OVERRIDES, unknown);
             }
@@ -77,25 +91,39 @@ public final class LimitsInForce implements AutoCloseable {
         overrides = StoredLimits.parseOverrides(value(StoredLimits.OVERRIDES));
         resolved.keySet().retainAll(overrides.keySet());
         apply();
-        List<String> names = overrides.keySet().stream()
+        List<String> hosts = overrides.keySet().stream()
                 .filter(host -> NetUtil.createInetAddressFromIpAddressString(host) == null)
                 .toList();
-        if (!names.isEmpty()) {
-            resolver.execute(() -> resolve(names));
+        if (!hosts.isEmpty()) {
+            resolver.execute(() -> resolve(hosts));
         }
     }
 
+    /** Repeats the lookups that fail, until the limits change. A node can start before its name server. */
     private void resolve(List<String> hosts) {
-        for (String host : hosts) {
-            if (resolver.isShutdown()) {
-                return;
-            }
-            try {
-                onResolved(host, List.of(InetAddress.getAllByName(host)));
-            } catch (UnknownHostException unknown) {
-                LOG.warn("Failed to resolve {}; correct {}, or give its address", host, StoredLimits.OVERRIDES);
-            }
+        List<String> left = new ArrayList<>(hosts);
+        left.removeIf(this::tryToResolve);
+        left.forEach(host -> LOG.warn("Failed to resolve {} of {}; retrying", host, StoredLimits.OVERRIDES));
+        while (!left.isEmpty() && resolver.getQueue().isEmpty() && !resolver.isShutdown()) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MS));
+            left.removeIf(this::tryToResolve);
         }
+    }
+
+    /** Returns false if the name is still needed. */
+    private boolean tryToResolve(String host) {
+        try {
+            if (isWanted(host)) {
+                onResolved(host, List.of(names.addresses(host)));
+            }
+            return true;
+        } catch (UnknownHostException unknown) {
+            return false;
+        }
+    }
+
+    private synchronized boolean isWanted(String host) {
+        return overrides.containsKey(host) && !resolver.isShutdown();
     }
 
     private synchronized void onResolved(String host, List<InetAddress> addresses) {

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.broker.internal.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.tidemark.engine.memory.MemoryLimits;
+import io.tidemark.engine.transport.connection.ConnectionLimits;
+import io.tidemark.metadata.control.internal.cluster.StoredLimits;
+import io.tidemark.wire.ConnectionKind;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class LimitsInForceTest {
+    private final ConnectionLimits limits = new ConnectionLimits(new MemoryLimits(256 << 20, 256 << 20), false);
+
+    @Test
+    void anOverrideAppliesOnceItsNameCanBeResolved() throws Exception {
+        AtomicInteger lookups = new AtomicInteger();
+        LimitsInForce.Names failingOnce = host -> {
+            if (lookups.getAndIncrement() == 0) {
+                throw new UnknownHostException(host);
+            }
+            return new InetAddress[] {InetAddress.getLoopbackAddress()};
+        };
+        try (LimitsInForce inForce = new LimitsInForce(new NodeValues(Map.of("node.id", "1")), limits, failingOnce)) {
+            inForce.onClusterConfigs(Map.of(StoredLimits.PER_ADDRESS, "0", StoredLimits.OVERRIDES, "app:1"));
+
+            await().atMost(Duration.ofMinutes(1)).until(this::admitsLoopback);
+        }
+        assertThat(lookups).hasValue(2);
+    }
+
+    private boolean admitsLoopback() {
+        EmbeddedChannel channel = new EmbeddedChannel() {
+            @Override
+            protected SocketAddress remoteAddress0() {
+                return new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+            }
+        };
+        try {
+            return limits.admit(channel, ConnectionKind.CLIENT);
+        } finally {
+            channel.finishAndReleaseAll();
+        }
+    }
+}
