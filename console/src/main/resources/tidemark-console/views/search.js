@@ -80,6 +80,8 @@ class Search {
   scanned = 0;
   undecoded = 0;
   problem = "";
+  /** From the last step that met an open transaction, whose records stay unsearched even if it has ended since. */
+  held = "0";
 
   /** @param {Params} params @param {AbortSignal} signal @param {() => void} onChange */
   constructor(params, signal, onChange) {
@@ -125,6 +127,7 @@ class Search {
     this.scanned += step.scanned;
     this.undecoded += step.undecoded;
     this.problem = step.problem ?? this.problem;
+    this.held = step.held === "0" ? this.held : step.held;
     step.gaps.forEach((gap) => this.gaps.add(gap));
   }
 
@@ -145,7 +148,7 @@ class Search {
     return [
       card("", status, items.length ? recordList(items) : this.isComplete && empty("No record matches.")),
       failure && failureNotice(failure),
-      omissions([...this.gaps], last?.held ?? "0"),
+      omissions([...this.gaps], this.held),
       this.undecoded > 0 && notice("warn", "Some records were searched only as bytes", raw),
     ];
   }
