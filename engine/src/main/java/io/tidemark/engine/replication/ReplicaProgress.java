@@ -145,6 +145,10 @@ final class ReplicaProgress {
             return 0;
         }
         long sinceMs = lastCaughtUpMs == NEVER ? behindSinceMs : lastCaughtUpMs;
+        if (!isInSync && isFetching()) {
+            // A write counts a follower at the log end as caught up, even one that has stopped.
+            sinceMs = Math.min(sinceMs, fetchedMs);
+        }
         return sinceMs == NEVER ? UNKNOWN : nowMs - sinceMs;
     }
 

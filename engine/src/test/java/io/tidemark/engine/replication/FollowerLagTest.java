@@ -24,6 +24,18 @@ class FollowerLagTest {
     }
 
     @Test
+    void theFirstWriteDoesNotClearTheLagOfAStoppedFollower() {
+        leader.assign(assigned());
+        leader.fetch(leader.fetchOf(2, 0));
+        leader.fetch(leader.fetchOf(3, 0));
+        leader.assign(assigned().isr(1, 2).eligible(life(1), life(2)).epochs(1, 2));
+        leader.nowMs += 600_000;
+        leader.write(1);
+
+        assertThat(lagsAfter(1_000)).containsExactly(1_000L, 601_000L);
+    }
+
+    @Test
     void aFollowerThatWasGoneBeforeTheElectionLagsSinceThen() {
         leader.nowMs = 50_000;
         leader.assign(assigned().isr(1, 2).eligible(life(1), life(2)));
