@@ -239,6 +239,7 @@ final class LinkSession implements AutoCloseable {
             if (!obstacle.isEmpty()) {
                 return "both clusters to be ready before the source becomes read-only: " + obstacle;
             }
+            control().prepareSealedEnds(switched.affected());
         }
         control().fenceNames(target, link);
         return control().fence(target, link, switched.affected())

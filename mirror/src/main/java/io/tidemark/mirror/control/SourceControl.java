@@ -13,7 +13,6 @@ import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
-import io.tidemark.client.transfer.LeaderFetch;
 import io.tidemark.client.transfer.ReadLimits;
 import io.tidemark.client.transfer.ReadPosition;
 import io.tidemark.client.transfer.ReadResult;
@@ -60,6 +59,7 @@ final class SourceControl implements AutoCloseable {
     private static final ReadLimits PROBE = new ReadLimits(0, 1, 1);
     private static final int CHUNK = 500;
     private static final int READ_ATTEMPTS = 12;
+    private static final int PROBE_ATTEMPTS = 6;
     private static final long READ_PAUSE_MS = 30;
     private static final long RENEW_MS = 60_000;
 
@@ -67,6 +67,9 @@ final class SourceControl implements AutoCloseable {
     private final Admin admin;
     private @Nullable TransferClient transfer;
     private @Nullable NameFence nameFence;
+
+    /** The stable ends of the partitions that the last {@link #sealedEnds} could read. Looking them up takes new logins. */
+    private Map<TransferPartition, Long> probed = Map.of();
 
     /** The outcome of the last request to set or lift the fence on a link's names. */
     private record NameFence(long version, boolean active, boolean stored, long renewAtMs) {}
@@ -248,25 +251,70 @@ final class SourceControl implements AutoCloseable {
         }
     }
 
+    /** Does the logins and look-ups of {@link #sealedEnds} while the topics still take writes. */
+    void prepareSealedEnds(List<TopicDescription> topics) {
+        probed = Map.of();
+        try {
+            sealedEnds(topics);
+        } catch (TidemarkException failure) {
+            LOG.debug("Failed to read the log ends of a source before its fence", failure);
+        }
+    }
+
     /** The final log ends of read-only topics; -1 for a partition whose in-sync replicas have not confirmed one. */
     Map<String, List<Long>> sealedEnds(List<TopicDescription> topics) {
-        Map<String, List<Long>> hints = stableEnds(topics);
-        List<ReadPosition> positions = topics.stream()
-                .flatMap(topic -> partitions(topic)
-                        .map(each -> new ReadPosition(
-                                new TransferPartition(each.topic(), topic.getTopicId(), each.partition()),
-                                Objects.requireNonNull(hints.get(each.topic())).get(each.partition()))))
-                .toList();
+        List<ReadPosition> positions = probePositions(topics);
+        Map<TransferPartition, Long> readable = new HashMap<>();
         Map<TopicPartition, Long> ends = new HashMap<>();
         for (List<ReadPosition> chunk : Tasks.chunks(positions, CHUNK)) {
-            for (LeaderFetch fetch : transfer().fetch(chunk, PROBE)) {
-                Tasks.await(fetch.results())
-                        .forEach(result -> ends.put(
-                                result.partition().byName(),
-                                result.sealedEndOffset().orElse(-1)));
+            for (ReadResult result : probe(chunk)) {
+                ends.put(result.partition().byName(), result.sealedEndOffset().orElse(-1));
+                if (result.status() == ReadResult.Status.OK) {
+                    readable.put(result.partition(), result.lastStableOffset());
+                }
             }
         }
+        probed = readable;
         return byTopic(topics, ends);
+    }
+
+    /** A read at any offset of a log reports its final end. One near that end returns the least data. */
+    private List<ReadPosition> probePositions(List<TopicDescription> topics) {
+        List<TransferPartition> wanted = topics.stream()
+                .flatMap(topic -> partitions(topic)
+                        .map(each -> new TransferPartition(each.topic(), topic.getTopicId(), each.partition())))
+                .toList();
+        Map<TransferPartition, Long> known = probed;
+        Map<String, List<Long>> current = known.keySet().containsAll(wanted) ? Map.of() : stableEnds(topics);
+        return wanted.stream()
+                .map(each -> new ReadPosition(
+                        each,
+                        current.isEmpty()
+                                ? Objects.requireNonNull(known.get(each))
+                                : Objects.requireNonNull(current.get(each.topic()))
+                                        .get(each.partition())))
+                .toList();
+    }
+
+    /** Waits briefly for the client's metadata, which it lacks at first, and which every fence outdates. */
+    private List<ReadResult> probe(List<ReadPosition> positions) {
+        for (int attempt = 1; ; attempt++) {
+            List<ReadResult> results = transfer().fetch(positions, PROBE).stream()
+                    .flatMap(fetch -> Tasks.await(fetch.results()).stream())
+                    .toList();
+            if (attempt == PROBE_ATTEMPTS || results.stream().noneMatch(SourceControl::awaitsMetadata)) {
+                return results;
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(READ_PAUSE_MS * attempt));
+        }
+    }
+
+    private static boolean awaitsMetadata(ReadResult result) {
+        return switch (result.response().getError()) {
+            case ERROR_CODE_LEADER_NOT_AVAILABLE, ERROR_CODE_FENCED_LEADER_EPOCH, ERROR_CODE_UNKNOWN_LEADER_EPOCH ->
+                true;
+            default -> false;
+        };
     }
 
     /** Thread-safe, as is the client. */
