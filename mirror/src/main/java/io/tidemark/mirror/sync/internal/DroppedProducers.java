@@ -26,7 +26,7 @@ public final class DroppedProducers {
         return risk(partitions)
                 .map(risk -> Omissions.entry(
                         "Producers",
-                        risk + "; restart the producers at a switch, or raise the heap of this cluster's brokers"));
+                        risk + "; stop the producers before a switch, or raise the heap of this cluster's brokers"));
     }
 
     /** Why a switchover must not send running producers here; empty if it may, or sends none. */
@@ -34,7 +34,7 @@ public final class DroppedProducers {
         return risk(partitions)
                 .filter(risk -> link.getSpec().getRedirectClients())
                 .map(risk -> risk
-                        + "; raise the heap of this cluster's brokers and wait an hour, or run `tidemark mirror alter "
+                        + "; raise the heap of this cluster's brokers or lower their producer.id.expiration.ms, and wait an hour; or run `tidemark mirror alter "
                         + link.getSpec().getName() + " --redirect-clients=false` and restart the applications")
                 .orElse("");
     }
