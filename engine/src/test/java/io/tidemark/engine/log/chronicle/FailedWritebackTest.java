@@ -52,6 +52,26 @@ class FailedWritebackTest {
     }
 
     @Test
+    void noCheckpointCoversTheRecordsOfAFailedFsync() throws IOException {
+        SteppedLog stepped = withOneBatch();
+        for (int offset = 1; offset < 5; offset++) {
+            stepped.log.append(TestBatches.batch(offset, 1, 0, 1000, 4_000), offset);
+        }
+        failsFsyncs = true;
+        assertThatThrownBy(stepped.log::flush).isInstanceOf(LogFailedException.class);
+        failsFsyncs = false;
+        written.clear();
+
+        stepped.keepHouse();
+        stepped.log.release();
+
+        assertThat(written).isEmpty();
+        new SteppedLog(root).log.release();
+        assertThat(written.stream().filter(name -> name.endsWith(SEGMENT)).distinct())
+                .hasSize(2);
+    }
+
+    @Test
     void aRecoveryAfterAKillRewritesNothing() throws IOException {
         withOneBatch().log.release();
 

@@ -187,9 +187,7 @@ public final class LogState {
         }
         // A repeated fsync may succeed without writing anything, so no thread may start one after another's failure.
         synchronized (newLog) {
-            if (failure != null) {
-                requireUsable();
-            }
+            requireNoFailure();
             try {
                 newLog.force(markFile);
             } catch (ClosedByInterruptException interrupted) {
@@ -214,11 +212,15 @@ public final class LogState {
                 false));
     }
 
-    public void requireUsable() throws IOException {
+    public void requireNoFailure() throws LogFailedException {
         Throwable cause = failure;
         if (cause != null) {
             throw new LogFailedException(name + " failed earlier", cause);
         }
+    }
+
+    public void requireUsable() throws IOException {
+        requireNoFailure();
         if (closed) {
             throw new IOException(name + " is closed");
         }

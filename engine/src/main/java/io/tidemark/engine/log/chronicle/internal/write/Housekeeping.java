@@ -275,12 +275,15 @@ public final class Housekeeping {
         listedCleanedEndOffset = cleanedEndOffset;
     }
 
+    /** An fsync after a failed one succeeds without writing, and a checkpoint would then keep recovery from rewriting the records. */
     private void force(Segment segment) throws IOException {
+        state.requireNoFailure();
         try {
             segment.force();
         } catch (IOException e) {
             throw state.refuseOrFail("failed to fsync segment " + segment.number(), e);
         }
+        state.requireNoFailure();
     }
 
     private void deleteNext() throws IOException {
