@@ -17,6 +17,7 @@ import io.tidemark.engine.runtime.internal.coordinator.CoordinatorThread;
 import io.tidemark.engine.runtime.internal.coordinator.CoordinatorTopic;
 import io.tidemark.engine.runtime.internal.coordinator.HostedCoordinator;
 import io.tidemark.engine.runtime.internal.coordinator.HostedGroups;
+import io.tidemark.engine.runtime.internal.coordinator.Pacing;
 import io.tidemark.engine.runtime.internal.coordinator.PendingRequests;
 import io.tidemark.metadata.client.ImageListener;
 import io.tidemark.metadata.client.MetadataClient;
@@ -64,6 +65,9 @@ public final class GroupHost implements ImageListener {
     private final PendingRequests pendingMarkers = new PendingRequests(ledger.ceiling(Budget.TRANSACTION_ENDS));
 
     private final GroupBudget budget;
+    /** A refresh of {@link #topics} visits every partition, so one for each request would stall a large, changing cluster. */
+    private final Pacing refreshes;
+
     private GroupTopics topics = OffsetsTopic.readable(ClusterImage.EMPTY);
     /** The metadata index of {@link #topics}. Other threads can act on an image before its notification arrives here. */
     private long topicsIndex = -1;
@@ -102,6 +106,7 @@ public final class GroupHost implements ImageListener {
                 FairShare::allows,
                 ledger.claims(Budget.GROUP_OFFSETS));
         this.metadata = metadata;
+        this.refreshes = new Pacing(clock);
         this.topic = new CoordinatorTopic(OffsetsTopic.NAME, metadata, brokerId, settings.replicationFactor());
         this.parts = new CoordinatorThread(brokerId, directory, thread, clock, () -> directory.isFullForCoordinators());
     }
@@ -178,13 +183,23 @@ public final class GroupHost implements ImageListener {
         ClusterImage image = metadata.image();
         if (hasNewAcls || image.index() != topicsIndex) {
             topicsIndex = image.index();
-            GroupTopics readable = OffsetsTopic.readable(image);
-            if (hasNewAcls || !readable.equals(topics)) {
-                hasNewAcls = false;
-                topics = readable;
-                hosted.values().forEach(groups -> groups.onTopics(readable));
-            }
+            refreshes.run(() -> useTopics(OffsetsTopic.readable(image)));
         }
+    }
+
+    private void useTopics(GroupTopics readable) {
+        if (hasNewAcls || !readable.equals(topics)) {
+            hasNewAcls = false;
+            topics = readable;
+            hosted.values().forEach(groups -> groups.onTopics(readable));
+        }
+    }
+
+    /** Whether the response would be wrong, and not only late, without the newest topics and forks. */
+    private static boolean needsNewestTopics(GroupRequest request) {
+        return request instanceof GroupRequest.Describe
+                || request instanceof GroupRequest.DeleteOffsets
+                || request instanceof GroupRequest.ShareStateChange;
     }
 
     /** Hands a request to the group's coordinator, if that is here; the answer comes once, on the group thread. */
@@ -201,7 +216,9 @@ public final class GroupHost implements ImageListener {
                 counted.accept(HostedGroups.notCoordinator());
             } else {
                 // The caller may know of a topic or a fork that was recorded since the last tick.
-                refreshTopics();
+                if (needsNewestTopics(request) || refreshes.isDue()) {
+                    refreshTopics();
+                }
                 if (metadata.image().featureLevel() >= FeatureLevel.KAFKA_GROUP_MIGRATION) {
                     groups.allowMigration();
                 }

@@ -9,6 +9,7 @@ import io.tidemark.engine.group.GroupSettings;
 import io.tidemark.engine.group.KafkaGroupRequest;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.request.Authorizer;
+import io.tidemark.engine.runtime.internal.coordinator.Pacing;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
@@ -64,6 +65,20 @@ class FreshTopicsTest {
                 host.stop();
             }
         }
+    }
+
+    @Test
+    void aSlowRefreshLeavesTheThreadToRequestsForAsLongAsItTook() {
+        ManualClock clock = new ManualClock();
+        Pacing refreshes = new Pacing(clock);
+        refreshes.run(() -> {});
+        assertThat(refreshes.isDue()).isTrue();
+
+        refreshes.run(() -> clock.advance(40));
+        clock.advance(39);
+        assertThat(refreshes.isDue()).isFalse();
+        clock.advance(1);
+        assertThat(refreshes.isDue()).isTrue();
     }
 
     private static GroupReply call(SteppedBroker broker, GroupHost host, GroupRequest request) throws Exception {
