@@ -161,6 +161,39 @@ class QualifyTest {
     }
 
     @Test
+    void aChangeThatIsUndoneDuringAPartIsNoPass() throws Exception {
+        commit(TWO_PARTS);
+
+        qualify("first", "AFTER=echo x >>one/src/test/java/a/OneTest.java; git checkout -q one");
+
+        assertThat(output).containsPattern("first 001 incomplete .* the checkout changed");
+    }
+
+    @Test
+    void aPartReusesOnlyWhatEarlierPartsHaveBuilt() throws Exception {
+        commit(TWO_PARTS);
+        write("repo/one/target/foreign", "");
+
+        qualify("first", "rest", "AFTER=ls one/target; touch one/target/own");
+        write("repo/one/target/foreign", "");
+        qualify("rest", "AFTER=ls one/target");
+
+        assertThat(kept("001-first/log")).doesNotContain("foreign");
+        assertThat(kept("002-rest/log")).contains("\nown\n");
+        assertThat(kept("003-rest/log")).doesNotContain("foreign");
+    }
+
+    @Test
+    void aFailureThatWasOnlyPrintedIsFinal() throws Exception {
+        commit(TWO_PARTS);
+
+        qualify("first", "AFTER=echo '[ERROR] Tests run: 2, Failures: 1'; echo '[ERROR] Could not transfer'; exit 1");
+        qualify("rest", "AFTER=echo 'VIOLATION seed 7: lost' >one/target/surefire-reports/a-output.txt");
+
+        assertThat(output).contains("first 001 failed", "rest 002 failed");
+    }
+
+    @Test
     void aShortenedCampaignShowsItsAmountAndDoesNotQualify() throws Exception {
         commit("all - tests *\nseeds 15 simulate --swarm\n");
 
