@@ -216,6 +216,13 @@ final class Client implements AutoCloseable {
         add(Exchange.OBSERVED, "", new TreeMap<>(Map.of(subject, text(value))));
     }
 
+    /** Records a result that Tidemark must never have, even where Kafka has it. Kafka's transcript lacks it, so it is reported. */
+    void observeForbidden(String subject, Object value) {
+        if (!reference.isEmpty()) {
+            observe(subject, value);
+        }
+    }
+
     /** A value as it appears in an observation. */
     String text(Object value) {
         return names.withoutPrefix(value.toString()).replace(" ", "");

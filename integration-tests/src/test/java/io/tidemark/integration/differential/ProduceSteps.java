@@ -5,7 +5,9 @@ import static org.apache.kafka.common.requests.ListOffsetsRequest.EARLIEST_TIMES
 import static org.apache.kafka.common.requests.ListOffsetsRequest.LATEST_TIMESTAMP;
 
 import io.tidemark.integration.differential.Batches.Writer;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -164,12 +166,29 @@ final class ProduceSteps {
             if (result.baseOffset() >= end) {
                 history.stored.add(new Stored(
                         batch, client.names.id(topic), result.baseOffset(), result.logAppendTimeMs() >= 0, restarts));
+            } else if (isDropped(batch, history, client.names.id(topic), result.baseOffset())) {
+                client.observeForbidden(client.place(topic, result.index()) + "/dropped", result.baseOffset());
             }
         } else if (!history.followsRefusal(batch.firstBatch())) {
             history.refused = batch.firstBatch();
             history.refusedByTopic =
                     DataSteps.offset(client, topic, 0, LATEST_TIMESTAMP) < 0 ? null : client.names.id(topic);
         }
+    }
+
+    /** Whether a batch was acknowledged with the offset of other records. */
+    private static boolean isDropped(MemoryRecords batch, History history, Uuid topicId, long baseOffset) {
+        return history.stored.stream()
+                .filter(each -> each.topicId.equals(topicId) && each.baseOffset == baseOffset)
+                .reduce((earlier, later) -> later)
+                .filter(original -> !keysAndValues(original.batch).equals(keysAndValues(batch)))
+                .isPresent();
+    }
+
+    private static List<List<ByteBuffer>> keysAndValues(MemoryRecords batch) {
+        List<List<ByteBuffer>> all = new ArrayList<>();
+        batch.records().forEach(record -> all.add(Arrays.asList(record.key(), record.value())));
+        return all;
     }
 
     /** The only sign of an error is that the connection closes. That hides the other partitions, so the ends are compared too. */
