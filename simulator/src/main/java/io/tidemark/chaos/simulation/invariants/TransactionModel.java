@@ -35,12 +35,17 @@ public final class TransactionModel {
         return decisions;
     }
 
+    /** Whether the run has transactions, and the partition belongs to a topic of its applications. */
+    boolean holdsTransactions(PartitionKey key) {
+        TopicImage topic =
+                stage.config().transactions() ? stage.quorum().image().topics().get(key.topicId()) : null;
+        return topic != null && !ReservedNames.isInternalTopic(topic.name());
+    }
+
     /** Up to date; null in a run without transactions, and for a partition that is internal, is deleted or may have lost data. */
     @Nullable
     CommittedPartition partition(PartitionKey key) {
-        TopicImage topic =
-                stage.config().transactions() ? stage.quorum().image().topics().get(key.topicId()) : null;
-        if (topic == null || ReservedNames.isInternalTopic(topic.name()) || !stage.isIntact(key)) {
+        if (!holdsTransactions(key) || !stage.isIntact(key)) {
             return null;
         }
         return partitions

@@ -29,16 +29,20 @@ record TransactionsEndOnce(TransactionModel model) implements Invariant {
         if (before == null
                 || !appended
                 || isDeposed
-                || model.partition(step.key()) == null
+                || !model.holdsTransactions(step.key())
                 || !model.decisions().catchUp()) {
             return null;
         }
+        // A partition that has lost a marker aborts the orphan on its own, but only a coordinator commits.
+        boolean mayHaveOrphans = !step.stage().isIntact(step.key());
         String[] fault = {null};
         try {
             step.log().scan(before.logEndOffset(), batch -> {
                 say(step, batch);
                 TransactionMarker marker = RecordBatch.isControl(batch) ? TransactionMarker.of(batch) : null;
-                if (marker != null && !marker.equals(model.decisions().decisionOf(marker))) {
+                if (marker != null
+                        && (marker.isCommit() || !mayHaveOrphans)
+                        && !marker.equals(model.decisions().decisionOf(marker))) {
                     fault[0] = step.host().label() + " has " + marker + " at offset " + RecordBatch.baseOffset(batch)
                             + ", but the committed decision is "
                             + model.decisions().decisionOf(marker);
