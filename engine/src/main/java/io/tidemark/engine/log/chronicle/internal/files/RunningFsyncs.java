@@ -2,9 +2,11 @@
 package io.tidemark.engine.log.chronicle.internal.files;
 
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The fsyncs in flight on one file. {@link FileChannel#close} waits for them, so on a busy disk a shard that closes an idle
@@ -13,15 +15,34 @@ import java.util.List;
 final class RunningFsyncs {
     private final List<FileChannel> running = new ArrayList<>(0);
     private final List<FileChannel> unused = new ArrayList<>(0);
+    private final Object turn = new Object();
+    private @Nullable IOException failure;
 
     void force(FileChannel channel, boolean metadata) throws IOException {
         synchronized (this) {
             running.add(channel);
         }
         try {
-            channel.force(metadata);
+            forceInTurn(channel, metadata);
         } finally {
             end(channel);
+        }
+    }
+
+    /** The kernel reports a failed write to one fsync only. Any that overlaps or follows it would succeed, so those fail here. */
+    private void forceInTurn(FileChannel channel, boolean metadata) throws IOException {
+        synchronized (turn) {
+            if (failure != null) {
+                throw new IOException("an earlier fsync of the file failed: " + failure.getMessage(), failure);
+            }
+            try {
+                channel.force(metadata);
+            } catch (ClosedChannelException closed) {
+                throw closed;
+            } catch (IOException failed) {
+                failure = failed;
+                throw failed;
+            }
         }
     }
 

@@ -2,6 +2,8 @@
 package io.tidemark.engine.log.chronicle.internal.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.tidemark.engine.log.chronicle.FaultyFiles;
 import io.tidemark.engine.log.chronicle.FaultyFiles.Operation;
@@ -10,6 +12,8 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +50,27 @@ class RunningFsyncsTest {
         }
 
         assertThat(fsyncs).isEqualTo(1);
+    }
+
+    @Test
+    void anFsyncThatOverlapsAFailedOneFailsToo() throws Exception {
+        SegmentFile segment = new SegmentFile(file);
+        FutureTask<Void> overlapping = new FutureTask<>(() -> {
+            segment.force();
+            return null;
+        });
+        Thread other = new Thread(overlapping);
+        duringFsync = () -> {
+            other.start();
+            await().pollDelay(Duration.ZERO)
+                    .until(() -> other.getState() == Thread.State.BLOCKED || overlapping.isDone());
+            throw new IOException("Input/output error");
+        };
+
+        assertThatThrownBy(segment::force).hasMessage("Input/output error");
+
+        assertThatThrownBy(overlapping::get).hasRootCauseMessage("Input/output error");
+        segment.release();
     }
 
     @Test
