@@ -10,6 +10,7 @@ import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.group.GroupSettings;
 import io.tidemark.engine.group.GroupTopics;
 import io.tidemark.engine.group.Groups;
+import io.tidemark.engine.group.KafkaGroupRequest;
 import io.tidemark.engine.group.internal.config.ConsumerTimes;
 import io.tidemark.engine.memory.internal.Budget;
 import io.tidemark.engine.memory.internal.Ledger;
@@ -195,11 +196,14 @@ public final class GroupHost implements ImageListener {
         }
     }
 
-    /** Whether the response would be wrong, and not only late, without the newest topics and forks. */
+    /** Whether a response without the newest topics and forks would be wrong, or leave a member idle until its next heartbeat. */
     private static boolean needsNewestTopics(GroupRequest request) {
         return request instanceof GroupRequest.Describe
                 || request instanceof GroupRequest.DeleteOffsets
-                || request instanceof GroupRequest.ShareStateChange;
+                || request instanceof GroupRequest.ShareStateChange
+                || (request instanceof KafkaGroupRequest.ConsumerHeartbeat consumer
+                        && consumer.caller().epoch() == 0)
+                || (request instanceof KafkaGroupRequest.ShareHeartbeat share && share.memberEpoch() == 0);
     }
 
     /** Hands a request to the group's coordinator, if that is here; the answer comes once, on the group thread. */
