@@ -116,7 +116,9 @@ final class BackupCheckup {
     }
 
     private boolean isRecent(long untilMs) {
-        return untilMs > 0 && backups.getWallTimeMs() - untilMs <= maxAge.toMillis();
+        return untilMs > 0
+                && !RecordedTimes.isInFuture(untilMs, backups.getWallTimeMs())
+                && backups.getWallTimeMs() - untilMs <= maxAge.toMillis();
     }
 
     BackupStatus status(TopicDescription topic) {
@@ -150,6 +152,13 @@ final class BackupCheckup {
                     "run 'tidemark backup run --repo DIR'");
         }
         Instant until = Instant.ofEpochMilli(untilMs);
+        if (RecordedTimes.isInFuture(untilMs, backups.getWallTimeMs())) {
+            return new Finding(
+                    FindingCode.TOPIC_NO_RECENT_BACKUP,
+                    topic,
+                    "has a backup of unknown age: it ends in the future, at " + until + ", because a clock was ahead",
+                    "synchronize the clocks, and check that 'tidemark backup run' still runs");
+        }
         if (!isRecent(untilMs)) {
             return new Finding(
                     FindingCode.TOPIC_NO_RECENT_BACKUP,

@@ -138,6 +138,12 @@ final class SiteCheckup {
                     "has no reported mirror, so it would not survive the loss of this site without a backup",
                     "run 'tidemark mirror create' on a cluster at another site");
         }
+        if (RecordedTimes.isInFuture(receipt.getTimeMs(), recorded.getWallTimeMs())) {
+            return behind(
+                    topic.getName(),
+                    "has a mirror whose last report is dated in the future, because a clock was ahead",
+                    describe(receipt.getLink()) + " on cluster " + receipt.getClusterId());
+        }
         long sinceMs = Math.max(0, recorded.getWallTimeMs() - receipt.getTimeMs());
         String report = "cluster " + receipt.getClusterId() + " reported a recovery point of "
                 + seconds(receipt.getRecoveryPointMs()) + ", " + seconds(sinceMs) + " ago";

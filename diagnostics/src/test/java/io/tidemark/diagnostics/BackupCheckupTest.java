@@ -41,6 +41,12 @@ class BackupCheckupTest {
     }
 
     @Test
+    void aBackupThatEndsInTheFutureIsNotKnownToBeRecent() {
+        assertThat(codes(until(15_000))).containsExactly(FindingCode.TOPIC_BACKED_UP);
+        assertThat(codes(until(15_001))).containsExactly(FindingCode.TOPIC_NO_RECENT_BACKUP);
+    }
+
+    @Test
     void aRecentBackupNeedsRecentGroupOffsets() {
         assertThat(lacksGroups(9_000, 9_000)).isFalse();
         assertThat(lacksGroups(9_000, 8_999)).isTrue();

@@ -37,6 +37,14 @@ class SiteCheckupTest {
     }
 
     @Test
+    void aReceiptFromTheFutureIsNotKnownToBeRecent() {
+        var receipt = recorded.addStatusesBuilder().getMirrorBuilder().setTimeMs(NOW_MS + 5_000);
+        assertThat(codes()).containsExactly(TOPIC_SURVIVES_SITE_LOSS);
+        receipt.setTimeMs(NOW_MS + 5_001);
+        assertThat(codes()).containsExactly(TOPIC_MIRROR_BEHIND);
+    }
+
+    @Test
     void aReceiptDoesNotCoverATopicThatAFailbackSetAside() {
         recorded.addStatusesBuilder().getMirrorBuilder().setTimeMs(NOW_MS);
         topic.getStatusBuilder().setState(TopicState.TOPIC_STATE_READ_ONLY).setOwner("diverged");

@@ -26,6 +26,9 @@ public record CopyStatus(
         long copiedUntilMs,
         Transactions transactions) {
 
+    /** A time that is no further ahead is the present, as another synchronized clock saw it. */
+    private static final long AHEAD_MAX_MS = 5_000;
+
     /** What a copy knows of its source's transactions. */
     public enum Transactions {
         /** The source has none. */
@@ -66,8 +69,10 @@ public record CopyStatus(
         return committedOffset < 0 || sourceEndOffset < 0 ? -1 : Math.max(0, sourceEndOffset - committedOffset);
     }
 
-    /** The recovery point in time: an upper bound, and -1 if unknown. */
+    /** The recovery point in time: an upper bound, and -1 if unknown, as it is for a time in the future. */
     public long recoveryPointMs(long wallMs) {
-        return completeUntilMs < 0 ? -1 : Math.max(0, wallMs - completeUntilMs);
+        return completeUntilMs < 0 || completeUntilMs - wallMs > AHEAD_MAX_MS
+                ? -1
+                : Math.max(0, wallMs - completeUntilMs);
     }
 }

@@ -51,8 +51,10 @@ final class CopyMetrics {
         this.registry = registry;
         this.clock = clock;
         this.detailLimit = detailLimit;
-        ToDoubleFunction<CopyStatus> recoveryPoint =
-                status -> status.completeUntilMs() < 0 ? Double.NaN : status.recoveryPointMs(clock.wallMs()) / 1000.0;
+        ToDoubleFunction<CopyStatus> recoveryPoint = status -> {
+            long ageMs = status.recoveryPointMs(clock.wallMs());
+            return ageMs < 0 ? Double.NaN : ageMs / 1000.0;
+        };
         ToDoubleFunction<CopyStatus> stopped = status -> status.state().isStopped() ? 1 : 0;
         partitionGauges = List.of(
                 gauge(Metric.MIRROR_RECOVERY_POINT_SECONDS, recoveryPoint, Math::max),

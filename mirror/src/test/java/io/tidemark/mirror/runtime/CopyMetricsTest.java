@@ -65,6 +65,15 @@ class CopyMetricsTest {
     }
 
     @Test
+    void aTimeFromAClockThatWasAheadDoesNotLookCaughtUp() {
+        report(40, 100, nowMs + 5_000);
+        assertThat(gauge(RECOVERY_POINT)).isZero();
+
+        nowMs -= 1;
+        assertThat(gauge(RECOVERY_POINT)).isNaN();
+    }
+
+    @Test
     void unknownProgressDoesNotLookCaughtUp() {
         report(40, -1, -1);
         assertThat(gauge(RECOVERY_POINT)).isNaN();
