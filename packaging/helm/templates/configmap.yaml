@@ -6,9 +6,12 @@
     {{- $_ := unset $maps $name }}
   {{- end }}
 {{- end }}
-{{- /* Chart 0.3.0's pods and its users' own read the ConfigMap with the release's name. It stays as it is while a node mounts it. */}}
+{{- /*
+Chart 0.3.0's pods and its users' own read the ConfigMap with the release's name. It stays as it is while a node mounts it.
+Only a tool that has asked a cluster knows the kinds of its API. Any other cannot check that, so it leaves the ConfigMap alone.
+*/}}
 {{- $copy := dict }}
-{{- if not (hasKey $maps .Release.Name) }}
+{{- if and (.Capabilities.APIVersions.Has "v1/ConfigMap") (not (hasKey $maps .Release.Name)) }}
   {{- $_ := set $maps .Release.Name $copy }}
 {{- end }}
 {{- if .Values.tls.enabled }}

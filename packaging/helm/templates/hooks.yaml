@@ -47,5 +47,12 @@ spec:
             - {name: fixed, mountPath: /etc/tidemark/fixed, readOnly: true}
       volumes:
         {{- include "tidemark.toolVolumes" $ | nindent 8 }}
-        - {name: fixed, configMap: {name: {{ $.Release.Name }}-fixed, optional: true}}
+        - name: fixed
+          projected:
+            sources:
+              - configMap: {name: {{ $.Release.Name }}-fixed, optional: true}
+              - configMap:
+                  name: {{ $.Release.Name }}
+                  optional: true
+                  items: [{key: {{ $.Release.Name }}-0.properties, path: node.properties}]
 {{- end }}

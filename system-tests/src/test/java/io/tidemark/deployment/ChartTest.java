@@ -145,12 +145,18 @@ class ChartTest {
 
     @Test
     void theConfigMapWithTheReleasesNameKeepsItsFilesAndNoNodeMountsIt() throws Exception {
-        assertThat(render("configmap", "--set", "tls.enabled=true").split("---", -1))
+        assertThat(render("configmap", "--set", "tls.enabled=true", "--api-versions", "v1/ConfigMap")
+                        .split("---", -1))
                 .filteredOn(resource -> resource.contains("name: \"tm\""))
                 .singleElement()
                 .asString()
                 .contains("client.properties: |", "tm-0.properties: |", "tm-2.properties: |");
         assertThat(render("statefulset")).doesNotContainPattern("configMap: \\{name: tm[,}]");
+    }
+
+    @Test
+    void aToolThatHasNotSeenTheClusterLeavesTheSettingsOfTheReleasedChartAlone() throws Exception {
+        assertThat(render("configmap")).doesNotContain("name: \"tm\"");
     }
 
     @Test
@@ -173,15 +179,22 @@ class ChartTest {
         assertThat(render("services", "--set", "headlessService=true")).contains("\"tm-pods\"", "clusterIP: None");
     }
 
-    @Test
-    void everyHookEndsFirstIfAFixedValueDiffersFromTheInstalledOne(@TempDir Path installed) throws Exception {
-        List<String> hooks = render("hooks", "--set", "voters=1")
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            voters          | 3                                            | voters    | 1 | 3
+            node.properties | controller.quorum.voters=0@a:1,1@b:1,2@c:1   | voters    | 1 | 3
+            node.properties | cluster.id=shop                              | clusterId | x | shop
+            """)
+    void everyHookEndsFirstIfAFixedValueDiffersFromTheInstalledOne(
+            String file, String text, String name, String wanted, String present, @TempDir Path installed)
+            throws Exception {
+        List<String> hooks = render("hooks", "--set", name + "=" + wanted)
                 .lines()
                 .filter(line -> line.matches(" +(args|env): .*"))
                 .map(line -> line.substring(line.indexOf('[')).replace("$$", "$"))
                 .toList();
         Files.writeString(installed.resolve("storage.className"), "");
-        Files.writeString(installed.resolve("voters"), "3");
+        Files.writeString(installed.resolve(file), text);
 
         assertThat(hooks).hasSize(6);
         for (int hook = 0; hook < hooks.size(); hook += 2) {
@@ -199,7 +212,9 @@ class ChartTest {
                     Tools.run(List.of("env", "FIXED=" + fixed, "INSTALLED=" + installed, "bash", "-c", script));
 
             assertThat(result.exitCode()).isOne();
-            assertThat(result.output()).startsWith("voters cannot change to '1', because the release has '3'");
+            assertThat(result.output())
+                    .startsWith(
+                            "%s cannot change to '%s', because the release has '%s'".formatted(name, wanted, present));
         }
     }
 

@@ -90,6 +90,21 @@ class KubernetesChangesTest {
     }
 
     @Test
+    void aRefusedUpgradeFromTheReleasedChartLeavesEveryNodeItsSettings() {
+        sandbox.run(apply(RELEASED, ""));
+        Map<String, String> released = mountedFiles();
+
+        for (String change : List.of("voters=1", "clusterId=other", "storage.size=2Gi,replicas=3")) {
+            assertThat(sandbox.refused(apply(CHART, "--set " + change))).contains("StatefulSet");
+            assertThat(mountedFiles()).as(change).hasSize(4).isEqualTo(released);
+        }
+
+        sandbox.run("kubectl delete configmap tm-fixed\n" + apply(CHART, ""));
+        assertThat(mountedFiles()).isEqualTo(released);
+        assertThat(sandbox.run("kubectl get configmap tm --output yaml")).contains("tm-3.properties");
+    }
+
+    @Test
     void theManualsCommandChangesNoResourceUnlessItCanChangeAll() throws IOException {
         String command = "version=1.34\n" + Manual.example("kubernetes.md", "--dry-run=server &&");
         sandbox.run(command);
@@ -141,6 +156,7 @@ class KubernetesChangesTest {
     void volumesGrowByTheManualWithoutARestart() throws IOException {
         sandbox.run("""
                 kubectl create --filename - <<END
+                ---
                 {apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: growing}, provisioner: example.com/none, allowVolumeExpansion: true}
                 END
                 for number in 0 1 2 3; do cat <<END

@@ -27,12 +27,12 @@ final class Tools {
         assumeTrue(Files.exists(DIRECTORY.resolve(".complete")), "run build/install-container-tools first");
     }
 
-    /** Builds the image once per JVM, unless {@code -Dtidemark.image=FILE} names one. */
+    /** Builds the image once per JVM, unless {@code -Dtidemark.image=FILE} names one that exists. */
     static synchronized Path image() throws IOException, InterruptedException {
         if (image == null) {
             String given = System.getProperty("tidemark.image");
             Path file = Path.of(given == null ? "target/image.tar" : given).toAbsolutePath();
-            if (given == null) {
+            if (given == null || !Files.exists(file)) {
                 String home = System.getProperty("tidemark.home");
                 Result built = run(List.of("build/image", "--from", home, "--output", file.toString()));
                 assertThat(built.exitCode()).as(built.output()).isZero();
