@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.transport;
 
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.tidemark.engine.runtime.BrokerIdentity;
 import io.tidemark.engine.runtime.ReplicaFetchSender;
 import io.tidemark.metadata.image.Endpoint;
+import io.tidemark.security.IpAddresses;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -45,10 +47,22 @@ public final class ReplicaFetchClient implements ReplicaFetchSender, AutoCloseab
         if (channel == null) {
             listener.onBroken("the node is stopping");
         } else {
+            if (mayReachAnotherNode(endpoint)) {
+                if (channel.getState(false) == ConnectivityState.READY) {
+                    // The previous stream ended on a working connection, which may lead to the wrong node.
+                    channel.enterIdle();
+                }
+                connection.breakIf(new WrongLeaderWatch(System::nanoTime));
+            }
             channel.resetConnectBackoff();
             connection.start(channel);
         }
         return connection;
+    }
+
+    /** A name can outlive its address. With TLS, another node at that address fails the handshake. */
+    private boolean mayReachAnotherNode(Endpoint endpoint) {
+        return loops.tls() == null && IpAddresses.canonical(endpoint.host()) == null;
     }
 
     private synchronized @Nullable ManagedChannel channelTo(int leader, Endpoint endpoint) {

@@ -23,6 +23,7 @@ import io.tidemark.wire.AliasingMarshaller;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +44,7 @@ final class ReplicaFetchConnection
     private final ReplicaFetchSender.Listener listener;
     private final MemoryPool pool;
     private final String leader;
+    private volatile Predicate<ReplicaFetchResponse> isWrongNode = response -> false;
     private volatile @Nullable ClientCallStreamObserver<ReplicaFetchRequest> out;
 
     ReplicaFetchConnection(
@@ -56,6 +58,11 @@ final class ReplicaFetchConnection
         this.identity = identity;
         this.settings = settings;
         this.listener = listener;
+    }
+
+    /** Breaks the stream after a response that passes this test. */
+    void breakIf(Predicate<ReplicaFetchResponse> isWrongNode) {
+        this.isWrongNode = isWrongNode;
     }
 
     void start(Channel channel) {
@@ -120,7 +127,9 @@ final class ReplicaFetchConnection
         } finally {
             consumed.run();
         }
-        if (withinBudget) {
+        if (isWrongNode.test(response)) {
+            Objects.requireNonNull(out).cancel("it refuses every fetch, so its name is looked up again", null);
+        } else if (withinBudget) {
             readNext();
         }
     }

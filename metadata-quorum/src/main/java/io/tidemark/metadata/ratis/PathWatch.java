@@ -4,14 +4,19 @@ package io.tidemark.metadata.ratis;
 import io.tidemark.metadata.image.Endpoint;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.nio.channels.SocketChannel;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
@@ -22,6 +27,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Reconnects to a voter as soon as the network path to it returns. Ratis keeps its connections through a partition, and TCP's
  * retransmission back-off would leave them idle for about as long again. A voter that is only slow keeps its connections.
+ * A silent voter whose name has a new address is reconnected too: another process may keep the old connections open.
  */
 final class PathWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PathWatch.class);
@@ -31,7 +37,9 @@ final class PathWatch implements AutoCloseable {
     private final Supplier<Map<Integer, Endpoint>> peers;
     private final IntPredicate isSilent;
     private final Predicate<Endpoint> hasPath;
+    private final Function<Endpoint, Set<InetAddress>> lookUp;
     private final IntConsumer reconnect;
+    private final Map<Integer, Set<InetAddress>> addresses = new HashMap<>();
     private final Set<Integer> unreachable = new TreeSet<>();
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread watching = new Thread(task, "path-watch");
@@ -39,12 +47,17 @@ final class PathWatch implements AutoCloseable {
         return watching;
     });
 
-    /** @param peers the Raft addresses of the other voters */
+    /**
+     * @param peers the Raft addresses of the other voters
+     * @param lookUp empty if the name does not resolve
+     */
     PathWatch(
             Supplier<Map<Integer, Endpoint>> peers,
             IntPredicate isSilent,
             Predicate<Endpoint> hasPath,
+            Function<Endpoint, Set<InetAddress>> lookUp,
             IntConsumer reconnect) {
+        this.lookUp = lookUp;
         this.peers = peers;
         this.isSilent = isSilent;
         this.hasPath = hasPath;
@@ -66,17 +79,35 @@ final class PathWatch implements AutoCloseable {
     void check() {
         Map<Integer, Endpoint> current = peers.get();
         unreachable.retainAll(current.keySet());
+        addresses.keySet().retainAll(current.keySet());
         current.forEach((nodeId, endpoint) -> {
+            addresses.computeIfAbsent(nodeId, first -> lookUp.apply(endpoint));
             if (!unreachable.contains(nodeId) && !isSilent.test(nodeId)) {
                 return;
             }
             if (!hasPath.test(endpoint)) {
                 unreachable.add(nodeId);
-            } else if (unreachable.remove(nodeId)) {
+                return;
+            }
+            boolean hasMoved = hasMoved(nodeId, endpoint);
+            if (unreachable.remove(nodeId) || hasMoved) {
                 LOG.info("Voter {} at {} is reachable again; reconnecting", nodeId, endpoint);
                 reconnect.accept(nodeId);
             }
         });
+    }
+
+    private boolean hasMoved(int nodeId, Endpoint endpoint) {
+        Set<InetAddress> found = lookUp.apply(endpoint);
+        return !found.isEmpty() && !found.equals(addresses.put(nodeId, found));
+    }
+
+    static Set<InetAddress> lookUp(Endpoint endpoint) {
+        try {
+            return Set.copyOf(List.of(InetAddress.getAllByName(endpoint.host())));
+        } catch (UnknownHostException unknown) {
+            return Set.of();
+        }
     }
 
     /** Whether the host responds. A refusal is a response: the voter has exited, and Ratis notices that by itself. */

@@ -57,7 +57,8 @@ public final class QuorumNode implements AutoCloseable {
         this.discovery = new VoterDiscovery(config, division, this::view);
         this.controller = new ControllerLoop(config, division, feed, this::view, discovery);
         this.leaderWatch = new LeaderWatch(division, config.directory().nodeId(), this::raftEndpoints);
-        this.pathWatch = new PathWatch(this::otherVoters, division::isSilent, PathWatch::responds, division::reconnect);
+        this.pathWatch = new PathWatch(
+                this::otherVoters, division::isSilent, PathWatch::responds, PathWatch::lookUp, division::reconnect);
         this.founders = new QuorumOriginFile(config.directory());
         this.reserve = new QuorumReserve(
                 config.directory().path(),

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Commands on their way to the controller. A command is tried again only while it is certain that it was not submitted;
@@ -28,9 +29,17 @@ final class CommandCalls {
     private final QuorumChannels channels;
     private final ControllerLocator locator;
     private final LoopThread owner;
+    private final BooleanSupplier hasImage;
     private final Set<Attempt> open = new LinkedHashSet<>();
 
-    CommandCalls(String clusterId, QuorumChannels channels, ControllerLocator locator, LoopThread owner) {
+    /** @param hasImage whether this cluster has been reached, which shows that its id and its voters are configured correctly */
+    CommandCalls(
+            String clusterId,
+            QuorumChannels channels,
+            ControllerLocator locator,
+            LoopThread owner,
+            BooleanSupplier hasImage) {
+        this.hasImage = hasImage;
         this.clusterId = clusterId;
         this.channels = channels;
         this.locator = locator;
@@ -83,6 +92,13 @@ final class CommandCalls {
                 locator.refused(endpoint);
                 boolean led = locator.learn(response.getController(), endpoint);
                 owner.after(led ? 0 : RETRY_MS, this::start);
+                return;
+            }
+            if (response.getAnswer().getError() == ErrorCode.ERROR_CODE_INCONSISTENT_CLUSTER_ID
+                    && hasImage.getAsBoolean()) {
+                locator.failed(endpoint);
+                channels.onOtherCluster(endpoint);
+                owner.after(RETRY_MS, this::start);
                 return;
             }
             try {

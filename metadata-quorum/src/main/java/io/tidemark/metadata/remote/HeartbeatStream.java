@@ -13,6 +13,7 @@ import io.tidemark.v1.BrokerLife;
 import io.tidemark.v1.ErrorCode;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class HeartbeatStream {
     private static final long RETRY_MS = 25;
     private static final int MISSED_MAX = 2;
+    private static final long SELF_HINT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final String clusterId;
     private final QuorumChannels channels;
@@ -29,6 +31,7 @@ final class HeartbeatStream {
     private final LoopThread owner;
     private final ImageFollower follower;
     private long sequence;
+    private @Nullable Long selfHintSinceNanos;
     private @Nullable Open open;
     private @Nullable Stream stream;
 
@@ -84,6 +87,15 @@ final class HeartbeatStream {
         stream = null;
         locator.failed(silent.endpoint);
         silent.cancel();
+    }
+
+    /** The node at the controller's address names that address. If that lasts, another voter has taken it. */
+    private void onSelfHint(Endpoint endpoint) {
+        if (selfHintSinceNanos == null) {
+            selfHintSinceNanos = System.nanoTime();
+        } else if (System.nanoTime() - selfHintSinceNanos > SELF_HINT_NANOS) {
+            channels.redial(endpoint);
+        }
     }
 
     private void connectIn(long delayMs) {
@@ -154,9 +166,20 @@ final class HeartbeatStream {
                 stream = null;
                 cancel();
                 locator.refused(endpoint);
+                if (endpoint.equals(ControllerHints.endpoint(response.getController()))) {
+                    onSelfHint(endpoint);
+                }
                 connectIn(locator.learn(response.getController(), endpoint) ? 0 : RETRY_MS);
                 return;
             }
+            if (response.getError() == ErrorCode.ERROR_CODE_INCONSISTENT_CLUSTER_ID) {
+                // That node knows nothing about this broker's registration.
+                abandon(this);
+                channels.onOtherCluster(endpoint);
+                connectIn(RETRY_MS);
+                return;
+            }
+            selfHintSinceNanos = null;
             follower.onControllerAt(endpoint, response.getMetadataIndex());
             Open answered = open;
             if (answered != null && answered.sequence == response.getSequence()) {

@@ -190,6 +190,9 @@ final class ImageFollower {
                 LOG.debug("The metadata stream from {} failed", endpoint, failure);
                 stream = null;
                 locator.failed(endpoint);
+                if (Status.fromThrowable(failure).getCode() == Status.Code.FAILED_PRECONDITION) {
+                    channels.redial(endpoint);
+                }
                 connectSoon();
             }
         }

@@ -11,12 +11,15 @@ import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.tls.NodeDialer;
 import io.tidemark.v1.ControllerServiceGrpc;
 import io.tidemark.wire.ConnectionKind;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One channel per quorum node, all on one event loop. Calls run on the owner's thread, which is also the only one that may
@@ -25,11 +28,14 @@ import java.util.concurrent.TimeUnit;
 final class QuorumChannels {
     private static final int MESSAGE_MAX_BYTES = 64 << 20;
     private static final int CHANNELS_MAX = 64;
+    private static final long REDIAL_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final Logger LOG = LoggerFactory.getLogger(QuorumChannels.class);
 
     private final Map<Endpoint, ManagedChannel> channels = new LinkedHashMap<>(16, 0.75f, true);
     private final EventLoopGroup eventLoop;
     private final Executor owner;
     private final NodeDialer dialer;
+    private final Map<Endpoint, Long> redialedNanos = new HashMap<>();
 
     @SuppressWarnings("deprecation") // Netty 4.1, which Spring Boot 3 pins, has only these event loop groups.
     QuorumChannels(String name, Executor owner, NodeDialer dialer) {
@@ -48,6 +54,31 @@ final class QuorumChannels {
         }
         channel.resetConnectBackoff();
         return ControllerServiceGrpc.newStub(channel);
+    }
+
+    /** A node of another cluster has responded at this address. */
+    void onOtherCluster(Endpoint endpoint) {
+        if (redial(endpoint)) {
+            LOG.warn(
+                    "The node at {} belongs to another cluster; trying the other voters."
+                            + " Check controller.quorum.voters and the name server",
+                    endpoint);
+        }
+    }
+
+    /**
+     * Makes the next call look up the name and connect again, because another node may have taken the address. gRPC would keep
+     * a working connection to it. Open calls continue. Returns false if that was done just before.
+     */
+    synchronized boolean redial(Endpoint endpoint) {
+        long nowNanos = System.nanoTime();
+        redialedNanos.values().removeIf(nanos -> nowNanos - nanos >= REDIAL_NANOS);
+        ManagedChannel channel = channels.get(endpoint);
+        if (channel == null || redialedNanos.putIfAbsent(endpoint, nowNanos) != null) {
+            return false;
+        }
+        channel.enterIdle();
+        return true;
     }
 
     /** Ends every call at once and waits, within bounds, until nothing is left. Not on the owner's thread. */

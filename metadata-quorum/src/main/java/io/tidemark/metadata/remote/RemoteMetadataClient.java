@@ -48,7 +48,8 @@ public final class RemoteMetadataClient implements MetadataClient {
         delivered = new DeliveredImage(clusterId);
         channels = new QuorumChannels("metadata-client", loop, dialer);
         locator = new ControllerLocator(endpoints, System::nanoTime);
-        commands = new CommandCalls(clusterId, channels, locator, loop);
+        commands = new CommandCalls(
+                clusterId, channels, locator, loop, () -> delivered.image().index() >= 0);
         follower = new ImageFollower(clusterId, channels, locator, loop, new Delivery());
         heartbeats = new HeartbeatStream(clusterId, channels, locator, loop, follower);
     }
