@@ -175,7 +175,7 @@ class KubernetesChangesTest {
         String before = sandbox.run(pods);
 
         sandbox.run(Manual.example("kubernetes.md", "kubectl patch"));
-        sandbox.run(Manual.example("kubernetes.md", "--cascade orphan") + " --no-hooks");
+        sandbox.run(Manual.example("kubernetes.md", "--cascade=orphan") + " --no-hooks");
 
         sandbox.run("kubectl wait statefulset/tm --for jsonpath='{.status.updatedReplicas}'=4 --timeout 3m");
         assertThat(sandbox.run(pods)).isEqualTo(before);
