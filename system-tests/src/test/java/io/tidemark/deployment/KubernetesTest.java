@@ -146,14 +146,32 @@ class KubernetesTest {
     }
 
     @Test
-    void aVoterWithANewVolumeRejoinsUnaided() {
-        String volume = "kubectl get pvc data-tm-1 --output jsonpath='{.spec.volumeName}'";
-        String before = sandbox.run(volume);
+    void votersWhoseVolumesAreReplacedInTurnRejoinUnaided() {
+        String volumes = "kubectl get pvc data-tm-{0..2} --output jsonpath='{.items[*].spec.volumeName}'";
+        String[] before = sandbox.run(volumes).split(" ", -1);
 
-        sandbox.run("kubectl delete pvc data-tm-1 --wait=false; kubectl delete pod tm-1");
+        // As in the manual, only the pod's readiness separates one replacement from the next.
+        for (int id : VOTERS) {
+            sandbox.run("kubectl delete pvc data-tm-%1$d --wait=false; kubectl delete pod tm-%1$d".formatted(id));
+            sandbox.await("kubectl wait pod/tm-" + id + " --for condition=Ready --timeout 60s");
+        }
         release.awaitSettled(3);
 
-        assertThat(sandbox.run(volume)).isNotEqualTo(before);
+        assertThat(sandbox.run(volumes).split(" ", -1)).hasSize(3).doesNotContain(before);
+    }
+
+    @Test
+    void aDrainTakesNoSecondPodWhileTheFirstHasNoHost() {
+        try {
+            assertThat(sandbox.refused("kubectl drain sandbox --delete-emptydir-data --timeout 15s"))
+                    .contains("disruption budget");
+            sandbox.await("kubectl get pods --field-selector status.phase=Pending --output name | grep pod/tm-");
+            client.awaitProgress();
+            assertThat(release.pods(".status.phase")).containsExactlyInAnyOrder("Running", "Running", "Pending");
+        } finally {
+            sandbox.run("kubectl uncordon sandbox");
+        }
+        release.awaitSettled(3);
     }
 
     @Test
