@@ -25,6 +25,9 @@ record QueueScenario(int consumers) implements Scenario {
     /** A member gets its assignment with a heartbeat, so the default of 5 s would take most of a turn. */
     private static final String HEARTBEAT_MS = "1000";
 
+    /** Kafka's maximum. A paused member's fetch locks the backlog's first records, and holds them until the rest is written. */
+    private static final String LOCK_MS = "60000";
+
     private static final Duration POLL = Duration.ofMillis(100);
     private static final long PAUSE_NANOS = 1_000_000;
 
@@ -78,6 +81,7 @@ record QueueScenario(int consumers) implements Scenario {
         private final TopicSpec topic;
         private final Background members;
         private volatile boolean isPaused;
+        private volatile long backlogMs;
         private int written;
 
         Group(LogSystem system, TopicSpec topic, Background members) {
@@ -89,7 +93,14 @@ record QueueScenario(int consumers) implements Scenario {
         Outcome drain(KafkaClients clients, LoadProducer producer, int backlog)
                 throws IOException, InterruptedException {
             clients.configureGroup(
-                    id, Map.of("share.auto.offset.reset", "earliest", "share.heartbeat.interval.ms", HEARTBEAT_MS));
+                    id,
+                    Map.of(
+                            "share.auto.offset.reset",
+                            "earliest",
+                            "share.heartbeat.interval.ms",
+                            HEARTBEAT_MS,
+                            "share.record.lock.duration.ms",
+                            LOCK_MS));
             write(producer, PARTITIONS);
             for (int i = 0; i < consumers; i++) {
                 members.start(() -> consume(clients));
@@ -102,7 +113,9 @@ record QueueScenario(int consumers) implements Scenario {
             isPaused = true;
             members.await("the pause of " + id, () -> waiting.get() == consumers);
             int first = written;
+            long pausedNanos = System.nanoTime();
             write(producer, backlog);
+            backlogMs = (System.nanoTime() - pausedNanos) / 1_000_000;
             isPaused = false;
             ThroughputSample from = awaitAccepted(first + backlog / 10);
             ThroughputSample to = awaitAccepted(written - backlog / 10);
@@ -113,7 +126,9 @@ record QueueScenario(int consumers) implements Scenario {
                 throw new IllegalStateException(accepted + " accepts were confirmed for " + written + " records, and "
                         + (to.records() - from.records()) + " were timed; if none, raise --queue-records");
             }
-            return to.since(from, VALUE_BYTES);
+            Outcome outcome = to.since(from, VALUE_BYTES);
+            outcome.put("backlogWriteMs", backlogMs);
+            return outcome;
         }
 
         private void write(LoadProducer producer, int count) {
@@ -146,7 +161,8 @@ record QueueScenario(int consumers) implements Scenario {
                         served.incrementAndGet();
                     }
                     if (refusal.get() != null) {
-                        throw new IllegalStateException("an accept failed: " + refusal.get());
+                        throw new IllegalStateException("an accept failed; the backlog took " + backlogMs
+                                + " ms to write, and locks last " + LOCK_MS + " ms: " + refusal.get());
                     }
                     pauseIfAsked();
                 }
