@@ -8,7 +8,9 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.consumer.OffsetAndMetadata;
+import io.tidemark.v1.AlterGroupConfigsRequest;
 import io.tidemark.v1.CommittedOffset;
+import io.tidemark.v1.DeadLetterAuthor;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.GroupConfigRecord;
 import io.tidemark.v1.GroupListing;
@@ -34,7 +36,14 @@ final class GroupRestore {
     private static final int NAMES_SHOWN = 5;
     private static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
 
+    /** Stands for a backup's unknown author, so that the restoring user's rights alone never suffice. */
+    private static final DeadLetterAuthor UNKNOWN =
+            DeadLetterAuthor.newBuilder().setUser("ANONYMOUS").build();
+
     private final @Nullable GroupAdmin admin;
+
+    /** By group id, the users that configured its dead letters, as far as the backup names them. */
+    private final Map<String, List<DeadLetterAuthor>> authors = new HashMap<>();
 
     GroupRestore(RestoreTarget target) {
         this.admin = target instanceof GroupTarget groups ? groups.groupAdmin() : null;
@@ -51,6 +60,9 @@ final class GroupRestore {
         saved.getGroupsList().stream()
                 .filter(row -> wholeCluster || plan.groups().containsKey(row.getGroupId()))
                 .forEach(row -> configs.put(row.getGroupId(), row.getConfigsMap()));
+        saved.getGroupsList().stream()
+                .filter(row -> row.getDeadLetterAuthorsCount() > 0)
+                .forEach(row -> authors.put(row.getGroupId(), row.getDeadLetterAuthorsList()));
         SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups = new TreeMap<>(plan.groups());
         SortedMap<String, SortedMap<TopicPartition, ShareState>> states = new TreeMap<>(plan.shareStates());
         List<String> problems = new ArrayList<>(plan.problems());
@@ -77,8 +89,9 @@ final class GroupRestore {
                     configs.entrySet().stream()
                             .filter(group -> group.getValue().containsKey(DEAD_LETTER_TOPIC))
                             .map(Map.Entry::getKey),
-                    "will write their dead letters with this user's rights, if the cluster has ACLs. To use an owner's"
-                            + " rights instead, set " + DEAD_LETTER_TOPIC + " again as that user.");
+                    "write dead letters with the rights of the users who configured them. If the cluster has ACLs, rejected"
+                            + " records stay unfinished until those users have their rights here, or "
+                            + DEAD_LETTER_TOPIC + " is set again.");
         } else {
             mention(
                     omissions,
@@ -166,7 +179,12 @@ final class GroupRestore {
     void configure(RestorePlan plan) {
         plan.groupConfigs().forEach((group, configs) -> {
             try {
-                Objects.requireNonNull(admin).alterGroupConfigs(group, configs, List.of());
+                Objects.requireNonNull(admin)
+                        .alterGroupConfigs(AlterGroupConfigsRequest.newBuilder()
+                                .setGroupId(group)
+                                .putAllSet(configs)
+                                .addAllDeadLetterAuthors(authors.getOrDefault(group, List.of(UNKNOWN)))
+                                .build());
             } catch (TidemarkException e) {
                 if (e.code() != ErrorCode.ERROR_CODE_INVALID_CONFIG
                         && e.code() != ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {

@@ -4,6 +4,7 @@ package io.tidemark.client.admin;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.v1.AlterGroupConfigsRequest;
 import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.GroupListing;
@@ -89,6 +90,15 @@ public interface GroupAdmin extends AutoCloseable {
      * A call without changes only checks the permission.
      */
     default void alterGroupConfigs(String groupId, Map<String, String> set, Collection<String> remove) {
+        alterGroupConfigs(AlterGroupConfigsRequest.newBuilder()
+                .setGroupId(groupId)
+                .putAllSet(set)
+                .addAllRemove(remove)
+                .build());
+    }
+
+    /** The same with every field of the request, as a copy of dead-letter configs needs. */
+    default void alterGroupConfigs(AlterGroupConfigsRequest request) {
         throw new UnsupportedOperationException("this implementation has no group configs");
     }
 

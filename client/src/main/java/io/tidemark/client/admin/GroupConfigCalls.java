@@ -13,19 +13,12 @@ import io.tidemark.v1.DescribeGroupConfigsResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ListGroupConfigsRequest;
 import io.tidemark.v1.ListGroupConfigsResponse;
-import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 
 /** The admin calls on the configs of groups. */
 record GroupConfigCalls(AnyNodeCalls calls, int timeoutMs) {
-    void alter(String groupId, Map<String, String> set, Collection<String> remove) {
-        String what = "alter the configs of group " + groupId;
-        AlterGroupConfigsRequest request = AlterGroupConfigsRequest.newBuilder()
-                .setGroupId(groupId)
-                .putAllSet(set)
-                .addAllRemove(remove)
-                .build();
+    void alter(AlterGroupConfigsRequest request) {
+        String what = "alter the configs of group " + request.getGroupId();
         AlterGroupConfigsResponse response = calls.ask(
                         new Question<>(
                                 what,

@@ -13,6 +13,7 @@ import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.client.metadata.ClusterMetadata;
 import io.tidemark.client.metadata.Connections;
+import io.tidemark.v1.AlterGroupConfigsRequest;
 import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.DeleteGroupRequest;
 import io.tidemark.v1.DeleteGroupResponse;
@@ -28,7 +29,6 @@ import io.tidemark.v1.ListGroupsResponse;
 import io.tidemark.v1.OffsetToCommit;
 import io.tidemark.v1.SharePartitionActivity;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -147,8 +147,8 @@ final class GrpcGroupAdmin implements GroupAdmin {
     }
 
     @Override
-    public void alterGroupConfigs(String groupId, Map<String, String> set, Collection<String> remove) {
-        new GroupConfigCalls(anyNode, timeoutMs).alter(groupId, set, remove);
+    public void alterGroupConfigs(AlterGroupConfigsRequest request) {
+        new GroupConfigCalls(anyNode, timeoutMs).alter(request);
     }
 
     @Override

@@ -24,6 +24,11 @@ public interface Authorizer {
         return allows(context, permission, resource);
     }
 
+    /** Whether an ACL with the type Deny takes the permission from the caller. No other permission may then stand in for it. */
+    default boolean denies(RequestContext context, Permission permission, String resource) {
+        return false;
+    }
+
     /** The refusal for a caller that lacks the permission; null if it has it. A denial goes to the audit log. */
     default @Nullable Refusal check(RequestContext context, Permission permission, String resource) {
         return allows(context, permission, resource) ? null : denial(context, permission, resource);

@@ -97,6 +97,11 @@ public final class AclAuthorizer implements Authorizer, ImageListener {
     }
 
     @Override
+    public boolean denies(RequestContext context, Permission permission, String resource) {
+        return enforces(permission) && !isSuperUser(context) && index.denies(context, permission, resource);
+    }
+
+    @Override
     public @Nullable Refusal check(RequestContext context, Permission permission, String resource) {
         if (mode == AuthorizationMode.AUTHORIZATION_MODE_OFF || grants(context, permission, resource)) {
             return null;

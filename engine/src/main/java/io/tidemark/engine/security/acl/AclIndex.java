@@ -67,13 +67,24 @@ final class AclIndex {
 
     /** Whether the ACLs of the resource itself give a user the permission. */
     boolean grantsDirectly(RequestContext user, Permission permission, String resource) {
-        int mask =
-                switch (permission.resource()) {
-                    case TOPIC -> topicMask(user, resource);
-                    case GROUP -> mask(groups, user, resource);
-                    case CLUSTER -> mask(cluster, user, Acls.CLUSTER_NAME);
-                    case TRANSACTIONAL_ID -> mask(transactionalIds, user, resource);
-                };
+        return permits(maskOf(user, permission, resource), permission);
+    }
+
+    /** Whether the user would lack the permission even with an ACL that allows everything. */
+    boolean denies(RequestContext user, Permission permission, String resource) {
+        return !permits(Grant.allowingAll(maskOf(user, permission, resource)), permission);
+    }
+
+    private int maskOf(RequestContext user, Permission permission, String resource) {
+        return switch (permission.resource()) {
+            case TOPIC -> topicMask(user, resource);
+            case GROUP -> mask(groups, user, resource);
+            case CLUSTER -> mask(cluster, user, Acls.CLUSTER_NAME);
+            case TRANSACTIONAL_ID -> mask(transactionalIds, user, resource);
+        };
+    }
+
+    private static boolean permits(int mask, Permission permission) {
         return switch (permission) {
             case TOPIC_READ, GROUP_READ -> Grant.permits(mask, ACL_OPERATION_READ);
             case TOPIC_WRITE, TRANSACTIONAL_ID_WRITE -> Grant.permits(mask, ACL_OPERATION_WRITE);

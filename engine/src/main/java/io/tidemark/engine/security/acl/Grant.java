@@ -39,6 +39,11 @@ final class Grant {
         return own & ~(operations & ~permitted);
     }
 
+    /** A mask with the same denials that allows everything else. */
+    static int allowingAll(int mask) {
+        return mask | EVERY_OPERATION;
+    }
+
     /** Only the denials of a mask. */
     static int denials(int mask) {
         return mask & ~EVERY_OPERATION;

@@ -90,7 +90,7 @@ public final class GroupConfigSync {
         boolean isMirrored =
                 filter.selectsTopic(topic) && filter.localName(topic).equals(topic);
         // Without an author, the brokers write with their own rights, which must not reach beyond the link's topics.
-        if (hasAcls && !row.hasDeadLetterAuthor() && !topic.isEmpty() && !isMirrored) {
+        if (hasAcls && row.getDeadLetterAuthorsCount() == 0 && !topic.isEmpty() && !isMirrored) {
             copy.removeConfigs(GroupConfigs.DEAD_LETTER_TOPIC.name());
             problems.putIfAbsent(
                     row.getGroupId(),
@@ -98,16 +98,15 @@ public final class GroupConfigSync {
                             + " topic \"" + topic + "\" under that name; add it to the link, or set "
                             + GroupConfigs.DEAD_LETTER_TOPIC.name() + " after the switch");
         }
-        if (row.hasDeadLetterAuthor()) {
-            copy.setDeadLetterAuthor(row.getDeadLetterAuthor());
-        }
+        row.getDeadLetterAuthorsList()
+                .forEach(author -> copy.addDeadLetterAuthors(author.toBuilder().setProvisional(true)));
         return copy.build();
     }
 
     private static boolean differ(GroupConfigRecord wanted, GroupConfigRecord present) {
         boolean hasDeadLetters = wanted.getConfigsMap().keySet().stream().anyMatch(GroupConfigs::concernsDeadLetters);
         return !wanted.getConfigsMap().equals(present.getConfigsMap())
-                || (hasDeadLetters && !wanted.getDeadLetterAuthor().equals(present.getDeadLetterAuthor()));
+                || (hasDeadLetters && !wanted.getDeadLetterAuthorsList().equals(present.getDeadLetterAuthorsList()));
     }
 
     private void replace(GroupConfigRecord wanted) {

@@ -49,8 +49,28 @@ class GroupConfigSyncTest {
         assertThat(copied(true, true).get(0)).containsKey(name);
         row.putConfigs(name, "dlq.local");
         assertThat(copied(true, true).get(0)).containsOnlyKeys(RESET);
-        row.getDeadLetterAuthorBuilder().setUser("alice");
+        row.addDeadLetterAuthorsBuilder().setUser("alice");
         assertThat(copied(true, true).get(0)).containsKey(name);
+    }
+
+    @Test
+    void aCopyKeepsItsAuthorsAsProvisionalOnes() {
+        source.addGroupsBuilder()
+                .setGroupId("workers")
+                .putConfigs("errors.deadletterqueue.topic.name", "dlq.jobs")
+                .addDeadLetterAuthorsBuilder()
+                .setUser("alice");
+
+        GroupConfigRecord copy = new GroupConfigSync(LINK, source.build(), local, Set.of(), any -> true, true)
+                .changes()
+                .get(0)
+                .getSet();
+        local.put("workers", copy);
+
+        assertThat(copy.getDeadLetterAuthorsList())
+                .singleElement()
+                .matches(author -> author.getUser().equals("alice") && author.getProvisional());
+        assertThat(copied(true, true)).isEmpty();
     }
 
     @Test

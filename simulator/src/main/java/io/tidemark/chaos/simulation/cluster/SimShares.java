@@ -11,6 +11,7 @@ import io.tidemark.engine.runtime.GroupHost;
 import io.tidemark.engine.runtime.TransactionPeers;
 import io.tidemark.engine.runtime.internal.coordinator.CoordinatorThread;
 import io.tidemark.metadata.image.ClusterImage;
+import java.util.List;
 import java.util.Map;
 
 /** The share groups of a run with a queue, and the production request layer that serves them. */
@@ -60,6 +61,6 @@ public final class SimShares {
                 isCareful ? 100 : 12,
                 true,
                 500,
-                isCareful ? new ShareSettings.DeadLetterTopic(DEAD_LETTERS, true, "", "") : null);
+                isCareful ? new ShareSettings.DeadLetterTopic(DEAD_LETTERS, true, List.of()) : null);
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.group.internal.share;
 
+import io.tidemark.v1.DeadLetterAuthor;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,8 +36,7 @@ public record ShareSettings(
      * Where a group's dead letters go.
      *
      * @param copiesRecords whether a dead letter has the record's key and value
-     * @param user the user whose rights the writes use; empty for the cluster's own
-     * @param host the address from which that user set the config
+     * @param authors the users whose rights and quotas the writes use; empty for the cluster's own
      */
-    public record DeadLetterTopic(String name, boolean copiesRecords, String user, String host) {}
+    public record DeadLetterTopic(String name, boolean copiesRecords, List<DeadLetterAuthor> authors) {}
 }

@@ -4,7 +4,6 @@ package io.tidemark.engine.request.admin.internal;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.ControlLimits;
 import io.tidemark.engine.request.Permission;
-import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RejectedRequestException;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.admin.AdminBackend;
@@ -24,6 +23,7 @@ import io.tidemark.v1.AuthorizationMode;
 import io.tidemark.v1.ChangeGroupConfigs;
 import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.ConfigSource;
+import io.tidemark.v1.DeadLetterAuthor;
 import io.tidemark.v1.DescribeGroupConfigsRequest;
 import io.tidemark.v1.DescribeGroupConfigsResponse;
 import io.tidemark.v1.ErrorCode;
@@ -31,7 +31,9 @@ import io.tidemark.v1.GroupConfigRecord;
 import io.tidemark.v1.ListGroupConfigsRequest;
 import io.tidemark.v1.ListGroupConfigsResponse;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -43,6 +45,9 @@ import org.jspecify.annotations.Nullable;
  * throws {@link RejectedRequestException}.
  */
 public final class GroupConfigRequests {
+    private static final int AUTHORS_MAX = 8;
+    private static final int AUTHOR_MAX_BYTES = 2_048;
+
     private final AdminBackend backend;
     private final Authorizer authorizer;
 
@@ -90,7 +95,7 @@ public final class GroupConfigRequests {
 
     /**
      * The configs that are set, for the groups whose configs the caller may describe. A caller that may read the cluster's configs and
-     * the state of all groups, as a backup does, gets all of them.
+     * the state of all groups, as a backup does, gets all that no ACL denies it.
      */
     public ListGroupConfigsResponse list(RequestContext context, ListGroupConfigsRequest request) {
         ListGroupConfigsResponse.Builder response = ListGroupConfigsResponse.newBuilder();
@@ -102,7 +107,8 @@ public final class GroupConfigRequests {
         boolean readsAll = authorizer.allows(context, Permission.CLUSTER_DESCRIBE_CONFIGS, Authorizer.CLUSTER)
                 && authorizer.allows(context, Permission.TOPIC_READ, OffsetsTopic.NAME);
         image.rows(GroupConfigs.TABLE).forEach((groupId, row) -> {
-            if (readsAll || authorizer.allows(context, Permission.GROUP_DESCRIBE_CONFIGS, groupId)) {
+            if ((readsAll && !authorizer.denies(context, Permission.GROUP_DESCRIBE_CONFIGS, groupId))
+                    || authorizer.allows(context, Permission.GROUP_DESCRIBE_CONFIGS, groupId)) {
                 response.addGroups(row.toBuilder().clearUser());
             } else if (authorizer.allows(context, Permission.GROUP_DESCRIBE, groupId)) {
                 response.addHiddenGroupIds(groupId);
@@ -162,12 +168,8 @@ public final class GroupConfigRequests {
         GroupConfigRecord.Builder set = GroupConfigRecord.newBuilder()
                 .setGroupId(request.getGroupId())
                 .putAllConfigs(new TreeMap<>(request.getSetMap()))
-                .setUser(authorizer.shareOf(context));
-        boolean isUnsecured = authorizer.mode() == AuthorizationMode.AUTHORIZATION_MODE_OFF
-                && context.principal().equals(Principal.ANONYMOUS);
-        if (!context.isLocal() && !context.principal().isNode() && !isUnsecured) {
-            set.getDeadLetterAuthorBuilder().setUser(context.principal().name()).setHost(context.host());
-        }
+                .setUser(authorizer.shareOf(context))
+                .addAllDeadLetterAuthors(authors(context, request.getDeadLetterAuthorsList()));
         return ChangeGroupConfigs.newBuilder()
                 .setSet(set)
                 .addAllRemove(request.getRemoveList().stream()
@@ -175,6 +177,33 @@ public final class GroupConfigRequests {
                         .toList())
                 .setReplace(replaces)
                 .build();
+    }
+
+    /** A copy lends its caller's rights to nobody, and borrows none. A caller that may change ACLs could have any rights anyway. */
+    private List<DeadLetterAuthor> authors(RequestContext context, List<DeadLetterAuthor> copied) {
+        ControlLimits.check(copied.size(), AUTHORS_MAX, "dead-letter authors");
+        Set<DeadLetterAuthor> authors = new LinkedHashSet<>();
+        for (DeadLetterAuthor author : copied) {
+            if (author.getUser().isEmpty() || author.getSerializedSize() > AUTHOR_MAX_BYTES) {
+                throw RejectedRequestException.invalid(
+                        "INVALID_AUTHOR",
+                        "a dead-letter author needs a user, and at most " + AUTHOR_MAX_BYTES + " bytes");
+            }
+            authors.add(author.toBuilder().setProvisional(true).build());
+        }
+        boolean isExempt = copied.isEmpty()
+                ? context.isLocal() || context.principal().isNode()
+                : authorizer.allows(context, Permission.CLUSTER_ALTER_SECURITY, Authorizer.CLUSTER);
+        if (!isExempt) {
+            authors.add(DeadLetterAuthor.newBuilder()
+                    .setUser(context.principal().name())
+                    .setHost(context.host())
+                    .setProvisional(
+                            !copied.isEmpty() || authorizer.mode() != AuthorizationMode.AUTHORIZATION_MODE_ENFORCE)
+                    .build());
+        }
+        ControlLimits.check(authors.size(), AUTHORS_MAX, "dead-letter authors");
+        return List.copyOf(authors);
     }
 
     private CompletionStage<CommandAnswer> submit(

@@ -50,6 +50,11 @@ final class Attempts {
         });
     }
 
+    /** Starts no step for the longest pause. */
+    void pause() {
+        dueMs = parts.nowMs() + pauseMaxMs;
+    }
+
     /** Gives up the step in flight, or ends the pause. */
     void abandon() {
         current++;

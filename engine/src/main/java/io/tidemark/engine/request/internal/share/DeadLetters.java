@@ -19,6 +19,7 @@ import io.tidemark.engine.request.internal.share.DeadLetterBatch.Letter;
 import io.tidemark.engine.transaction.Results;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.Acks;
+import io.tidemark.v1.DeadLetterAuthor;
 import io.tidemark.v1.FetchPartition;
 import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchedPartition;
@@ -41,7 +42,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes the dead letters of one share-partition, one batch at a time. A record's dead letter follows the commit of its rejection, and
  * the record is finished after that, so a leader change can duplicate a letter but not lose it. An outage of the dead-letter topic
- * holds the records. Only a misconfiguration drops their letters.
+ * holds the records. Only a misconfiguration drops their letters, and a provisional author's missing permission is none.
  */
 final class DeadLetters {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetters.class);
@@ -62,11 +63,14 @@ final class DeadLetters {
     private FetchRequests.Fetch read = () -> {};
     private String problem = "";
 
-    /** Whose rights and produce quota the current batch uses. */
-    private RequestContext author = RequestContext.LOCAL;
+    /** Whose produce quotas the current batch uses. */
+    private List<RequestContext> authors = List.of();
 
     /** Letters below this offset are written one at a time, because the topic has refused one of them. */
     private long suspectEndOffset;
+
+    /** Why no letter can be written, and whether the records are finished without one. */
+    private record Obstacle(String cause, boolean drops) {}
 
     DeadLetters(ShareParts parts, PeerCalls peers, FetchRequests reads, ShareId id, Runnable onProgress) {
         this.parts = parts;
@@ -103,18 +107,23 @@ final class DeadLetters {
             finish(partition, letters, ShareTotals.Kind.DEAD_LETTER_DROPPED);
             return;
         }
-        author = config.user().isEmpty()
-                ? RequestContext.LOCAL
-                : new RequestContext(Principal.user(config.user()), "dead letters", "[" + config.host() + "]:0", "");
+        authors = config.authors().stream().map(DeadLetters::contextOf).toList();
         TopicImage source = parts.image().topics().get(id.key().topicId());
         TopicImage target = parts.image().topic(config.name());
-        String fault = source == null ? null : misconfiguration(config, source, target);
-        if (fault != null) {
-            report("dead letters are dropped: " + fault);
+        Obstacle obstacle = source == null ? null : obstacle(config, source, target);
+        RequestContext throttled = authors.stream()
+                .filter(author -> parts.path().quotas().produce().throttleMs(author) > 0)
+                .findFirst()
+                .orElse(null);
+        if (obstacle != null && obstacle.drops()) {
+            report("dead letters are dropped: " + obstacle.cause());
             finish(partition, letters, ShareTotals.Kind.DEAD_LETTER_DROPPED);
-        } else if (parts.path().quotas().produce().throttleMs(author) > 0) {
+        } else if (obstacle != null) {
+            report("dead letters are waiting: " + obstacle.cause());
+            attempts.pause();
+        } else if (throttled != null) {
             // Without a warning in the log, since a limited user gets here after every batch.
-            problem = "dead letters are waiting for the produce quota of " + author.principal();
+            problem = "dead letters are waiting for the produce quota of " + throttled.principal();
         } else if (source != null && target != null && lease.tryHold((long) LETTER_BYTES * letters.size())) {
             DeadLetterBatch batch =
                     new DeadLetterBatch(id, source.name(), parts.topics().maxMessageBytes(target));
@@ -140,24 +149,35 @@ final class DeadLetters {
         return !letters.isEmpty() && letters.get(0).offset() < suspectEndOffset ? letters.subList(0, 1) : letters;
     }
 
-    private @Nullable String misconfiguration(DeadLetterTopic config, TopicImage source, @Nullable TopicImage target) {
+    private @Nullable Obstacle obstacle(DeadLetterTopic config, TopicImage source, @Nullable TopicImage target) {
         String name = "topic \"" + config.name() + "\"";
         if (!config.name().startsWith(parts.settings().deadLetterPrefix())) {
-            return name + " does not start with \"" + parts.settings().deadLetterPrefix()
-                    + "\"; see errors.deadletterqueue.topic.name.prefix";
+            return new Obstacle(
+                    name + " does not start with \"" + parts.settings().deadLetterPrefix()
+                            + "\"; see errors.deadletterqueue.topic.name.prefix",
+                    true);
         } else if (target == null) {
-            return name + " does not exist; create it with " + ENABLE + "=true";
+            return new Obstacle(name + " does not exist; create it with " + ENABLE + "=true", true);
         } else if (!Boolean.parseBoolean(target.configs().get(ENABLE))) {
-            return name + " does not accept them; set " + ENABLE + "=true on it";
+            return new Obstacle(name + " does not accept them; set " + ENABLE + "=true on it", true);
         }
         Authorizer authorizer = parts.path().authorizer();
-        Refusal denied = authorizer.check(author, Permission.TOPIC_WRITE, target.name());
-        if (denied == null && config.copiesRecords()) {
-            denied = authorizer.check(author, Permission.TOPIC_READ, source.name());
+        for (DeadLetterAuthor author : config.authors()) {
+            Refusal denied = authorizer.check(contextOf(author), Permission.TOPIC_WRITE, target.name());
+            if (denied == null && config.copiesRecords()) {
+                denied = authorizer.check(contextOf(author), Permission.TOPIC_READ, source.name());
+            }
+            if (denied != null) {
+                return new Obstacle(
+                        denied.message() + "; grant it, or set the group's dead-letter configs as another user",
+                        !author.getProvisional());
+            }
         }
-        return denied == null
-                ? null
-                : denied.message() + "; grant it, or set the group's dead-letter configs as another user";
+        return null;
+    }
+
+    private static RequestContext contextOf(DeadLetterAuthor author) {
+        return new RequestContext(Principal.user(author.getUser()), "dead letters", "[" + author.getHost() + "]:0", "");
     }
 
     /** A record that is gone or corrupt gets a letter without a copy. */
@@ -232,7 +252,8 @@ final class DeadLetters {
                 target.partitions().get(number).leader(),
                 TransactionCall.newBuilder().setDeadLetters(request).build(),
                 attempts.start(result -> {
-                    parts.path().quotas().produce().charge(author, Results.isOk(result) ? bytes : 0);
+                    authors.forEach(
+                            author -> parts.path().quotas().produce().charge(author, Results.isOk(result) ? bytes : 0));
                     return onWritten(partition, letters, target.name(), result);
                 }));
     }

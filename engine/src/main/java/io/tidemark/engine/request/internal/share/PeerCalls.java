@@ -20,6 +20,7 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.OpenedShareState;
+import io.tidemark.v1.ShareStartCheck;
 import io.tidemark.v1.ShareStateCall;
 import io.tidemark.v1.TransactionCall;
 import io.tidemark.v1.TransactionResult;
@@ -68,6 +69,8 @@ final class PeerCalls {
         ShareStateCall change = call.getShareState();
         if (parts.image().featureLevel() < FeatureLevel.SHARE_GROUPS) {
             done.accept(UNREACHABLE);
+        } else if (call.hasShareStart()) {
+            done.accept(agrees(call.getShareStart()) ? Results.DONE : UNREACHABLE);
         } else if (call.hasDeadLetters()) {
             parts.produce()
                     .produce(
@@ -85,6 +88,11 @@ final class PeerCalls {
                             new GroupRequest.ShareStateChange(change),
                             reply -> done.accept(resultOf(change, reply)));
         }
+    }
+
+    private boolean agrees(ShareStartCheck check) {
+        return parts.image().index() <= check.getMetadataIndex()
+                || parts.settingsOf(check.getGroupId()).start().ageMs() == check.getAgeMs();
     }
 
     private static TransactionResult resultOf(ShareStateCall call, GroupReply reply) {

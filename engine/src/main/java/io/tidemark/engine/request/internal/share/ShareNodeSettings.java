@@ -4,7 +4,6 @@ package io.tidemark.engine.request.internal.share;
 import io.tidemark.engine.group.internal.share.ShareSettings;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.internal.GroupConfigs;
-import io.tidemark.v1.DeadLetterAuthor;
 import java.util.Map;
 import java.util.function.BiFunction;
 
@@ -24,7 +23,6 @@ public record ShareNodeSettings(
     public static ShareSettings inForce(ClusterImage image, String groupId, Map<String, String> defaults) {
         GroupConfigs.InForce configs = GroupConfigs.inForce(image, groupId, defaults);
         String deadLetterTopic = configs.text(GroupConfigs.DEAD_LETTER_TOPIC);
-        DeadLetterAuthor author = configs.stored().getDeadLetterAuthor();
         return new ShareSettings(
                 start(configs.text(GroupConfigs.SHARE_AUTO_OFFSET_RESET)),
                 configs.text(GroupConfigs.SHARE_ISOLATION_LEVEL).equals("read_committed"),
@@ -39,8 +37,7 @@ public record ShareNodeSettings(
                         : new ShareSettings.DeadLetterTopic(
                                 deadLetterTopic,
                                 configs.flag(GroupConfigs.DEAD_LETTER_COPY_RECORD),
-                                author.getUser(),
-                                author.getHost()));
+                                configs.stored().getDeadLetterAuthorsList()));
     }
 
     private static ShareSettings.Start start(String reset) {

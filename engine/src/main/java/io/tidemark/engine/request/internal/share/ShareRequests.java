@@ -177,7 +177,7 @@ public final class ShareRequests {
 
     /** Whether {@link #serve} takes this call of another broker. */
     public static boolean serves(TransactionCall call) {
-        return call.hasShareState() || call.hasDeadLetters();
+        return call.hasShareState() || call.hasDeadLetters() || call.hasShareStart();
     }
 
     /** Serves a call of another broker. The result comes once, on any thread. */

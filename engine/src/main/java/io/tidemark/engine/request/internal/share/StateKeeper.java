@@ -3,24 +3,15 @@ package io.tidemark.engine.request.internal.share;
 
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_GROUP_MAX_SIZE_REACHED;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_GROUP_NOT_FOUND;
-import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSPECIFIED;
 
 import io.tidemark.engine.group.internal.share.LogHistory;
 import io.tidemark.engine.group.internal.share.SharePartition;
-import io.tidemark.engine.group.internal.share.ShareSettings;
 import io.tidemark.engine.replication.ReplicaState;
-import io.tidemark.engine.request.OffsetRequests;
 import io.tidemark.engine.request.Refusal;
-import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.WireIds;
 import io.tidemark.engine.runtime.PartitionHost;
 import io.tidemark.engine.transaction.Results;
 import io.tidemark.metadata.image.PartitionImage;
-import io.tidemark.v1.Isolation;
-import io.tidemark.v1.ListOffsetsPartition;
-import io.tidemark.v1.ListOffsetsRequest;
-import io.tidemark.v1.ListedOffset;
-import io.tidemark.v1.OffsetSpec;
 import io.tidemark.v1.OpenedShareState;
 import io.tidemark.v1.ShareEpochStart;
 import io.tidemark.v1.ShareRange;
@@ -30,7 +21,6 @@ import io.tidemark.v1.TransactionCall;
 import io.tidemark.v1.TransactionResult;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -56,17 +46,9 @@ final class StateKeeper {
     private final ShareId id;
     private final String user;
     private final Attempts attempts;
+    private final FirstStart firstStart;
     private int leaderEpoch;
     private int coordinator = PartitionImage.NO_LEADER;
-
-    private boolean needsStart;
-    private OptionalLong firstStart = OptionalLong.empty();
-
-    /** The config behind {@link #firstStart} if it skips records, until the metadata is known to be current. */
-    private ShareSettings.@Nullable Start doubtedStart;
-
-    /** Metadata with this index has every config that was set before the first fetch; -1 until that is known. */
-    private long currentIndex = -1;
 
     private @Nullable OpenedShareState committed;
     private @Nullable SharePartition partition;
@@ -85,6 +67,7 @@ final class StateKeeper {
         this.user = user;
         this.leaderEpoch = leaderEpoch;
         this.attempts = new Attempts(parts, CALL_MS, PAUSE_MAX_MS, onProgress);
+        this.firstStart = new FirstStart(parts, peers, id, attempts);
     }
 
     int leaderEpoch() {
@@ -160,14 +143,10 @@ final class StateKeeper {
 
     /** Starts the next step, if one is due. */
     void proceed() {
-        if (failure != null || !attempts.mayStart()) {
+        if (failure != null || !attempts.mayStart() || firstStart.proceed(leaderEpoch)) {
             return;
         }
-        if (needsStart) {
-            findStart(parts.settingsOf(id.groupId()).start());
-        } else if (doubtedStart != null) {
-            confirmStart();
-        } else if (committed == null) {
+        if (committed == null) {
             open();
         } else if (needsLog) {
             readLog(committed);
@@ -178,7 +157,7 @@ final class StateKeeper {
 
     private void open() {
         ShareStateCall.Builder call = ShareStateCall.newBuilder();
-        firstStart.ifPresent(call::setStartOffset);
+        firstStart.offset().ifPresent(call::setStartOffset);
         long version = version();
         send(call, ShareState.newBuilder(), result -> {
             if (result.hasShareState()) {
@@ -186,8 +165,8 @@ final class StateKeeper {
                 committedVersion = version;
             } else if (result.getError() == ERROR_CODE_GROUP_MAX_SIZE_REACHED) {
                 failure = new Refusal(result.getError(), result.getErrorMessage());
-            } else {
-                needsStart = Results.isOk(result);
+            } else if (Results.isOk(result)) {
+                firstStart.require();
             }
         });
     }
@@ -228,58 +207,6 @@ final class StateKeeper {
             }
             return Results.isOk(result);
         }));
-    }
-
-    private void findStart(ShareSettings.Start start) {
-        ListOffsetsPartition.Builder wanted = ListOffsetsPartition.newBuilder()
-                .setTopicId(WireIds.toWire(id.key().topicId()))
-                .setPartition(id.key().partition())
-                .setCurrentLeaderEpoch(leaderEpoch)
-                .setIsolation(Isolation.ISOLATION_READ_UNCOMMITTED);
-        ListOffsetsRequest.Builder request = ListOffsetsRequest.newBuilder();
-        if (start.equals(ShareSettings.Start.EARLIEST)) {
-            request.addPartitions(wanted.setSpec(OffsetSpec.OFFSET_SPEC_EARLIEST));
-        } else {
-            // The end comes first, so that it does not skip a record which arrives during the search by time.
-            request.addPartitions(wanted.setSpec(OffsetSpec.OFFSET_SPEC_LATEST).build());
-            if (!start.equals(ShareSettings.Start.LATEST)) {
-                long timeMs = Math.max(0, parts.thread().clock().wallMs() - start.ageMs());
-                request.addPartitions(
-                        wanted.setSpec(OffsetSpec.OFFSET_SPEC_TIMESTAMP).setTimestampMs(timeMs));
-            }
-        }
-        Consumer<List<ListedOffset>> done = attempts.start(found -> {
-            if (found.stream().allMatch(each -> each.getError() == ERROR_CODE_UNSPECIFIED)) {
-                firstStart = found.stream()
-                        .mapToLong(ListedOffset::getOffset)
-                        .filter(offset -> offset >= 0)
-                        .min();
-                needsStart = firstStart.isEmpty();
-                doubtedStart = start.equals(ShareSettings.Start.EARLIEST) ? null : start;
-            }
-            return !needsStart;
-        });
-        new OffsetRequests(parts.path())
-                .list(
-                        RequestContext.LOCAL,
-                        request.build(),
-                        ShareParts.responder(
-                                response -> done.accept(response.getPartitionsList()),
-                                refusal -> done.accept(List.of())));
-    }
-
-    /** A start offset is final, and this broker may not have heard yet of a config that the user has just set. */
-    private void confirmStart() {
-        if (currentIndex < 0) {
-            parts.barrier().await(attempts.start(index -> {
-                currentIndex = index;
-                return index >= 0;
-            }));
-        } else if (parts.image().index() >= currentIndex) {
-            needsStart = !parts.settingsOf(id.groupId()).start().equals(doubtedStart);
-            doubtedStart = null;
-            proceed();
-        }
     }
 
     /** After the state, so that the log has every record that the state can refer to. */

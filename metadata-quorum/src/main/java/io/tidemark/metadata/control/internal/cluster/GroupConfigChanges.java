@@ -73,8 +73,8 @@ public final class GroupConfigChanges {
                 .setUser(set.getConfigsCount() == 0 ? before.getUser() : set.getUser())
                 .setMirror(set.getMirror());
         GroupConfigRecord authored = hasDeadLetters(set.getConfigsMap()) ? set : before;
-        if (hasDeadLetters(configs) && authored.hasDeadLetterAuthor()) {
-            row.setDeadLetterAuthor(authored.getDeadLetterAuthor());
+        if (hasDeadLetters(configs)) {
+            row.addAllDeadLetterAuthors(authored.getDeadLetterAuthorsList());
         }
         return row.build();
     }

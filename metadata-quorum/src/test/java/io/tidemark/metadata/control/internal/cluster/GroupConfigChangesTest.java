@@ -50,7 +50,7 @@ class GroupConfigChangesTest {
                 .setSet(GroupConfigRecord.newBuilder()
                         .setGroupId(groupId)
                         .setUser(user)
-                        .setDeadLetterAuthor(DeadLetterAuthor.newBuilder().setUser(user))
+                        .addDeadLetterAuthors(DeadLetterAuthor.newBuilder().setUser(user))
                         .putConfigs(name, value));
     }
 
@@ -116,10 +116,14 @@ class GroupConfigChangesTest {
     void deadLettersUseTheRightsOfWhoeverLastConfiguredThem() {
         apply(set("workers", "alice", TOPIC, "dlq.jobs"));
         apply(set("workers", "bob", RESET, "earliest"));
-        assertThat(stored("workers").getDeadLetterAuthor().getUser()).isEqualTo("alice");
+        assertThat(stored("workers").getDeadLetterAuthorsList())
+                .extracting(DeadLetterAuthor::getUser)
+                .containsExactly("alice");
 
         apply(set("workers", "bob", "errors.deadletterqueue.copy.record.enable", "true"));
-        assertThat(stored("workers").getDeadLetterAuthor().getUser()).isEqualTo("bob");
+        assertThat(stored("workers").getDeadLetterAuthorsList())
+                .extracting(DeadLetterAuthor::getUser)
+                .containsExactly("bob");
     }
 
     @Test
