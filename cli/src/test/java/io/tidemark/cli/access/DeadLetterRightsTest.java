@@ -3,6 +3,7 @@ package io.tidemark.cli.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.cli.Polling;
 import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.consumer.Acknowledgement;
 import io.tidemark.client.consumer.ShareConsumer;
@@ -63,7 +64,8 @@ class DeadLetterRightsTest {
             }
 
             rejectTwo(site.cluster);
-            site.await("group describe workers", text -> text.contains("are waiting: User:owner lacks"));
+            Polling.await().untilAsserted(() -> assertThat(site.admin("group describe workers"))
+                    .contains("are waiting: User:owner lacks"));
             assertThat(site.admin("consume dlq.jobs")).doesNotContain("a\nb\n");
             site.admin("acl add --user owner --operation write --topic dlq.jobs");
             site.await("consume dlq.jobs", text -> text.contains("a\nb\n"));
