@@ -6,6 +6,7 @@ import io.tidemark.engine.memory.internal.Budget;
 import io.tidemark.engine.memory.internal.Ledger;
 import io.tidemark.engine.request.DataPath;
 import io.tidemark.engine.request.ProduceRequests;
+import io.tidemark.engine.request.internal.share.DeadLetterTopicCreation;
 import io.tidemark.engine.request.internal.share.MetadataBarrier;
 import io.tidemark.engine.request.internal.share.ShareParts;
 import io.tidemark.engine.request.internal.share.ShareRequests;
@@ -37,6 +38,10 @@ final class BrokerShares {
                 context.topicSettings(),
                 peers,
                 new MetadataBarrier(context.metadata()),
+                ConfigKey.SHARES.createsDeadLetterTopics(context.config().values())
+                        ? new DeadLetterTopicCreation(
+                                context.admin(), KafkaSettings.defaultReplicationFactor(context.config()))
+                        : null,
                 ledger.account(Budget.SHARE, ledger.ceiling(Budget.SHARE))));
         context.groups().provide(ShareRequests.class, requests);
         groups.useGroupDefaults(ConfigKey.GROUP_CONFIGS.values(context.config().values()));

@@ -52,7 +52,12 @@ final class ShareOffsets {
         boolean hasMoved = call.getStartOffset() != stored.offset()
                 || !sent.getRangesList().equals(state.getRangesList());
         CommittedOffset next = hasMoved ? new CommittedOffset(call.getStartOffset(), -1, "", wallMs) : stored;
-        draft.emit(new GroupRecord.Offset(call.getGroupId(), key, next.withShare(sent)));
+        draft.emit(new GroupRecord.Offset(
+                call.getGroupId(),
+                key,
+                next.withShare(sent.toBuilder()
+                        .setPartitionCount(state.getPartitionCount())
+                        .build())));
         return new GroupReply.Done();
     }
 
@@ -65,18 +70,37 @@ final class ShareOffsets {
     private GroupReply create(
             GroupDraft draft, PartitionKey key, ShareStateCall call, GroupTopics topics, long wallMs) {
         Group group = draft.group();
-        if (!group.isShare()
-                || OffsetChanges.subscribed(group, topics)
-                        .noneMatch(topic -> topic.topicId().equals(key.topicId()))) {
+        GroupTopic topic = OffsetChanges.subscribed(group, topics)
+                .filter(each -> each.topicId().equals(key.topicId()))
+                .findAny()
+                .orElse(null);
+        if (!group.isShare() || topic == null) {
             return new GroupReply.Failed(
                     GroupError.GROUP_NOT_FOUND,
                     "no member of a share group " + group.groupId() + " subscribes to the topic; join the group first");
         }
-        CommittedOffset first = new CommittedOffset(call.getStartOffset(), -1, "", wallMs)
-                .withShare(ShareStates.resetIn(call.getState().getLeaderEpoch(), ShareStates.EMPTY));
-        return call.hasStartOffset()
+        boolean isAdded = isAdded(group, key);
+        ShareState state =
+                ShareState.newBuilder().setPartitionCount(topic.racks().size()).build();
+        CommittedOffset first = new CommittedOffset(isAdded ? 0 : call.getStartOffset(), -1, "", wallMs)
+                .withShare(ShareStates.resetIn(call.getState().getLeaderEpoch(), state));
+        return isAdded || call.hasStartOffset()
                 ? open(draft, key, first, call.getState())
                 : new GroupReply.Described(List.of(group));
+    }
+
+    /**
+     * Whether the partition may be newer than the group's reading of its topic. Its records have then arrived since, and producers
+     * can write them before a member fetches (KAFKA-20742).
+     */
+    private static boolean isAdded(Group group, PartitionKey key) {
+        return group
+                .offsets()
+                .subMap(new PartitionKey(key.topicId(), 0), new PartitionKey(key.topicId(), Integer.MAX_VALUE))
+                .values()
+                .stream()
+                .map(CommittedOffset::share)
+                .anyMatch(state -> state != null && state.getPartitionCount() <= key.partition());
     }
 
     private GroupReply open(GroupDraft draft, PartitionKey key, CommittedOffset stored, ShareState sent) {

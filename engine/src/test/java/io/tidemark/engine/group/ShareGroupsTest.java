@@ -153,6 +153,41 @@ class ShareGroupsTest {
         rig.assertBudgetMatchesLog();
     }
 
+    /** KAFKA-20742. */
+    @Test
+    void aPartitionThatIsAddedToATopicInUseStartsAtItsBeginning() {
+        rig.topics(new TestTopics().with("a", 2));
+        beat("m", 0, "a");
+        rig.call(change(open(1, 1), 1, 2, 11, RANGES));
+        rig.failOver(false);
+        rig.topics(new TestTopics().with("a", 4));
+
+        assertThat(List.of(firstStartOf(2), firstStartOf(1), firstStartOf(3))).containsExactly(0L, 7L, 0L);
+        rig.assertBudgetMatchesLog();
+    }
+
+    @Test
+    void aPartitionThatACopyOfTheGroupLacksStartsAtItsBeginning() {
+        rig.topics(new TestTopics().with("a", 2));
+        rig.call(commit(10, -1, RANGES.toBuilder().setPartitionCount(2).build()));
+        beat("m", 0, "a");
+        open(1, 1);
+
+        assertThat(firstStartOf(1)).isZero();
+    }
+
+    /** Its leader proposes offset 7. */
+    private long firstStartOf(int partition) {
+        rig.call(new GroupRequest.ShareStateChange(ShareStateCall.newBuilder()
+                .setGroupId("g")
+                .setTopicId(Uuids.toBytes(KEY.topicId()))
+                .setPartition(partition)
+                .setStartOffset(7)
+                .build()));
+        return Objects.requireNonNull(rig.group().offsets().get(TestTopics.key("a", partition)))
+                .offset();
+    }
+
     /** KAFKA-17796. */
     @Test
     void aLeaderCannotWriteAfterItsSuccessorHasRead() {

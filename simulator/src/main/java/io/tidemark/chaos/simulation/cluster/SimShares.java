@@ -46,6 +46,7 @@ public final class SimShares {
                 requests.topics(),
                 peers,
                 new MetadataBarrier(broker.metadata()),
+                null,
                 new Account(1 << 20)));
         shares.start();
         return shares;

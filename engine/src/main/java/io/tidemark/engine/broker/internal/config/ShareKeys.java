@@ -12,6 +12,7 @@ public final class ShareKeys {
     private final Setting<Long> maxMembers;
     private final Setting<Long> maxSessions;
     private final Setting<String> deadLetterPrefix;
+    private final Setting<Boolean> createsDeadLetterTopics;
 
     ShareKeys(Settings all) {
         maxMembers = all.define(
@@ -29,6 +30,15 @@ public final class ShareKeys {
                 "dlq.",
                 ValueType.TEXT,
                 "What the name of a share group's dead-letter topic must start with; empty allows any name.");
+        createsDeadLetterTopics = all.define(
+                "errors.deadletterqueue.auto.create.topics.enable",
+                "false",
+                ValueType.BOOLEAN,
+                "Whether a share group's missing dead-letter topic is created, if the user who configured it may create it.");
+    }
+
+    public boolean createsDeadLetterTopics(NodeValues config) {
+        return config.get(createsDeadLetterTopics);
     }
 
     public ShareNodeSettings settings(NodeValues config) {

@@ -45,8 +45,9 @@ import org.slf4j.LoggerFactory;
  * holds the records. Only a misconfiguration drops their letters, and a provisional author's missing permission is none.
  */
 final class DeadLetters {
+    static final String ENABLE = "errors.deadletterqueue.group.enable";
+
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetters.class);
-    private static final String ENABLE = "errors.deadletterqueue.group.enable";
     private static final int LETTERS_MAX = 256;
     private static final int LETTER_BYTES = 1_536;
     private static final int READ_BYTES = 256 << 10;
@@ -150,28 +151,37 @@ final class DeadLetters {
     }
 
     private @Nullable Obstacle obstacle(DeadLetterTopic config, TopicImage source, @Nullable TopicImage target) {
+        DeadLetterTopicCreation creation = parts.creation();
         String name = "topic \"" + config.name() + "\"";
         if (!config.name().startsWith(parts.settings().deadLetterPrefix())) {
             return new Obstacle(
                     name + " does not start with \"" + parts.settings().deadLetterPrefix()
                             + "\"; see errors.deadletterqueue.topic.name.prefix",
                     true);
-        } else if (target == null) {
+        } else if (target == null && creation == null) {
             return new Obstacle(name + " does not exist; create it with " + ENABLE + "=true", true);
-        } else if (!Boolean.parseBoolean(target.configs().get(ENABLE))) {
+        } else if (target != null && !Boolean.parseBoolean(target.configs().get(ENABLE))) {
             return new Obstacle(name + " does not accept them; set " + ENABLE + "=true on it", true);
         }
         Authorizer authorizer = parts.path().authorizer();
         for (DeadLetterAuthor author : config.authors()) {
-            Refusal denied = authorizer.check(contextOf(author), Permission.TOPIC_WRITE, target.name());
+            RequestContext context = contextOf(author);
+            Refusal denied = authorizer.check(context, Permission.TOPIC_WRITE, config.name());
             if (denied == null && config.copiesRecords()) {
-                denied = authorizer.check(contextOf(author), Permission.TOPIC_READ, source.name());
+                denied = authorizer.check(context, Permission.TOPIC_READ, source.name());
+            }
+            if (denied == null && target == null) {
+                denied = authorizer.check(context, Permission.TOPIC_CREATE, config.name());
             }
             if (denied != null) {
                 return new Obstacle(
                         denied.message() + "; grant it, or set the group's dead-letter configs as another user",
                         !author.getProvisional());
             }
+        }
+        if (target == null && creation != null) {
+            RequestContext creator = authors.isEmpty() ? RequestContext.LOCAL : authors.get(0);
+            return new Obstacle(name + " " + creation.request(creator, config.name()), false);
         }
         return null;
     }
