@@ -22,6 +22,8 @@ public final class ShareMutants {
                         new Change.CallReturns("isCommitted", true)),
                 mutant("locks-expire-at-once", CORE + "Window", "deadlineMs", new Change.Returns(0L)),
                 mutant("locks-never-expire", CORE + "SharePartition", "expireLocks", new Change.Returns(null)),
+                mutant("leaders-unfenced", "group.ShareOffsets", "isOlder", new Change.Returns(false)),
+                mutant("truncation-ignored", CORE + "LogHistory", "commonEnd", new Change.Returns(Long.MAX_VALUE)),
                 mutant("dead-letters-dropped", HOST + "DeadLetterBatch", "add", new Change.Returns(true)));
     }
 

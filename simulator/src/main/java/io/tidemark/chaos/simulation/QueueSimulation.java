@@ -9,6 +9,7 @@ import io.tidemark.chaos.simulation.clients.QueueJournal;
 import io.tidemark.chaos.simulation.clients.QueueJournal.Delivered;
 import io.tidemark.chaos.simulation.clients.SimShareMember;
 import io.tidemark.chaos.simulation.clients.TransactionJournal;
+import io.tidemark.chaos.simulation.cluster.Machine;
 import io.tidemark.chaos.simulation.cluster.Prng;
 import io.tidemark.chaos.simulation.cluster.SimBroker;
 import io.tidemark.chaos.simulation.cluster.SimNetwork;
@@ -16,8 +17,6 @@ import io.tidemark.chaos.simulation.cluster.SimShares;
 import io.tidemark.chaos.simulation.cluster.SimulationConfig;
 import io.tidemark.chaos.simulation.cluster.Stage;
 import io.tidemark.chaos.simulation.cluster.World;
-import io.tidemark.chaos.simulation.faults.Fault;
-import io.tidemark.chaos.simulation.faults.FaultPlan;
 import io.tidemark.chaos.simulation.faults.Operator;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.engine.request.FetchRequests;
@@ -49,7 +48,6 @@ import io.tidemark.v1.GroupConfigRecord;
 import io.tidemark.v1.Isolation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -77,6 +75,7 @@ final class QueueSimulation {
             "share delivery " + SimShares.DELIVERY_LIMIT,
             "share acknowledgement INVALID_RECORD_STATE",
             "share acknowledgement NOT_LEADER_OR_FOLLOWER",
+            "deposed leader is asked to confirm",
             "late copy of a SHARE_STATE");
 
     private static final int FIRST_MEMBER = SimNetwork.FIRST_CLIENT + 20;
@@ -105,9 +104,12 @@ final class QueueSimulation {
         }
     }
 
-    /** The members start as soon as the quorum has the group's config, which a broker may not have yet. */
+    /** The members start as soon as one broker has the group's config, and so could report the change as done. */
     private void start(String group, int firstNode) {
-        if (!stage.quorum().image().rows(GroupConfigs.TABLE).containsKey(group)) {
+        if (stage.machines().stream()
+                .map(Machine::broker)
+                .noneMatch(broker -> broker != null
+                        && broker.image().rows(GroupConfigs.TABLE).containsKey(group))) {
             GroupConfigRecord.Builder row = GroupConfigRecord.newBuilder()
                     .setGroupId(group)
                     .putConfigs(GroupConfigs.SHARE_AUTO_OFFSET_RESET.name(), "earliest");
@@ -125,31 +127,6 @@ final class QueueSimulation {
         }
     }
 
-    /**
-     * The common schedule hardly ever takes back a record that a group has finished. In every fourth run, one broker therefore falls
-     * behind, and is elected uncleanly while all others are down.
-     */
-    private static FaultPlan planOf(long seed, SimulationConfig config) {
-        List<Fault> faults = new ArrayList<>(FaultPlan.of(seed, config).faults());
-        Prng prng = new Prng(seed).fork("stale leader");
-        if (seed % 4 == 0) {
-            int stale = prng.below(config.brokers());
-            long behindMs = prng.between(1_500, 2_500);
-            long aloneMs = Math.min(behindMs + 2_500, config.faultsMs() - 1_500);
-            for (int broker = 0; broker < config.brokers(); broker++) {
-                faults.add(
-                        broker == stale
-                                ? new Fault(behindMs, Fault.Kind.KILL, broker, 0, aloneMs - behindMs)
-                                : new Fault(aloneMs, Fault.Kind.KILL, broker, 0, 3_000));
-            }
-            for (long atMs = aloneMs + 500; atMs <= Math.min(aloneMs + 3_000, config.faultsMs()); atMs += 500) {
-                faults.add(new Fault(atMs, Fault.Kind.UNCLEAN, 0, 0, 0));
-            }
-            faults.sort(Comparator.comparingLong(Fault::atMs));
-        }
-        return new FaultPlan(faults);
-    }
-
     static Simulation.Outcome run(long seed, boolean swarm, boolean verbose) {
         return run(seed, swarm, verbose, (stage, journal) -> {});
     }
@@ -160,7 +137,7 @@ final class QueueSimulation {
         SimulationConfig config = SimulationConfig.of(seed, swarm, true);
         List<QueueSimulation> started = new ArrayList<>();
         Simulation.observe(
-                seed, config, planOf(seed, config), verbose, stage -> started.add(new QueueSimulation(stage)));
+                seed, config, QueueFaults.of(seed, config), verbose, stage -> started.add(new QueueSimulation(stage)));
         World world = started.get(0).world;
         if (world.violation() == null && !started.get(0).stage.oracle().isBeyondBudget()) {
             started.get(0).finish(beforeJudging);

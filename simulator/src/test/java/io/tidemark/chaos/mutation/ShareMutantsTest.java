@@ -4,10 +4,12 @@ package io.tidemark.chaos.mutation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The guards of share groups that a run of the simulator seldom needs each have a test that fails without them. */
@@ -27,6 +29,22 @@ class ShareMutantsTest {
                 Arguments.of(
                         "engine.group.internal.share.ResetQueueTest#recordsThatWereWrittenAfterAnUncleanElectionAreNotSkipped",
                         new Site(HISTORY, "endOf", new Change.Returns(Long.MAX_VALUE))));
+    }
+
+    /** These seeds have only the faults that {@code QueueFaults} adds for the guard. */
+    @ParameterizedTest
+    @CsvSource({"share-leaders-unfenced, 2, Q[18]", "share-truncation-ignored, 4, Q3"})
+    void theSimulatorNamesTheInvariantThatAMissingGuardBreaks(String name, long firstSeed, String invariant) {
+        Mutant mutant = ShareMutants.all().stream()
+                .filter(each -> each.name().equals(name))
+                .findAny()
+                .orElseThrow();
+        List<Long> seeds = LongStream.iterate(firstSeed, seed -> seed + 16)
+                .limit(4)
+                .boxed()
+                .toList();
+
+        assertThat(new MutantHunt(mutant).among(seeds).killedBy()).matches(invariant + " .*");
     }
 
     @ParameterizedTest(name = "{0}")

@@ -12,6 +12,7 @@ import io.tidemark.chaos.simulation.cluster.SimBroker;
 import io.tidemark.chaos.simulation.cluster.SimRequests;
 import io.tidemark.chaos.simulation.cluster.SimShares;
 import io.tidemark.chaos.simulation.cluster.Stage;
+import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
@@ -33,9 +34,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -51,8 +50,8 @@ public final class QueueJournal {
     private final Map<Place, Long> lastGivenUp = new HashMap<>();
     private final Map<String, Long> lastClosed = new HashMap<>();
 
-    /** For each partition and leader epoch, the event of the first delivery. */
-    private final Map<PartitionKey, NavigableMap<Integer, Long>> firstDeliveries = new HashMap<>();
+    /** For each partition, the highest leader epoch that has delivered a record, and so has opened the state. */
+    private final Map<PartitionKey, Integer> deliveringEpochs = new HashMap<>();
 
     private final Map<Place, Lock> lastLocks = new HashMap<>();
     private long events;
@@ -60,12 +59,12 @@ public final class QueueJournal {
     /** A record. The epoch of its batch tells it from one that has its offset after a truncation. */
     public record Delivered(PartitionKey key, long offset, int batchEpoch) {}
 
-    private record Place(String member, PartitionKey key, long offset) {}
+    record Place(String member, PartitionKey key, long offset) {}
 
     /** A request that has reached a broker, and the records that it accepts or rejects. */
     record Arrival(String member, long event, long timeMs, List<Verdict> verdicts) {}
 
-    record Verdict(Story story, PartitionKey key, boolean accepts, boolean isFenced) {}
+    record Verdict(Story story, Place place, boolean accepts, boolean isFenced) {}
 
     private record Lock(Arrival fetch, int broker, int leaderEpoch, int deliveryCount) {}
 
@@ -120,26 +119,27 @@ public final class QueueJournal {
 
     private void onAcknowledging(SimBroker broker, Arrival arrival, Place place, ShareAcknowledgeType type) {
         Story story = lastDelivered.get(place);
-        if (type != SHARE_ACKNOWLEDGE_TYPE_RENEW) {
-            lastGivenUp.put(place, arrival.event());
-        }
         if (story != null && (type == SHARE_ACKNOWLEDGE_TYPE_ACCEPT || type == SHARE_ACKNOWLEDGE_TYPE_REJECT)) {
+            // An acknowledgement of a finished record succeeds without a write.
+            boolean isOpen = !story.mayBeAccepted() && !story.mayBeGivenUp() && isHeld(place, broker);
             Verdict verdict = new Verdict(
-                    story, place.key(), type == SHARE_ACKNOWLEDGE_TYPE_ACCEPT, isFromDeposedLeader(place, broker));
+                    story, place, type == SHARE_ACKNOWLEDGE_TYPE_ACCEPT, isOpen && isDeposed(place.key(), broker));
             arrival.verdicts().add(verdict);
             count(verdict, 1);
         }
+        if (type != SHARE_ACKNOWLEDGE_TYPE_RENEW) {
+            lastGivenUp.put(place, arrival.event());
+        }
     }
 
-    /** Whether the member got the record from this broker after a later leader had delivered, and so had opened the state. */
-    private boolean isFromDeposedLeader(Place place, SimBroker broker) {
+    private boolean isHeld(Place place, SimBroker broker) {
         Lock lock = Objects.requireNonNull(lastLocks.get(place));
-        return lock.broker() == broker.node()
-                && Objects.requireNonNull(firstDeliveries.get(place.key()))
-                        .tailMap(lock.leaderEpoch(), false)
-                        .values()
-                        .stream()
-                        .anyMatch(event -> event < lock.fetch().event());
+        return lock.broker() == broker.node() && lasts(lock, place, broker);
+    }
+
+    private boolean isDeposed(PartitionKey key, SimBroker broker) {
+        PartitionImage known = broker.image().partition(key);
+        return known != null && known.leaderEpoch() < deliveringEpochs.getOrDefault(key, -1);
     }
 
     private static void count(Verdict verdict, int change) {
@@ -155,8 +155,8 @@ public final class QueueJournal {
         for (ShareFetchedPartition result : response.getPartitionsList()) {
             PartitionKey key = new PartitionKey(Uuids.of(result.getTopicId()), result.getPartition());
             arrival.verdicts().stream()
-                    .filter(verdict -> verdict.key().equals(key))
-                    .forEach(verdict -> onResult(verdict, result.getAcknowledgeError()));
+                    .filter(verdict -> verdict.place().key().equals(key))
+                    .forEach(verdict -> onResult(broker, verdict, result.getAcknowledgeError()));
             forEachRecord(
                     result,
                     (record, count) -> onDelivered(
@@ -179,19 +179,23 @@ public final class QueueJournal {
         }
     }
 
-    private void onResult(Verdict verdict, ErrorCode error) {
+    private void onResult(SimBroker broker, Verdict verdict, ErrorCode error) {
         stage.world()
                 .reached("share acknowledgement "
                         + (error == ERROR_CODE_UNSPECIFIED ? "stored" : SimRequests.nameOf(error)));
         Story story = verdict.story();
-        PartitionImage partition = stage.quorum().image().partition(verdict.key());
-        if (verdict.isFenced()) {
+        PartitionImage partition =
+                stage.quorum().image().partition(verdict.place().key());
+        ReplicaState log = broker.stateOf(verdict.place().key());
+        if (verdict.isFenced()
+                && log != null
+                && log.logStartOffset() <= verdict.place().offset()) {
             stage.world().reached("deposed leader is asked to confirm");
             if (error == ERROR_CODE_UNSPECIFIED && keepsState()) {
                 stage.world()
                         .violated(
                                 "Q8 a deposed leader confirms nothing",
-                                verdict.key().toString());
+                                verdict.place().toString());
             }
         }
         if (error == ERROR_CODE_UNSPECIFIED
@@ -228,20 +232,21 @@ public final class QueueJournal {
         Place place = new Place(lock.fetch().member(), record.key(), record.offset());
         lastDelivered.put(place, story);
         lastLocks.put(place, lock);
-        firstDeliveries
-                .computeIfAbsent(record.key(), none -> new TreeMap<>())
-                .putIfAbsent(lock.leaderEpoch(), ++events);
+        deliveringEpochs.merge(record.key(), lock.leaderEpoch(), Math::max);
+    }
+
+    private boolean isHeld(Lock earlier, Delivered record, Lock next, SimBroker broker) {
+        return earlier.leaderEpoch() == next.leaderEpoch()
+                && earlier.deliveryCount() <= next.deliveryCount()
+                && lasts(earlier, new Place(earlier.fetch().member(), record.key(), record.offset()), broker);
     }
 
     /** A lock begins no earlier than its request arrives. */
-    private boolean isHeld(Lock earlier, Delivered record, Lock next, SimBroker broker) {
-        Arrival fetch = earlier.fetch();
-        return earlier.leaderEpoch() == next.leaderEpoch()
-                && earlier.deliveryCount() <= next.deliveryCount()
-                && broker.machine().clock().monotonicMs() < fetch.timeMs() + SimShares.LOCK_MS
+    private boolean lasts(Lock lock, Place place, SimBroker broker) {
+        Arrival fetch = lock.fetch();
+        return broker.machine().clock().monotonicMs() < fetch.timeMs() + SimShares.LOCK_MS
                 && lastClosed.getOrDefault(fetch.member(), 0L) < fetch.event()
-                && lastGivenUp.getOrDefault(new Place(fetch.member(), record.key(), record.offset()), 0L)
-                        <= fetch.event();
+                && lastGivenUp.getOrDefault(place, 0L) <= fetch.event();
     }
 
     /** Whether the coordinators have everything that they ever committed. */

@@ -43,11 +43,14 @@ import java.util.stream.LongStream;
 
 /**
  * A member of a share group, with one session for each broker. Until it is calmed it also releases, rejects, renews and forgets
- * records, and drops or closes its sessions. The broker may learn of a dropped connection after the next one has opened.
+ * records, works slowly, and drops or closes its sessions. The broker may learn of a dropped connection after the next one has opened.
  */
 public final class SimShareMember extends SimClient {
     private static final long HEARTBEAT_MICROS = 400_000;
     private static final long TIMEOUT_MICROS = 2_500_000;
+
+    /** Mostly within a lock's duration, and long enough for a leader change. */
+    private static final long SLOW_JOB_MICROS = 1_300_000;
 
     private final String group;
     private final String id;
@@ -266,7 +269,7 @@ public final class SimShareMember extends SimClient {
         }
         long pauseMicros = session.partitions.isEmpty() && session.held.isEmpty()
                 ? HEARTBEAT_MICROS
-                : prng().between(1_000, 80_000);
+                : prng().between(1_000, !session.held.isEmpty() && misbehaves(0.15) ? SLOW_JOB_MICROS : 80_000);
         world().after(pauseMicros, this, World.CLIENT, () -> send(session));
     }
 }
