@@ -6,7 +6,7 @@ import io.tidemark.engine.memory.internal.Budget;
 import io.tidemark.engine.memory.internal.Ledger;
 import io.tidemark.engine.request.DataPath;
 import io.tidemark.engine.request.ProduceRequests;
-import io.tidemark.engine.request.internal.share.DeadLetterTopicCreation;
+import io.tidemark.engine.request.admin.internal.DeadLetterTopicCreation;
 import io.tidemark.engine.request.internal.share.MetadataBarrier;
 import io.tidemark.engine.request.internal.share.ShareParts;
 import io.tidemark.engine.request.internal.share.ShareRequests;

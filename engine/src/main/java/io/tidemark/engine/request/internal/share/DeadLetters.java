@@ -42,12 +42,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes the dead letters of one share-partition, one batch at a time. A record's dead letter follows the commit of its rejection, and
  * the record is finished after that, so a leader change can duplicate a letter but not lose it. An outage of the dead-letter topic
- * holds the records. Only a misconfiguration drops their letters, and a provisional author's missing permission is none.
+ * holds the records. Only a misconfiguration drops their letters, except that a provisional author's missing permission holds them too.
  */
 final class DeadLetters {
-    static final String ENABLE = "errors.deadletterqueue.group.enable";
-
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetters.class);
+    private static final String ENABLE = "errors.deadletterqueue.group.enable";
     private static final int LETTERS_MAX = 256;
     private static final int LETTER_BYTES = 1_536;
     private static final int READ_BYTES = 256 << 10;
@@ -151,7 +150,7 @@ final class DeadLetters {
     }
 
     private @Nullable Obstacle obstacle(DeadLetterTopic config, TopicImage source, @Nullable TopicImage target) {
-        DeadLetterTopicCreation creation = parts.creation();
+        ShareParts.TopicCreation creation = parts.creation();
         String name = "topic \"" + config.name() + "\"";
         if (!config.name().startsWith(parts.settings().deadLetterPrefix())) {
             return new Obstacle(
@@ -181,7 +180,7 @@ final class DeadLetters {
         }
         if (target == null && creation != null) {
             RequestContext creator = authors.isEmpty() ? RequestContext.LOCAL : authors.get(0);
-            return new Obstacle(name + " " + creation.request(creator, config.name()), false);
+            return new Obstacle(name + " " + creation.request(creator, config.name(), Map.of(ENABLE, "true")), false);
         }
         return null;
     }

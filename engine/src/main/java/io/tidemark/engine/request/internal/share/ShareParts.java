@@ -17,6 +17,7 @@ import io.tidemark.engine.runtime.TransactionPeers;
 import io.tidemark.engine.runtime.internal.coordinator.CoordinatorThread;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.security.FairShare;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -37,10 +38,16 @@ public record ShareParts(
         TopicSettings topics,
         TransactionPeers peers,
         MetadataBarrier barrier,
-        @Nullable DeadLetterTopicCreation creation,
+        @Nullable TopicCreation creation,
         Account memory) {
 
     private static final String LIMIT = "memory for share groups";
+
+    /** Creates missing dead-letter topics. */
+    public interface TopicCreation {
+        /** Starts the creation if it can. Returns why the topic is still missing; the caller asks again later. */
+        String request(RequestContext author, String name, Map<String, String> configs);
+    }
 
     ClusterImage image() {
         return path.image().get();

@@ -1,17 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.engine.request.internal.share;
+package io.tidemark.engine.request.admin.internal;
 
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.admin.AdminBackend;
 import io.tidemark.engine.request.admin.AdminRequests;
 import io.tidemark.engine.request.admin.TopicRequests;
+import io.tidemark.engine.request.internal.share.ShareParts;
 import io.tidemark.metadata.image.internal.OwnedNames;
 import io.tidemark.v1.CreateTopicRequest;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Creates missing dead-letter topics with the broker's defaults, one at a time. Thread-safe. */
-public final class DeadLetterTopicCreation {
+public final class DeadLetterTopicCreation implements ShareParts.TopicCreation {
     private final AdminBackend backend;
     private final TopicRequests topics;
     private final int replicationFactor;
@@ -26,15 +28,15 @@ public final class DeadLetterTopicCreation {
         this.replicationFactor = replicationFactor;
     }
 
-    /** Starts the creation unless another is in flight. Returns why the topic is still missing; the caller asks again later. */
-    String request(RequestContext author, String name) {
+    @Override
+    public String request(RequestContext author, String name, Map<String, String> configs) {
         String refusal = OwnedNames.automaticRefusal(backend.metadata().image(), name);
         Outcome earlier = refusal == null ? last : new Outcome(name, refusal);
         if (refusal == null && isInFlight.compareAndSet(false, true)) {
             var unused = CompletableFuture.completedFuture(CreateTopicRequest.newBuilder()
                             .setName(name)
                             .setReplicationFactor(replicationFactor)
-                            .putConfigs(DeadLetters.ENABLE, "true")
+                            .putAllConfigs(configs)
                             .build())
                     .thenCompose(request -> topics.createTopic(author, request))
                     .whenComplete((response, failure) -> {
