@@ -78,6 +78,9 @@ final class QueueSimulation {
             "deposed leader is asked to confirm",
             "late copy of a SHARE_STATE");
 
+    /** A record comes back if its leader fails before the successor has heard of the deletion. */
+    static final String PASSES_DELETED = "queue passes a record that an earlier leader has deleted";
+
     private static final int FIRST_MEMBER = SimNetwork.FIRST_CLIENT + 20;
     private static final int MEMBERS = 3;
     private static final long SETTLE_LIMIT_MS = 40_000;
@@ -327,6 +330,8 @@ final class QueueSimulation {
         // Each replica compacts for itself, so an earlier leader may have lacked a record that this one still has.
         if (stage.oracle().truth(record.key()).originals().wasRemoved(record.batchEpoch(), record.offset())) {
             world.reached("queue passes a record that another replica has compacted");
+        } else if (record.offset() < stage.oracle().truth(record.key()).deletedEndOffset(record.batchEpoch())) {
+            world.reached(PASSES_DELETED);
         } else if (isSkipped) {
             world.violated(
                     "Q3 no record is skipped",

@@ -30,6 +30,23 @@ class QueueSimulationTest {
 
     @Test
     @Tag("full")
+    void aDeletedRecordThatCameBackIsExcusedButNotALaterOneBelowThatLogStart() {
+        Simulation.Outcome outcome = QueueSimulation.run(45, false, false, (stage, journal) -> journal.stories()
+                .keySet()
+                .removeIf(record ->
+                        record.offset() < stage.oracle().truth(record.key()).deletedEndOffset(0)
+                                && record.offset()
+                                        >= stage.oracle().truth(record.key()).deletedEndOffset(record.batchEpoch())));
+
+        assertThat(outcome.coverage()).containsKey(QueueSimulation.PASSES_DELETED);
+        assertThat(outcome.violation())
+                .isNotNull()
+                .extracting(Violation::invariant)
+                .isEqualTo("Q3 no record is skipped");
+    }
+
+    @Test
+    @Tag("full")
     void theSameSeedGivesTheSameTrace() {
         assertThat(QueueSimulation.run(3, false, true).hash())
                 .isEqualTo(QueueSimulation.run(3, false, false).hash());

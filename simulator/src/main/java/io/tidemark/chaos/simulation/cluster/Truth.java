@@ -39,6 +39,9 @@ public final class Truth {
     private final OriginalBatches originals = new OriginalBatches();
     private final IdentityHashMap<PartitionLog, ScannedLog> scannedLogs = new IdentityHashMap<>();
     private final BooleanSupplier epochsMayRepeat;
+    /** The highest log start offset of each leader epoch's leader. */
+    private final TreeMap<Integer, Long> logStarts = new TreeMap<>();
+
     private long highWatermark;
     private long uncertainEndOffset;
     private long unseenFrom;
@@ -118,6 +121,15 @@ public final class Truth {
             lossEpoch = uncleanEpoch;
             keptByUncleanEpoch.put(uncleanEpoch, highWatermark);
         }
+    }
+
+    public void onLogStart(int leaderEpoch, long offset) {
+        logStarts.merge(leaderEpoch, offset, Math::max);
+    }
+
+    /** The offset below which a leader of this or a later epoch has deleted its records, whether or not its followers did. */
+    public long deletedEndOffset(int leaderEpoch) {
+        return logStarts.tailMap(leaderEpoch).values().stream().reduce(0L, Math::max);
     }
 
     /** The first offset that was written after the last unclean election; 0 if there was none. */

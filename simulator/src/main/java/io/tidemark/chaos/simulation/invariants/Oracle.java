@@ -151,6 +151,9 @@ public final class Oracle implements Witness {
             ReplicaState earlier = before.put(host.key(), now);
             if (!now.equals(earlier)) {
                 onReplica(broker, host, earlier, now);
+                if (now.role() == ReplicaState.Role.LEADER) {
+                    truth(host.key()).onLogStart(now.leaderEpoch(), now.logStartOffset());
+                }
             }
         }
         if (before.size() > hosts.size()) {
