@@ -42,7 +42,7 @@ final class GroupRestore {
 
     private final @Nullable GroupAdmin admin;
 
-    /** By group id, the users that configured its dead letters, as far as the backup names them. */
+    /** By group id, the users that configured its dead letters. */
     private final Map<String, List<DeadLetterAuthor>> authors = new HashMap<>();
 
     GroupRestore(RestoreTarget target) {
@@ -60,9 +60,7 @@ final class GroupRestore {
         saved.getGroupsList().stream()
                 .filter(row -> wholeCluster || plan.groups().containsKey(row.getGroupId()))
                 .forEach(row -> configs.put(row.getGroupId(), row.getConfigsMap()));
-        saved.getGroupsList().stream()
-                .filter(row -> row.getDeadLetterAuthorsCount() > 0)
-                .forEach(row -> authors.put(row.getGroupId(), row.getDeadLetterAuthorsList()));
+        saved.getGroupsList().forEach(row -> authors.put(row.getGroupId(), authorsOf(row)));
         SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups = new TreeMap<>(plan.groups());
         SortedMap<String, SortedMap<TopicPartition, ShareState>> states = new TreeMap<>(plan.shareStates());
         List<String> problems = new ArrayList<>(plan.problems());
@@ -116,6 +114,10 @@ final class GroupRestore {
                 List.copyOf(omissions),
                 Collections.unmodifiableSortedMap(states),
                 Collections.unmodifiableSortedMap(configs));
+    }
+
+    private static List<DeadLetterAuthor> authorsOf(GroupConfigRecord row) {
+        return row.getDeadLetterAuthorsCount() == 0 ? List.of(UNKNOWN) : row.getDeadLetterAuthorsList();
     }
 
     /** Configs that the user may not set must not keep it from the records. They are an omission for a group that it restores. */
@@ -183,7 +185,7 @@ final class GroupRestore {
                         .alterGroupConfigs(AlterGroupConfigsRequest.newBuilder()
                                 .setGroupId(group)
                                 .putAllSet(configs)
-                                .addAllDeadLetterAuthors(authors.getOrDefault(group, List.of(UNKNOWN)))
+                                .addAllDeadLetterAuthors(Objects.requireNonNull(authors.get(group)))
                                 .build());
             } catch (TidemarkException e) {
                 if (e.code() != ErrorCode.ERROR_CODE_INVALID_CONFIG

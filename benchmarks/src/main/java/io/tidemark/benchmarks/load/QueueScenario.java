@@ -127,7 +127,7 @@ record QueueScenario(int consumers) implements Scenario {
                         + (to.records() - from.records()) + " were timed; if none, raise --queue-records");
             }
             Outcome outcome = to.since(from, VALUE_BYTES);
-            outcome.put("backlogWriteMs", backlogMs);
+            outcome.put("backlogWriteMs", (double) backlogMs);
             return outcome;
         }
 
