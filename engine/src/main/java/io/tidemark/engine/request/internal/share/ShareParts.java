@@ -17,6 +17,7 @@ import io.tidemark.engine.runtime.TransactionPeers;
 import io.tidemark.engine.runtime.internal.coordinator.CoordinatorThread;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.security.FairShare;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param peers carries calls to the {@link ShareRequests#serve} of other brokers
  * @param barrier finds out how far the metadata has to reach to be current
+ * @param creation null unless missing dead-letter topics are created
  * @param memory the account of {@code Budget.SHARE}
  */
 public record ShareParts(
@@ -36,9 +38,16 @@ public record ShareParts(
         TopicSettings topics,
         TransactionPeers peers,
         MetadataBarrier barrier,
+        @Nullable TopicCreation creation,
         Account memory) {
 
     private static final String LIMIT = "memory for share groups";
+
+    /** Creates missing dead-letter topics. */
+    public interface TopicCreation {
+        /** Starts the creation if it can. Returns why the topic is still missing; the caller asks again later. */
+        String request(RequestContext author, String name, Map<String, String> configs);
+    }
 
     ClusterImage image() {
         return path.image().get();
