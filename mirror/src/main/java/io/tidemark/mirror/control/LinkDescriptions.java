@@ -23,7 +23,7 @@ import io.tidemark.mirror.copy.CopyState;
 import io.tidemark.mirror.copy.CopyStatus;
 import io.tidemark.mirror.sync.Cuts;
 import io.tidemark.mirror.sync.Links;
-import io.tidemark.mirror.sync.internal.DroppedProducers;
+import io.tidemark.mirror.sync.producers.internal.DroppedProducers;
 import io.tidemark.v1.DescribeMirrorRequest;
 import io.tidemark.v1.MirrorCutHold;
 import io.tidemark.v1.MirrorDescription;

@@ -25,7 +25,7 @@ import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
-import io.tidemark.mirror.sync.internal.DroppedProducers;
+import io.tidemark.mirror.sync.producers.internal.DroppedProducers;
 import io.tidemark.text.internal.StreamsState;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.MirrorDescription;

@@ -8,7 +8,7 @@ import io.tidemark.metadata.command.MetadataCodec;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.mirror.sync.internal.DroppedProducers;
+import io.tidemark.mirror.sync.producers.internal.DroppedProducers;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorProblem;

@@ -4,7 +4,7 @@ package io.tidemark.mirror.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.mirror.source.SourceRead;
-import io.tidemark.mirror.sync.internal.DroppedProducers;
+import io.tidemark.mirror.sync.producers.internal.DroppedProducers;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.mirror.sync.internal;
+package io.tidemark.mirror.sync.producers.internal;
 
 import io.tidemark.text.internal.Names;
 import io.tidemark.v1.MirrorLink;
@@ -23,10 +23,10 @@ public final class DroppedProducers {
 
     /** The line for a plan or a description; empty if every retry would be recognized. */
     public static Optional<MirrorProblem> omission(List<MirrorPartitionStatus> partitions) {
-        return risk(partitions)
-                .map(risk -> Omissions.entry(
-                        "Producers",
-                        risk + "; stop the producers before a switch, or raise the heap of this cluster's brokers"));
+        return risk(partitions).map(risk -> MirrorProblem.newBuilder()
+                .setSubject("Producers")
+                .setMessage(risk + "; stop the producers before a switch, or raise the heap of this cluster's brokers")
+                .build());
     }
 
     /** Why a switchover must not send running producers here; empty if it may, or sends none. */
