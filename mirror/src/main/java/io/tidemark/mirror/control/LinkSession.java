@@ -24,6 +24,7 @@ import io.tidemark.mirror.sync.Reversal;
 import io.tidemark.mirror.sync.SwitchoverCheck;
 import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.mirror.sync.internal.FormerChains;
+import io.tidemark.mirror.sync.producers.internal.DroppedProducers;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionStatus;
@@ -188,6 +189,14 @@ final class LinkSession implements AutoCloseable {
         if (!backlog.isEmpty()) {
             return backlog;
         }
+        String retries = DroppedProducers.obstacle(
+                link,
+                partitions.stream()
+                        .filter(partition -> ends.containsKey(partition.getSourceTopic()))
+                        .toList());
+        if (!retries.isEmpty()) {
+            return "an abort, or another remedy: " + retries;
+        }
         topics.syncConfigs(link, sync.followed(), report);
         if (!groups.sync(link, sync.followed(), () -> partitions, report)) {
             return "group offsets that cannot be copied; see the mirror's problems";
@@ -230,6 +239,7 @@ final class LinkSession implements AutoCloseable {
             if (!obstacle.isEmpty()) {
                 return "both clusters to be ready before the source becomes read-only: " + obstacle;
             }
+            control().prepareSealedEnds(switched.affected());
         }
         control().fenceNames(target, link);
         return control().fence(target, link, switched.affected())

@@ -187,9 +187,7 @@ public final class LogState {
         }
         // A repeated fsync may succeed without writing anything, so no thread may start one after another's failure.
         synchronized (newLog) {
-            if (failure != null) {
-                requireUsable();
-            }
+            requireNoFailure();
             try {
                 newLog.force(markFile);
             } catch (ClosedByInterruptException interrupted) {
@@ -210,14 +208,19 @@ public final class LogState {
                 bootId,
                 clean,
                 rollNext,
-                damaged));
+                damaged,
+                false));
     }
 
-    public void requireUsable() throws IOException {
+    public void requireNoFailure() throws LogFailedException {
         Throwable cause = failure;
         if (cause != null) {
             throw new LogFailedException(name + " failed earlier", cause);
         }
+    }
+
+    public void requireUsable() throws IOException {
+        requireNoFailure();
         if (closed) {
             throw new IOException(name + " is closed");
         }
@@ -237,6 +240,12 @@ public final class LogState {
         if (failure == null && !closed) {
             failure = cause;
             LOGGER.error("{}: {}; the log rejects writes until it is reopened", name, what, cause);
+            try {
+                markFile.noteFailure();
+            } catch (IOException unwritable) {
+                LOGGER.error(
+                        "{}: failed to record that; reboot or replace the disk before a restart", name, unwritable);
+            }
         }
         return new LogFailedException(name + ": " + what, cause);
     }
