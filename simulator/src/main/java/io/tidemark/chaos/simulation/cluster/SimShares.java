@@ -62,6 +62,6 @@ public final class SimShares {
                 isCareful ? 100 : 12,
                 true,
                 500,
-                isCareful ? new ShareSettings.DeadLetterTopic(DEAD_LETTERS, true, List.of()) : null);
+                isCareful ? new ShareSettings.DeadLetterTopic(DEAD_LETTERS, true, List.of(), false) : null);
     }
 }

@@ -37,6 +37,7 @@ public record ShareSettings(
      *
      * @param copiesRecords whether a dead letter has the record's key and value
      * @param authors the users whose rights and quotas the writes use; empty for the cluster's own
+     * @param isMirrored whether a link has copied the configs, perhaps without the topic
      */
-    public record DeadLetterTopic(String name, boolean copiesRecords, List<DeadLetterAuthor> authors) {}
+    public record DeadLetterTopic(String name, boolean copiesRecords, List<DeadLetterAuthor> authors, boolean isMirrored) {}
 }

@@ -42,7 +42,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes the dead letters of one share-partition, one batch at a time. A record's dead letter follows the commit of its rejection, and
  * the record is finished after that, so a leader change can duplicate a letter but not lose it. An outage of the dead-letter topic
- * holds the records. Only a misconfiguration drops their letters, except that a provisional author's missing permission holds them too.
+ * holds the records. Only a misconfiguration drops their letters, unless a link has copied the configs or a provisional author
+ * lacks a permission.
  */
 final class DeadLetters {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetters.class);
@@ -152,15 +153,16 @@ final class DeadLetters {
     private @Nullable Obstacle obstacle(DeadLetterTopic config, TopicImage source, @Nullable TopicImage target) {
         ShareParts.TopicCreation creation = parts.creation();
         String name = "topic \"" + config.name() + "\"";
+        boolean drops = !config.isMirrored();
         if (!config.name().startsWith(parts.settings().deadLetterPrefix())) {
             return new Obstacle(
                     name + " does not start with \"" + parts.settings().deadLetterPrefix()
                             + "\"; see errors.deadletterqueue.topic.name.prefix",
-                    true);
+                    drops);
         } else if (target == null && creation == null) {
-            return new Obstacle(name + " does not exist; create it with " + ENABLE + "=true", true);
+            return new Obstacle(name + " does not exist; create it with " + ENABLE + "=true", drops);
         } else if (target != null && !Boolean.parseBoolean(target.configs().get(ENABLE))) {
-            return new Obstacle(name + " does not accept them; set " + ENABLE + "=true on it", true);
+            return new Obstacle(name + " does not accept them; set " + ENABLE + "=true on it", drops);
         }
         Authorizer authorizer = parts.path().authorizer();
         for (DeadLetterAuthor author : config.authors()) {

@@ -37,7 +37,8 @@ public record ShareNodeSettings(
                         : new ShareSettings.DeadLetterTopic(
                                 deadLetterTopic,
                                 configs.flag(GroupConfigs.DEAD_LETTER_COPY_RECORD),
-                                configs.stored().getDeadLetterAuthorsList()));
+                                configs.stored().getDeadLetterAuthorsList(),
+                                !configs.stored().getMirror().isEmpty()));
     }
 
     private static ShareSettings.Start start(String reset) {

@@ -78,7 +78,7 @@ class SharePartitionPropertyTest {
             settings = SharePartitionTest.settings(
                     random.nextInt(2, 7),
                     random.nextInt(5, 200),
-                    random.nextBoolean() ? null : new ShareSettings.DeadLetterTopic("dlq.t", false, List.of()));
+                    random.nextBoolean() ? null : new ShareSettings.DeadLetterTopic("dlq.t", false, List.of(), false));
         }
 
         void run() {

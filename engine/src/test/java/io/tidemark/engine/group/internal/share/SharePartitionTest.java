@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class SharePartitionTest {
     private static final ShareSettings.DeadLetterTopic DEAD_LETTERS =
-            new ShareSettings.DeadLetterTopic("dlq.t", false, List.of());
+            new ShareSettings.DeadLetterTopic("dlq.t", false, List.of(), false);
     private static final int LOCK_MS = 1_000;
 
     private final List<ReadBatch> log = new ArrayList<>();
