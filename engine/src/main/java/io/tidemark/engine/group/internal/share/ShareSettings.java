@@ -36,7 +36,7 @@ public record ShareSettings(
      * Where a group's dead letters go.
      *
      * @param copiesRecords whether a dead letter has the record's key and value
-     * @param authors the users whose rights and quotas the writes use; empty for the cluster's own
+     * @param authors the users whose rights the writes need, and the last one's quota; empty for the cluster's own
      * @param isMirrored whether a link has copied the configs, perhaps without the topic
      */
     public record DeadLetterTopic(String name, boolean copiesRecords, List<DeadLetterAuthor> authors, boolean isMirrored) {}

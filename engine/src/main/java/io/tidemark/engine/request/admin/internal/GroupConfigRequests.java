@@ -195,12 +195,15 @@ public final class GroupConfigRequests {
                 ? context.isLocal() || context.principal().isNode()
                 : authorizer.allows(context, Permission.CLUSTER_ALTER_SECURITY, Authorizer.CLUSTER);
         if (!isExempt) {
-            authors.add(DeadLetterAuthor.newBuilder()
+            DeadLetterAuthor caller = DeadLetterAuthor.newBuilder()
                     .setUser(context.principal().name())
                     .setHost(context.host())
                     .setProvisional(
                             !copied.isEmpty() || authorizer.mode() != AuthorizationMode.AUTHORIZATION_MODE_ENFORCE)
-                    .build());
+                    .build();
+            // The last author pays for the letters, and the others are only the caller's claim.
+            authors.remove(caller);
+            authors.add(caller);
         }
         ControlLimits.check(authors.size(), AUTHORS_MAX, "dead-letter authors");
         return List.copyOf(authors);

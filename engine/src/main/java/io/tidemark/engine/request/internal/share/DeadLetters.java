@@ -64,8 +64,8 @@ final class DeadLetters {
     private FetchRequests.Fetch read = () -> {};
     private String problem = "";
 
-    /** Whose produce quotas the current batch uses. */
-    private List<RequestContext> authors = List.of();
+    /** Whose produce quota the current batch uses, and who creates its topic; null for the cluster itself. */
+    private @Nullable RequestContext payer;
 
     /** Letters below this offset are written one at a time, because the topic has refused one of them. */
     private long suspectEndOffset;
@@ -108,23 +108,20 @@ final class DeadLetters {
             finish(partition, letters, ShareTotals.Kind.DEAD_LETTER_DROPPED);
             return;
         }
-        authors = config.authors().stream().map(DeadLetters::contextOf).toList();
+        List<DeadLetterAuthor> authors = config.authors();
+        payer = authors.isEmpty() ? null : contextOf(authors.get(authors.size() - 1));
         TopicImage source = parts.image().topics().get(id.key().topicId());
         TopicImage target = parts.image().topic(config.name());
         Obstacle obstacle = source == null ? null : obstacle(config, source, target);
-        RequestContext throttled = authors.stream()
-                .filter(author -> parts.path().quotas().produce().throttleMs(author) > 0)
-                .findFirst()
-                .orElse(null);
         if (obstacle != null && obstacle.drops()) {
             report("dead letters are dropped: " + obstacle.cause());
             finish(partition, letters, ShareTotals.Kind.DEAD_LETTER_DROPPED);
         } else if (obstacle != null) {
             report("dead letters are waiting: " + obstacle.cause());
             attempts.pause();
-        } else if (throttled != null) {
+        } else if (payer != null && parts.path().quotas().produce().throttleMs(payer) > 0) {
             // Without a warning in the log, since a limited user gets here after every batch.
-            problem = "dead letters are waiting for the produce quota of " + throttled.principal();
+            problem = "dead letters are waiting for the produce quota of " + payer.principal();
         } else if (source != null && target != null && lease.tryHold((long) LETTER_BYTES * letters.size())) {
             DeadLetterBatch batch =
                     new DeadLetterBatch(id, source.name(), parts.topics().maxMessageBytes(target));
@@ -181,7 +178,7 @@ final class DeadLetters {
             }
         }
         if (target == null && creation != null) {
-            RequestContext creator = authors.isEmpty() ? RequestContext.LOCAL : authors.get(0);
+            RequestContext creator = payer == null ? RequestContext.LOCAL : payer;
             return new Obstacle(name + " " + creation.request(creator, config.name(), Map.of(ENABLE, "true")), false);
         }
         return null;
@@ -263,8 +260,9 @@ final class DeadLetters {
                 target.partitions().get(number).leader(),
                 TransactionCall.newBuilder().setDeadLetters(request).build(),
                 attempts.start(result -> {
-                    authors.forEach(
-                            author -> parts.path().quotas().produce().charge(author, Results.isOk(result) ? bytes : 0));
+                    if (payer != null) {
+                        parts.path().quotas().produce().charge(payer, Results.isOk(result) ? bytes : 0);
+                    }
                     return onWritten(partition, letters, target.name(), result);
                 }));
     }
