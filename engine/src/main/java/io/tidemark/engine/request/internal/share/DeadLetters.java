@@ -71,7 +71,7 @@ final class DeadLetters {
     private long suspectEndOffset;
 
     /** Why no letter can be written, and whether the records are finished without one. */
-    private record Obstacle(String cause, boolean drops) {}
+    record Obstacle(String cause, boolean drops) {}
 
     DeadLetters(ShareParts parts, PeerCalls peers, FetchRequests reads, ShareId id, Runnable onProgress) {
         this.parts = parts;
@@ -161,25 +161,33 @@ final class DeadLetters {
         } else if (target != null && !Boolean.parseBoolean(target.configs().get(ENABLE))) {
             return new Obstacle(name + " does not accept them; set " + ENABLE + "=true on it", drops);
         }
-        Authorizer authorizer = parts.path().authorizer();
+        Obstacle denial = denial(parts.path().authorizer(), config, source.name(), target == null);
+        if (denial == null && target == null && creation != null) {
+            RequestContext creator = payer == null ? RequestContext.LOCAL : payer;
+            return new Obstacle(name + " " + creation.request(creator, config.name(), Map.of(ENABLE, "true")), false);
+        }
+        return denial;
+    }
+
+    /** A node that has just started denies everything until it has the current ACLs, which is no misconfiguration. */
+    static @Nullable Obstacle denial(Authorizer authorizer, DeadLetterTopic config, String source, boolean creates) {
+        boolean knowsAcls = authorizer.isReady();
         for (DeadLetterAuthor author : config.authors()) {
             RequestContext context = contextOf(author);
             Refusal denied = authorizer.check(context, Permission.TOPIC_WRITE, config.name());
             if (denied == null && config.copiesRecords()) {
-                denied = authorizer.check(context, Permission.TOPIC_READ, source.name());
+                denied = authorizer.check(context, Permission.TOPIC_READ, source);
             }
-            if (denied == null && target == null) {
+            if (denied == null && creates) {
                 denied = authorizer.check(context, Permission.TOPIC_CREATE, config.name());
             }
-            if (denied != null) {
+            if (denied != null && !knowsAcls) {
+                return new Obstacle("this node has not loaded the current ACLs yet", false);
+            } else if (denied != null) {
                 return new Obstacle(
                         denied.message() + "; grant it, or set the group's dead-letter configs as another user",
                         !author.getProvisional());
             }
-        }
-        if (target == null && creation != null) {
-            RequestContext creator = payer == null ? RequestContext.LOCAL : payer;
-            return new Obstacle(name + " " + creation.request(creator, config.name(), Map.of(ENABLE, "true")), false);
         }
         return null;
     }
