@@ -4,6 +4,7 @@ package io.tidemark.backup.restore;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.restore.internal.GroupTarget;
 import io.tidemark.backup.restore.plan.RestorePlan;
+import io.tidemark.backup.restore.plan.TargetState;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.GroupAdmin;
@@ -17,6 +18,7 @@ import io.tidemark.v1.GroupListing;
 import io.tidemark.v1.ListGroupConfigsResponse;
 import io.tidemark.v1.OffsetToCommit;
 import io.tidemark.v1.ShareState;
+import io.tidemark.v1.TopicDescription;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -55,7 +57,7 @@ final class GroupRestore {
      * @param saved the configs of all groups at the plan's time
      * @param wholeCluster whether groups without restored offsets get their configs too
      */
-    RestorePlan complete(RestorePlan plan, ListGroupConfigsResponse saved, boolean wholeCluster) {
+    RestorePlan complete(RestorePlan plan, TargetState target, ListGroupConfigsResponse saved, boolean wholeCluster) {
         SortedMap<String, Map<String, String>> configs = new TreeMap<>();
         saved.getGroupsList().stream()
                 .filter(row -> wholeCluster || plan.groups().containsKey(row.getGroupId()))
@@ -82,14 +84,7 @@ final class GroupRestore {
                     keepPresent(configs, present, existing, groups.keySet()),
                     "keep the configs that they have in this cluster, which may differ from those in the backup.");
             leaveOutDenied(configs, groups.keySet(), warnings, omissions);
-            mention(
-                    warnings,
-                    configs.entrySet().stream()
-                            .filter(group -> group.getValue().containsKey(DEAD_LETTER_TOPIC))
-                            .map(Map.Entry::getKey),
-                    "write dead letters with the rights of the users who configured them. If the cluster has ACLs, rejected"
-                            + " records stay unfinished until those users have their rights here, or "
-                            + DEAD_LETTER_TOPIC + " is set again.");
+            warnOfDeadLetters(plan, target, configs, warnings);
         } else {
             mention(
                     omissions,
@@ -114,6 +109,29 @@ final class GroupRestore {
                 List.copyOf(omissions),
                 Collections.unmodifiableSortedMap(states),
                 Collections.unmodifiableSortedMap(configs));
+    }
+
+    private static void warnOfDeadLetters(
+            RestorePlan plan, TargetState target, Map<String, Map<String, String>> configs, List<String> warnings) {
+        Map<String, String> topics = new HashMap<>();
+        configs.forEach((group, set) -> topics.put(group, set.getOrDefault(DEAD_LETTER_TOPIC, "")));
+        topics.values().removeIf(String::isEmpty);
+        mention(
+                warnings,
+                topics.keySet().stream(),
+                "write dead letters with the rights of the users who configured them. If the cluster has ACLs, rejected"
+                        + " records stay unfinished until those users have their rights here, or "
+                        + DEAD_LETTER_TOPIC + " is set again.");
+        Set<String> available = Stream.concat(
+                        plan.topics().stream().map(topic -> topic.destination().name()),
+                        target.topics().stream().map(TopicDescription::getName))
+                .collect(Collectors.toSet());
+        topics.values().removeIf(available::contains);
+        mention(
+                warnings,
+                topics.keySet().stream(),
+                "have a dead-letter topic that is neither in this cluster nor restored under its name. Restore or create"
+                        + " it before the groups start, or their rejected records can be finished without a dead letter.");
     }
 
     private static List<DeadLetterAuthor> authorsOf(GroupConfigRecord row) {

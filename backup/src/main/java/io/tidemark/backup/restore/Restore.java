@@ -76,7 +76,7 @@ public final class Restore {
         this.options = options;
         TargetState state = target.describe(!options.has(Flag.SKIP_GROUPS));
         this.groups = new GroupRestore(target);
-        RestorePlan planned = withGroupConfigs(repository, RestorePlanner.plan(contents, state, options));
+        RestorePlan planned = withGroupConfigs(repository, state, RestorePlanner.plan(contents, state, options));
         this.tier = new TierTakeover(target, state, planned);
         if (options.has(Flag.FROM_TIER) && planned.problems().isEmpty()) {
             tier.plan(planned, contents.lastSelected());
@@ -96,7 +96,7 @@ public final class Restore {
         this.backup = contents.lastSelected();
     }
 
-    private RestorePlan withGroupConfigs(Repository repository, RestorePlan planned) {
+    private RestorePlan withGroupConfigs(Repository repository, TargetState state, RestorePlan planned) {
         // A drill deletes its groups, and their configs would outlive them.
         boolean skipsConfigs =
                 options.has(Flag.SKIP_GROUPS) || !options.scratchPrefix().isEmpty();
@@ -105,6 +105,7 @@ public final class Restore {
                 .allMatch(name -> name.equals(TopicSettings.GROUP_OFFSETS) || options.selects(name));
         return groups.complete(
                 planned,
+                state,
                 skipsConfigs || planned.pending().isEmpty()
                         ? ListGroupConfigsResponse.getDefaultInstance()
                         : repository.groupConfigsAt(options.timeMs().orElse(Long.MAX_VALUE)),
