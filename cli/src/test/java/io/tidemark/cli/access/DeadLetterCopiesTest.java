@@ -80,8 +80,8 @@ class DeadLetterCopiesTest {
                 SecuredSite west = new SecuredSite(directory.resolve("west"), 1)) {
             startQueue(east);
             west.addSource(east, "admin");
-            west.admin("mirror create dr --topic jobs --sync-interval 50ms --source "
-                    + east.cluster.bootstrapServers());
+            west.admin(
+                    "mirror create dr --topic jobs --sync-interval 50ms --source " + east.cluster.bootstrapServers());
             west.await("consume jobs", text -> text.contains("a\nb\n"));
             west.await("group configs", text -> text.contains("dlq.jobs"));
             west.admin("mirror failover dr --yes --no-fence");

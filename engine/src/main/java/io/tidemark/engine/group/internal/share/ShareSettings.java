@@ -39,5 +39,6 @@ public record ShareSettings(
      * @param authors the users whose rights the writes need, and the last one's quota; empty for the cluster's own
      * @param isMirrored whether a link has copied the configs, perhaps without the topic
      */
-    public record DeadLetterTopic(String name, boolean copiesRecords, List<DeadLetterAuthor> authors, boolean isMirrored) {}
+    public record DeadLetterTopic(
+            String name, boolean copiesRecords, List<DeadLetterAuthor> authors, boolean isMirrored) {}
 }
