@@ -42,7 +42,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes the dead letters of one share-partition, one batch at a time. A record's dead letter follows the commit of its rejection, and
  * the record is finished after that, so a leader change can duplicate a letter but not lose it. An outage of the dead-letter topic
- * holds the records. Only a misconfiguration drops their letters, except that a provisional author's missing permission holds them too.
+ * holds the records. Only a misconfiguration drops their letters, unless a link has copied the configs or a provisional author
+ * lacks a permission.
  */
 final class DeadLetters {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetters.class);
@@ -63,14 +64,14 @@ final class DeadLetters {
     private FetchRequests.Fetch read = () -> {};
     private String problem = "";
 
-    /** Whose produce quotas the current batch uses. */
-    private List<RequestContext> authors = List.of();
+    /** Whose produce quota the current batch uses, and who creates its topic; null for the cluster itself. */
+    private @Nullable RequestContext payer;
 
     /** Letters below this offset are written one at a time, because the topic has refused one of them. */
     private long suspectEndOffset;
 
     /** Why no letter can be written, and whether the records are finished without one. */
-    private record Obstacle(String cause, boolean drops) {}
+    record Obstacle(String cause, boolean drops) {}
 
     DeadLetters(ShareParts parts, PeerCalls peers, FetchRequests reads, ShareId id, Runnable onProgress) {
         this.parts = parts;
@@ -107,23 +108,20 @@ final class DeadLetters {
             finish(partition, letters, ShareTotals.Kind.DEAD_LETTER_DROPPED);
             return;
         }
-        authors = config.authors().stream().map(DeadLetters::contextOf).toList();
+        List<DeadLetterAuthor> authors = config.authors();
+        payer = authors.isEmpty() ? null : contextOf(authors.get(authors.size() - 1));
         TopicImage source = parts.image().topics().get(id.key().topicId());
         TopicImage target = parts.image().topic(config.name());
         Obstacle obstacle = source == null ? null : obstacle(config, source, target);
-        RequestContext throttled = authors.stream()
-                .filter(author -> parts.path().quotas().produce().throttleMs(author) > 0)
-                .findFirst()
-                .orElse(null);
         if (obstacle != null && obstacle.drops()) {
             report("dead letters are dropped: " + obstacle.cause());
             finish(partition, letters, ShareTotals.Kind.DEAD_LETTER_DROPPED);
         } else if (obstacle != null) {
             report("dead letters are waiting: " + obstacle.cause());
             attempts.pause();
-        } else if (throttled != null) {
+        } else if (payer != null && parts.path().quotas().produce().throttleMs(payer) > 0) {
             // Without a warning in the log, since a limited user gets here after every batch.
-            problem = "dead letters are waiting for the produce quota of " + throttled.principal();
+            problem = "dead letters are waiting for the produce quota of " + payer.principal();
         } else if (source != null && target != null && lease.tryHold((long) LETTER_BYTES * letters.size())) {
             DeadLetterBatch batch =
                     new DeadLetterBatch(id, source.name(), parts.topics().maxMessageBytes(target));
@@ -152,35 +150,44 @@ final class DeadLetters {
     private @Nullable Obstacle obstacle(DeadLetterTopic config, TopicImage source, @Nullable TopicImage target) {
         ShareParts.TopicCreation creation = parts.creation();
         String name = "topic \"" + config.name() + "\"";
+        boolean drops = !config.isMirrored();
         if (!config.name().startsWith(parts.settings().deadLetterPrefix())) {
             return new Obstacle(
                     name + " does not start with \"" + parts.settings().deadLetterPrefix()
                             + "\"; see errors.deadletterqueue.topic.name.prefix",
-                    true);
+                    drops);
         } else if (target == null && creation == null) {
-            return new Obstacle(name + " does not exist; create it with " + ENABLE + "=true", true);
+            return new Obstacle(name + " does not exist; create it with " + ENABLE + "=true", drops);
         } else if (target != null && !Boolean.parseBoolean(target.configs().get(ENABLE))) {
-            return new Obstacle(name + " does not accept them; set " + ENABLE + "=true on it", true);
+            return new Obstacle(name + " does not accept them; set " + ENABLE + "=true on it", drops);
         }
-        Authorizer authorizer = parts.path().authorizer();
+        Obstacle denial = denial(parts.path().authorizer(), config, source.name(), target == null);
+        if (denial == null && target == null && creation != null) {
+            RequestContext creator = payer == null ? RequestContext.LOCAL : payer;
+            return new Obstacle(name + " " + creation.request(creator, config.name(), Map.of(ENABLE, "true")), false);
+        }
+        return denial;
+    }
+
+    /** A node that has just started denies everything until it has the current ACLs, which is no misconfiguration. */
+    static @Nullable Obstacle denial(Authorizer authorizer, DeadLetterTopic config, String source, boolean creates) {
+        boolean knowsAcls = authorizer.isReady();
         for (DeadLetterAuthor author : config.authors()) {
             RequestContext context = contextOf(author);
             Refusal denied = authorizer.check(context, Permission.TOPIC_WRITE, config.name());
             if (denied == null && config.copiesRecords()) {
-                denied = authorizer.check(context, Permission.TOPIC_READ, source.name());
+                denied = authorizer.check(context, Permission.TOPIC_READ, source);
             }
-            if (denied == null && target == null) {
+            if (denied == null && creates) {
                 denied = authorizer.check(context, Permission.TOPIC_CREATE, config.name());
             }
-            if (denied != null) {
+            if (denied != null && !knowsAcls) {
+                return new Obstacle("this node has not loaded the current ACLs yet", false);
+            } else if (denied != null) {
                 return new Obstacle(
                         denied.message() + "; grant it, or set the group's dead-letter configs as another user",
                         !author.getProvisional());
             }
-        }
-        if (target == null && creation != null) {
-            RequestContext creator = authors.isEmpty() ? RequestContext.LOCAL : authors.get(0);
-            return new Obstacle(name + " " + creation.request(creator, config.name(), Map.of(ENABLE, "true")), false);
         }
         return null;
     }
@@ -261,8 +268,9 @@ final class DeadLetters {
                 target.partitions().get(number).leader(),
                 TransactionCall.newBuilder().setDeadLetters(request).build(),
                 attempts.start(result -> {
-                    authors.forEach(
-                            author -> parts.path().quotas().produce().charge(author, Results.isOk(result) ? bytes : 0));
+                    if (payer != null) {
+                        parts.path().quotas().produce().charge(payer, Results.isOk(result) ? bytes : 0);
+                    }
                     return onWritten(partition, letters, target.name(), result);
                 }));
     }
