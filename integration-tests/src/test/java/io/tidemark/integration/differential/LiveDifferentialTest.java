@@ -107,7 +107,9 @@ class LiveDifferentialTest {
                         // Old versions acknowledge a retry without the log start.
                         "RETRIES_AFTER_RESTART:0",
                         // A topic takes the name of one that was deleted before a restart.
-                        "RECORDS:385297 RESTART:0 RECORDS:924401")
+                        "RECORDS:385297 RESTART:0 RECORDS:924401",
+                        // A request has two errors, and Kafka's order decides which it gets.
+                        "CREDENTIALS:88455 GROUP_CONFIGS:285480")
                 .map(LiveDifferentialTest::parse)
                 .toList());
 

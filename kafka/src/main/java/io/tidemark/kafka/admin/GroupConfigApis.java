@@ -92,7 +92,8 @@ final class GroupConfigApis {
 
     CompletionStage<Result> alter(KafkaCall call, AlterConfigsApis.Edit edit, boolean validateOnly) {
         String groupId = edit.target().name();
-        requests.admit(call.context(), Permission.GROUP_ALTER_CONFIGS, groupId);
+        // As in Kafka, the group id is validated after the operations.
+        calls.authorizer().require(call.context(), Permission.GROUP_ALTER_CONFIGS, groupId);
         AlterGroupConfigsRequest.Builder request =
                 AlterGroupConfigsRequest.newBuilder().setGroupId(groupId);
         Set<String> named = new HashSet<>();

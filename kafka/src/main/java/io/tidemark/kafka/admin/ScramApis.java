@@ -107,7 +107,11 @@ final class ScramApis {
                 .distinct()
                 .count();
         if (distinct < removed.size() + set.size()) {
-            throw Errors.DUPLICATE_RESOURCE.exception("the request changes a credential more than once");
+            // Kafka validates a user's first change before it finds the second.
+            String problem = removed.isEmpty() ? ScramVerifiers.problem(set.get(0)) : null;
+            throw problem == null
+                    ? Errors.DUPLICATE_RESOURCE.exception("the request changes a credential more than once")
+                    : Errors.UNACCEPTABLE_CREDENTIAL.exception(problem);
         }
         return UserChange.newBuilder()
                 .setName(user)
