@@ -3,6 +3,7 @@ package io.tidemark.chaos.simulation.invariants;
 
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.metadata.image.MirrorLinks;
+import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.PartitionTruncation;
@@ -13,8 +14,28 @@ import org.jspecify.annotations.Nullable;
 
 /** The high watermark lies within the log, and only an unclean election or a failback truncates below it. */
 final class HighWatermarkMonotone implements Invariant {
-    /** The leader epoch of each replica's last record before its step. */
-    private final Map<Integer, Map<PartitionKey, Integer>> lastEpochs = new HashMap<>();
+    /** Each replica's log before its step. */
+    private final Map<Integer, Map<PartitionKey, Tail>> tails = new HashMap<>();
+
+    /**
+     * @param lastEpoch the leader epoch of the last record
+     * @param openOffset where the oldest open transaction begins; -1 without one
+     */
+    record Tail(int lastEpoch, long openOffset) {
+        static Tail of(ReplicaStep step) {
+            var open = step.host().replica().transactions().open();
+            return new Tail(step.lastEpoch(), open.isEmpty() ? -1 : open.get(0).firstOffset());
+        }
+
+        /** After an unclean election, a replica that nobody counts on may fetch an open transaction again, or its whole log. */
+        boolean mayBeCutTo(long endOffset, int broker, PartitionImage partition) {
+            return openOffset >= 0
+                    && (endOffset == 0 || endOffset == openOffset)
+                    && lastEpoch < partition.lastUncleanLeaderEpoch()
+                    && !partition.isr().contains(broker)
+                    && !partition.elr().contains(broker);
+        }
+    }
 
     @Override
     public String name() {
@@ -24,9 +45,8 @@ final class HighWatermarkMonotone implements Invariant {
     @Override
     public @Nullable String onReplica(ReplicaStep step) {
         ReplicaState now = step.now();
-        Integer lastEpoch = lastEpochs
-                .computeIfAbsent(step.broker(), unused -> new HashMap<>())
-                .put(step.key(), step.lastEpoch());
+        Tail tail =
+                tails.computeIfAbsent(step.broker(), unused -> new HashMap<>()).put(step.key(), Tail.of(step));
         if (now.role() == ReplicaState.Role.OFFLINE) {
             return null;
         }
@@ -34,7 +54,7 @@ final class HighWatermarkMonotone implements Invariant {
             return "log start <= high watermark <= log end: " + step;
         }
         ReplicaState before = step.before();
-        if (before == null || lastEpoch == null || before.role() == ReplicaState.Role.OFFLINE) {
+        if (before == null || tail == null || before.role() == ReplicaState.Role.OFFLINE) {
             return null;
         }
         boolean fell = now.highWatermark() < before.highWatermark()
@@ -43,7 +63,10 @@ final class HighWatermarkMonotone implements Invariant {
             step.stage().world().reached("follower copies again after missed tombstones");
             return null;
         }
-        if (fell && !dropsLostRecords(step, before, lastEpoch) && !wasFailedBack(step, lastEpoch)) {
+        if (fell
+                && !dropsLostRecords(step, before, tail.lastEpoch)
+                && !wasFailedBack(step, tail.lastEpoch)
+                && !tail.mayBeCutTo(now.logEndOffset(), step.broker(), step.metadata())) {
             return "fell without an unclean election: " + step;
         }
         return null;

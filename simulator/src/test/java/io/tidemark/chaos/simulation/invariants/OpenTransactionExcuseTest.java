@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.chaos.simulation.invariants;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.chaos.simulation.invariants.HighWatermarkMonotone.Tail;
+import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.RecoveryState;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class OpenTransactionExcuseTest {
+    /** Broker 1 was elected uncleanly in epoch 9, broker 2 is eligible, and broker 3 is neither. */
+    private static final PartitionImage ELECTED = new PartitionImage(
+            List.of(1, 2, 3),
+            List.of(),
+            List.of(),
+            List.of(1),
+            List.of(2),
+            List.of(),
+            1,
+            9,
+            9,
+            2,
+            RecoveryState.RECOVERED,
+            9,
+            PartitionImage.NO_THROTTLE);
+
+    @Test
+    void onlyAnOlderLogThatNobodyCountsOnMayDropItsOpenTransaction() {
+        Tail open = new Tail(5, 620);
+
+        assertThat(open.mayBeCutTo(0, 3, ELECTED)).isTrue();
+        assertThat(open.mayBeCutTo(620, 3, ELECTED)).isTrue();
+        assertThat(open.mayBeCutTo(619, 3, ELECTED)).as("to another offset").isFalse();
+        assertThat(open.mayBeCutTo(0, 1, ELECTED)).as("in sync").isFalse();
+        assertThat(open.mayBeCutTo(0, 2, ELECTED)).as("eligible").isFalse();
+        assertThat(new Tail(5, -1).mayBeCutTo(0, 3, ELECTED))
+                .as("without a transaction")
+                .isFalse();
+        assertThat(new Tail(9, 620).mayBeCutTo(0, 3, ELECTED))
+                .as("after the election")
+                .isFalse();
+    }
+}
