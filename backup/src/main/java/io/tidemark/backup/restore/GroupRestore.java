@@ -4,17 +4,21 @@ package io.tidemark.backup.restore;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.restore.internal.GroupTarget;
 import io.tidemark.backup.restore.plan.RestorePlan;
+import io.tidemark.backup.restore.plan.TargetState;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.consumer.OffsetAndMetadata;
+import io.tidemark.v1.AlterGroupConfigsRequest;
 import io.tidemark.v1.CommittedOffset;
+import io.tidemark.v1.DeadLetterAuthor;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.GroupConfigRecord;
 import io.tidemark.v1.GroupListing;
 import io.tidemark.v1.ListGroupConfigsResponse;
 import io.tidemark.v1.OffsetToCommit;
 import io.tidemark.v1.ShareState;
+import io.tidemark.v1.TopicDescription;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -34,7 +38,14 @@ final class GroupRestore {
     private static final int NAMES_SHOWN = 5;
     private static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
 
+    /** Stands for a backup's unknown author, so that the restoring user's rights alone never suffice. */
+    private static final DeadLetterAuthor UNKNOWN =
+            DeadLetterAuthor.newBuilder().setUser("ANONYMOUS").build();
+
     private final @Nullable GroupAdmin admin;
+
+    /** By group id, the users that configured its dead letters. */
+    private final Map<String, List<DeadLetterAuthor>> authors = new HashMap<>();
 
     GroupRestore(RestoreTarget target) {
         this.admin = target instanceof GroupTarget groups ? groups.groupAdmin() : null;
@@ -46,11 +57,12 @@ final class GroupRestore {
      * @param saved the configs of all groups at the plan's time
      * @param wholeCluster whether groups without restored offsets get their configs too
      */
-    RestorePlan complete(RestorePlan plan, ListGroupConfigsResponse saved, boolean wholeCluster) {
+    RestorePlan complete(RestorePlan plan, TargetState target, ListGroupConfigsResponse saved, boolean wholeCluster) {
         SortedMap<String, Map<String, String>> configs = new TreeMap<>();
         saved.getGroupsList().stream()
                 .filter(row -> wholeCluster || plan.groups().containsKey(row.getGroupId()))
                 .forEach(row -> configs.put(row.getGroupId(), row.getConfigsMap()));
+        saved.getGroupsList().forEach(row -> authors.put(row.getGroupId(), authorsOf(row)));
         SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups = new TreeMap<>(plan.groups());
         SortedMap<String, SortedMap<TopicPartition, ShareState>> states = new TreeMap<>(plan.shareStates());
         List<String> problems = new ArrayList<>(plan.problems());
@@ -72,13 +84,7 @@ final class GroupRestore {
                     keepPresent(configs, present, existing, groups.keySet()),
                     "keep the configs that they have in this cluster, which may differ from those in the backup.");
             leaveOutDenied(configs, groups.keySet(), warnings, omissions);
-            mention(
-                    warnings,
-                    configs.entrySet().stream()
-                            .filter(group -> group.getValue().containsKey(DEAD_LETTER_TOPIC))
-                            .map(Map.Entry::getKey),
-                    "will write their dead letters with this user's rights, if the cluster has ACLs. To use an owner's"
-                            + " rights instead, set " + DEAD_LETTER_TOPIC + " again as that user.");
+            warnOfDeadLetters(plan, target, configs, warnings);
         } else {
             mention(
                     omissions,
@@ -103,6 +109,33 @@ final class GroupRestore {
                 List.copyOf(omissions),
                 Collections.unmodifiableSortedMap(states),
                 Collections.unmodifiableSortedMap(configs));
+    }
+
+    private static void warnOfDeadLetters(
+            RestorePlan plan, TargetState target, Map<String, Map<String, String>> configs, List<String> warnings) {
+        Map<String, String> topics = new HashMap<>();
+        configs.forEach((group, set) -> topics.put(group, set.getOrDefault(DEAD_LETTER_TOPIC, "")));
+        topics.values().removeIf(String::isEmpty);
+        mention(
+                warnings,
+                topics.keySet().stream(),
+                "write dead letters with the rights of the users who configured them. If the cluster has ACLs, rejected"
+                        + " records stay unfinished until those users have their rights here, or "
+                        + DEAD_LETTER_TOPIC + " is set again.");
+        Set<String> available = Stream.concat(
+                        plan.topics().stream().map(topic -> topic.destination().name()),
+                        target.topics().stream().map(TopicDescription::getName))
+                .collect(Collectors.toSet());
+        topics.values().removeIf(available::contains);
+        mention(
+                warnings,
+                topics.keySet().stream(),
+                "have a dead-letter topic that is neither in this cluster nor restored under its name. Restore or create"
+                        + " it before the groups start, or their rejected records can be finished without a dead letter.");
+    }
+
+    private static List<DeadLetterAuthor> authorsOf(GroupConfigRecord row) {
+        return row.getDeadLetterAuthorsCount() == 0 ? List.of(UNKNOWN) : row.getDeadLetterAuthorsList();
     }
 
     /** Configs that the user may not set must not keep it from the records. They are an omission for a group that it restores. */
@@ -166,7 +199,12 @@ final class GroupRestore {
     void configure(RestorePlan plan) {
         plan.groupConfigs().forEach((group, configs) -> {
             try {
-                Objects.requireNonNull(admin).alterGroupConfigs(group, configs, List.of());
+                Objects.requireNonNull(admin)
+                        .alterGroupConfigs(AlterGroupConfigsRequest.newBuilder()
+                                .setGroupId(group)
+                                .putAllSet(configs)
+                                .addAllDeadLetterAuthors(Objects.requireNonNull(authors.get(group)))
+                                .build());
             } catch (TidemarkException e) {
                 if (e.code() != ErrorCode.ERROR_CODE_INVALID_CONFIG
                         && e.code() != ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {

@@ -3,6 +3,8 @@ package io.tidemark.cli.record;
 
 import io.tidemark.cli.terminal.Json;
 import io.tidemark.client.consumer.ConsumerRecord;
+import io.tidemark.console.schema.internal.Decoding;
+import io.tidemark.console.schema.internal.RecordDecoder;
 import io.tidemark.text.ControlCharacters;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -23,6 +25,7 @@ final class RecordWriter {
     private final boolean json;
     private final boolean terminal;
     private final byte @Nullable [] keySeparator;
+    private final DecodedRecords decoded;
 
     /**
      * Prints to {@code out}.
@@ -32,6 +35,13 @@ final class RecordWriter {
      * @param terminal whether {@code out} is a terminal, which a record must not control
      */
     RecordWriter(OutputStream out, boolean json, @Nullable String keySeparator, boolean terminal) {
+        this(out, json, keySeparator, terminal, new DecodedRecords(RecordDecoder.NONE, warning -> {}));
+    }
+
+    /** Prints the JSON of the keys and values that can be decoded. */
+    RecordWriter(
+            OutputStream out, boolean json, @Nullable String keySeparator, boolean terminal, DecodedRecords decoded) {
+        this.decoded = decoded;
         this.out = out;
         this.json = json;
         this.terminal = terminal;
@@ -40,15 +50,22 @@ final class RecordWriter {
 
     void write(ConsumerRecord record) throws IOException {
         if (json) {
-            print(Json.compact(json(record)).getBytes(StandardCharsets.UTF_8));
+            print(line(record).getBytes(StandardCharsets.UTF_8));
         } else {
             if (keySeparator != null) {
-                print(record.key() == null ? NOTHING : record.key());
+                print(shown(record.key(), decoded.key(record)));
                 out.write(keySeparator);
             }
-            print(record.value() == null ? NOTHING : record.value());
+            print(shown(record.value(), decoded.value(record)));
         }
         out.write('\n');
+    }
+
+    private static byte[] shown(byte @Nullable [] raw, @Nullable Decoding decoding) {
+        if (decoding != null && decoding.json() != null) {
+            return decoding.json().getBytes(StandardCharsets.UTF_8);
+        }
+        return raw == null ? NOTHING : raw;
     }
 
     private void print(byte[] bytes) throws IOException {
@@ -57,6 +74,24 @@ final class RecordWriter {
                         ? ControlCharacters.escapeKeepingLines(new String(bytes, StandardCharsets.UTF_8))
                                 .getBytes(StandardCharsets.UTF_8)
                         : bytes);
+    }
+
+    /** The bytes stay beside their decoded form, so that {@code produce} can still read the line. */
+    private String line(ConsumerRecord record) {
+        String raw = Json.compact(json(record));
+        String added = fields("key", decoded.key(record)) + fields("value", decoded.value(record));
+        return added.isEmpty() ? raw : raw.substring(0, raw.length() - 1) + added + "}";
+    }
+
+    /** Decoded JSON is inserted as text, since a tree of it can be a hundred times as large. */
+    private static String fields(String name, @Nullable Decoding decoding) {
+        if (decoding == null) {
+            return "";
+        }
+        String result = decoding.json() == null
+                ? "DecodeError\":" + Json.compact(String.valueOf(decoding.problem()))
+                : "Decoded\":" + decoding.json();
+        return ",\"" + name + "SchemaId\":" + decoding.schemaId() + ",\"" + name + result;
     }
 
     private static RecordJson json(ConsumerRecord record) {

@@ -92,7 +92,8 @@ final class GroupConfigApis {
 
     CompletionStage<Result> alter(KafkaCall call, AlterConfigsApis.Edit edit, boolean validateOnly) {
         String groupId = edit.target().name();
-        requests.admit(call.context(), Permission.GROUP_ALTER_CONFIGS, groupId);
+        // As in Kafka, the group id is validated after the operations.
+        calls.authorizer().require(call.context(), Permission.GROUP_ALTER_CONFIGS, groupId);
         AlterGroupConfigsRequest.Builder request =
                 AlterGroupConfigsRequest.newBuilder().setGroupId(groupId);
         Set<String> named = new HashSet<>();
@@ -131,7 +132,7 @@ final class GroupConfigApis {
         return String.join(",", items);
     }
 
-    /** Version 0 lists only subscriptions to client metrics. There are none, and no resources for loggers. */
+    /** Version 0 lists only subscriptions to client metrics. There are none. */
     CompletableFuture<ListConfigResourcesResponseData> list(KafkaCall call, ListConfigResourcesRequestData request) {
         return calls.run(call, () -> {
             ListConfigResourcesResponseData response = new ListConfigResourcesResponseData();
@@ -159,7 +160,7 @@ final class GroupConfigApis {
         return switch (type) {
             case GROUP -> image.rows(GroupConfigs.TABLE).keySet();
             case TOPIC -> image.topicIds().keySet();
-            case BROKER ->
+            case BROKER, BROKER_LOGGER ->
                 image.brokers().keySet().stream().map(String::valueOf).toList();
             default -> List.of();
         };

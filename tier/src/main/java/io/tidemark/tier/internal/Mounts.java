@@ -3,10 +3,12 @@ package io.tidemark.tier.internal;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.client.admin.internal.TierClient;
+import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.engine.broker.BrokerContext;
+import io.tidemark.engine.tier.internal.Head;
+import io.tidemark.engine.tier.internal.Heartbeat;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierKey;
-import io.tidemark.engine.tier.internal.TierTree;
 import io.tidemark.metadata.command.internal.tier.TierCommands;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
@@ -20,6 +22,7 @@ import io.tidemark.v1.MountTierRequest;
 import io.tidemark.v1.TierContent;
 import io.tidemark.v1.TierRecord;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,21 +30,25 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Points read-only topics at the newest roots of other topics. It writes nothing to the store. */
+/** Points read-only topics at the committed roots of other topics. It writes nothing to the store. */
 final class Mounts {
     private static final Logger LOG = LoggerFactory.getLogger(Mounts.class);
 
     /** Keeps a command within one entry of the metadata log. */
     private static final int PARTITIONS_PER_COMMAND = 128;
 
+    /** A source that works has published a root's head by then. */
+    private static final long PUBLISHED_WITHIN_MS = 60_000;
+
     private final BrokerContext broker;
     private final MarkedStore store;
-    private final TierTree tree;
+
+    /** By tier id: until when the heads of a tier that was shared may still be those of a copy. */
+    private final Map<String, Long> pausedUntilMs = new HashMap<>();
 
     Mounts(BrokerContext broker, MarkedStore store) {
         this.broker = broker;
         this.store = store;
-        this.tree = new TierTree(store);
     }
 
     void mount(MountTierRequest request) throws TierException, InterruptedException {
@@ -54,7 +61,11 @@ final class Mounts {
         if (!store.tierIds().contains(request.getSourceTierId())) {
             throw new Commands.Refused("the store has no tier with this id; see 'tidemark tier list'");
         }
+        if (isShared(request.getSourceTierId())) {
+            throw sharedTier(request.getSourceTierId());
+        }
         List<AdoptedPartition> changed = new ArrayList<>();
+        List<String> doubts = new ArrayList<>();
         for (int partition = 0; partition < topic.partitions().size(); partition++) {
             TierRecord row = Tiers.row(
                     broker.metadata().image().rows(Tiers.TABLE), new PartitionKey(topic.topicId(), partition));
@@ -63,26 +74,40 @@ final class Mounts {
             if (row.getMounted() ? !row.getAdoptedPrefixesList().contains(prefix) : row.getLooseEndOffset() > 0) {
                 throw new Commands.Refused("topic " + topic.name() + " has other records; use a new topic");
             }
+            String doubt = new Head(store, prefix).doubt(System.currentTimeMillis() - PUBLISHED_WITHIN_MS);
+            if (!doubt.isEmpty()) {
+                doubts.add("in partition " + partition + ", " + doubt);
+            }
             next(row, prefix).ifPresent(changed::add);
         }
         adopt(request.getTopicId(), changed);
+        if (!doubts.isEmpty()) {
+            throw new Commands.Refused("topic " + topic.name() + " is mounted, but lacks records of " + doubts.size()
+                    + " of its partitions: " + doubts.get(0) + "; run 'tidemark doctor' on the source, or restore a"
+                    + " backup if the source is lost");
+        }
     }
 
-    /** Follows the sources of the mounted partitions that this broker leads. Only a row, never a status, names a source. */
-    void refresh() throws InterruptedException {
+    /**
+     * Follows the sources of the mounted partitions that this broker leads. Only a row, never a status, names a source.
+     *
+     * @param pauseMs how long a source is left alone after it was last found to be shared
+     */
+    void refresh(long pauseMs) throws InterruptedException {
+        pausedUntilMs.values().removeIf(untilMs -> untilMs <= MonotonicClock.nowMs());
         ClusterImage image = broker.metadata().image();
         Map<ByteString, List<TierRecord>> led = image.rows(Tiers.TABLE).values().stream()
                 .filter(row -> row.getMounted() && row.getAdoptedPrefixesCount() > 0 && leads(image, Tiers.key(row)))
                 .collect(Collectors.groupingBy(TierRecord::getTopicId));
         for (Map.Entry<ByteString, List<TierRecord>> topic : led.entrySet()) {
-            List<AdoptedPartition> changed = new ArrayList<>();
+            String tierId = TierKey.tierId(topic.getValue().get(0).getAdoptedPrefixes(0));
             try {
-                try {
-                    for (TierRecord row : topic.getValue()) {
-                        next(row, row.getAdoptedPrefixes(0)).ifPresent(changed::add);
-                    }
-                } finally {
-                    adopt(topic.getKey(), changed);
+                if (isShared(tierId)) {
+                    pausedUntilMs.put(tierId, MonotonicClock.nowMs() + pauseMs);
+                    throw sharedTier(tierId);
+                }
+                if (!pausedUntilMs.containsKey(tierId)) {
+                    follow(topic.getKey(), topic.getValue());
                 }
             } catch (TierException | Commands.Refused e) {
                 LOG.warn("Failed to refresh the mounted topic {}: {}", Uuids.of(topic.getKey()), e.getMessage());
@@ -90,23 +115,43 @@ final class Mounts {
         }
     }
 
+    private void follow(ByteString topicId, List<TierRecord> rows) throws TierException, InterruptedException {
+        List<AdoptedPartition> changed = new ArrayList<>();
+        try {
+            for (TierRecord row : rows) {
+                next(row, row.getAdoptedPrefixes(0)).ifPresent(changed::add);
+            }
+        } finally {
+            adopt(topicId, changed);
+        }
+    }
+
+    /** A copy of the source writes its own trims and records to the same heads, and a mount cannot take either back. */
+    private boolean isShared(String tierId) throws TierException {
+        return store.find(Heartbeat.sharedKey(tierId)) != null;
+    }
+
+    private static Commands.Refused sharedTier(String tierId) {
+        return new Commands.Refused(
+                "a copy of the source cluster may have written to the same objects; remove the object "
+                        + Heartbeat.sharedKey(tierId)
+                        + " once no other copy will run again, and then wait for a minute");
+    }
+
     private boolean leads(ClusterImage image, PartitionKey key) {
         PartitionImage partition = image.partition(key);
         return partition != null && partition.leader() == broker.config().nodeId();
     }
 
-    /** Empty if the row is current. A source without roots has uploaded nothing, or has deleted everything. */
+    /** Empty if the row is current. A source without a head has committed nothing, or has deleted everything. */
     private Optional<AdoptedPartition> next(TierRecord row, String prefix) throws TierException {
-        List<TierKey> roots = tree.roots(prefix);
-        String rootKey = roots.isEmpty() ? "" : roots.get(0).toString();
         TierContent current = row.getContent();
-        if (row.getMounted() && rootKey.equals(current.getRootKey())) {
-            return Optional.empty();
+        TierContent content = new Head(store, prefix).read();
+        if (content == null) {
+            boolean hasRoot = !current.getRootKey().isEmpty() && store.find(current.getRootKey()) != null;
+            content = hasRoot ? current : Tiers.emptyAt(current.getEndOffset());
         }
-        TierContent content =
-                roots.isEmpty() ? Tiers.emptyAt(current.getEndOffset()) : tree.content(rootKey, Long.MAX_VALUE);
-        // The root that was adopted before may not have been committed. Offsets that readers have seen are never taken
-        // back.
+        // A failback lowers the source's end. Offsets that readers have seen are never taken back.
         if (content.getEndOffset() < current.getEndOffset()
                 || (row.getMounted()
                         && Tiers.from(content, current.getStartOffset()).equals(current))) {

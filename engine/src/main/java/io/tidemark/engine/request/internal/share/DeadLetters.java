@@ -19,6 +19,7 @@ import io.tidemark.engine.request.internal.share.DeadLetterBatch.Letter;
 import io.tidemark.engine.transaction.Results;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.Acks;
+import io.tidemark.v1.DeadLetterAuthor;
 import io.tidemark.v1.FetchPartition;
 import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchedPartition;
@@ -41,7 +42,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes the dead letters of one share-partition, one batch at a time. A record's dead letter follows the commit of its rejection, and
  * the record is finished after that, so a leader change can duplicate a letter but not lose it. An outage of the dead-letter topic
- * holds the records. Only a misconfiguration drops their letters.
+ * holds the records. Only a misconfiguration drops their letters, unless a link has copied the configs or a provisional author
+ * lacks a permission.
  */
 final class DeadLetters {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetters.class);
@@ -62,11 +64,14 @@ final class DeadLetters {
     private FetchRequests.Fetch read = () -> {};
     private String problem = "";
 
-    /** Whose rights and produce quota the current batch uses. */
-    private RequestContext author = RequestContext.LOCAL;
+    /** Whose produce quota the current batch uses, and who creates its topic; null for the cluster itself. */
+    private @Nullable RequestContext payer;
 
     /** Letters below this offset are written one at a time, because the topic has refused one of them. */
     private long suspectEndOffset;
+
+    /** Why no letter can be written, and whether the records are finished without one. */
+    record Obstacle(String cause, boolean drops) {}
 
     DeadLetters(ShareParts parts, PeerCalls peers, FetchRequests reads, ShareId id, Runnable onProgress) {
         this.parts = parts;
@@ -103,18 +108,20 @@ final class DeadLetters {
             finish(partition, letters, ShareTotals.Kind.DEAD_LETTER_DROPPED);
             return;
         }
-        author = config.user().isEmpty()
-                ? RequestContext.LOCAL
-                : new RequestContext(Principal.user(config.user()), "dead letters", "[" + config.host() + "]:0", "");
+        List<DeadLetterAuthor> authors = config.authors();
+        payer = authors.isEmpty() ? null : contextOf(authors.get(authors.size() - 1));
         TopicImage source = parts.image().topics().get(id.key().topicId());
         TopicImage target = parts.image().topic(config.name());
-        String fault = source == null ? null : misconfiguration(config, source, target);
-        if (fault != null) {
-            report("dead letters are dropped: " + fault);
+        Obstacle obstacle = source == null ? null : obstacle(config, source, target);
+        if (obstacle != null && obstacle.drops()) {
+            report("dead letters are dropped: " + obstacle.cause());
             finish(partition, letters, ShareTotals.Kind.DEAD_LETTER_DROPPED);
-        } else if (parts.path().quotas().produce().throttleMs(author) > 0) {
+        } else if (obstacle != null) {
+            report("dead letters are waiting: " + obstacle.cause());
+            attempts.pause();
+        } else if (payer != null && parts.path().quotas().produce().throttleMs(payer) > 0) {
             // Without a warning in the log, since a limited user gets here after every batch.
-            problem = "dead letters are waiting for the produce quota of " + author.principal();
+            problem = "dead letters are waiting for the produce quota of " + payer.principal();
         } else if (source != null && target != null && lease.tryHold((long) LETTER_BYTES * letters.size())) {
             DeadLetterBatch batch =
                     new DeadLetterBatch(id, source.name(), parts.topics().maxMessageBytes(target));
@@ -140,24 +147,53 @@ final class DeadLetters {
         return !letters.isEmpty() && letters.get(0).offset() < suspectEndOffset ? letters.subList(0, 1) : letters;
     }
 
-    private @Nullable String misconfiguration(DeadLetterTopic config, TopicImage source, @Nullable TopicImage target) {
+    private @Nullable Obstacle obstacle(DeadLetterTopic config, TopicImage source, @Nullable TopicImage target) {
+        ShareParts.TopicCreation creation = parts.creation();
         String name = "topic \"" + config.name() + "\"";
+        boolean drops = !config.isMirrored();
         if (!config.name().startsWith(parts.settings().deadLetterPrefix())) {
-            return name + " does not start with \"" + parts.settings().deadLetterPrefix()
-                    + "\"; see errors.deadletterqueue.topic.name.prefix";
-        } else if (target == null) {
-            return name + " does not exist; create it with " + ENABLE + "=true";
-        } else if (!Boolean.parseBoolean(target.configs().get(ENABLE))) {
-            return name + " does not accept them; set " + ENABLE + "=true on it";
+            return new Obstacle(
+                    name + " does not start with \"" + parts.settings().deadLetterPrefix()
+                            + "\"; see errors.deadletterqueue.topic.name.prefix",
+                    drops);
+        } else if (target == null && creation == null) {
+            return new Obstacle(name + " does not exist; create it with " + ENABLE + "=true", drops);
+        } else if (target != null && !Boolean.parseBoolean(target.configs().get(ENABLE))) {
+            return new Obstacle(name + " does not accept them; set " + ENABLE + "=true on it", drops);
         }
-        Authorizer authorizer = parts.path().authorizer();
-        Refusal denied = authorizer.check(author, Permission.TOPIC_WRITE, target.name());
-        if (denied == null && config.copiesRecords()) {
-            denied = authorizer.check(author, Permission.TOPIC_READ, source.name());
+        Obstacle denial = denial(parts.path().authorizer(), config, source.name(), target == null);
+        if (denial == null && target == null && creation != null) {
+            RequestContext creator = payer == null ? RequestContext.LOCAL : payer;
+            return new Obstacle(name + " " + creation.request(creator, config.name(), Map.of(ENABLE, "true")), false);
         }
-        return denied == null
-                ? null
-                : denied.message() + "; grant it, or set the group's dead-letter configs as another user";
+        return denial;
+    }
+
+    /** A node that has just started denies everything until it has the current ACLs, which is no misconfiguration. */
+    static @Nullable Obstacle denial(Authorizer authorizer, DeadLetterTopic config, String source, boolean creates) {
+        boolean knowsAcls = authorizer.isReady();
+        for (DeadLetterAuthor author : config.authors()) {
+            RequestContext context = contextOf(author);
+            Refusal denied = authorizer.check(context, Permission.TOPIC_WRITE, config.name());
+            if (denied == null && config.copiesRecords()) {
+                denied = authorizer.check(context, Permission.TOPIC_READ, source);
+            }
+            if (denied == null && creates) {
+                denied = authorizer.check(context, Permission.TOPIC_CREATE, config.name());
+            }
+            if (denied != null && !knowsAcls) {
+                return new Obstacle("this node has not loaded the current ACLs yet", false);
+            } else if (denied != null) {
+                return new Obstacle(
+                        denied.message() + "; grant it, or set the group's dead-letter configs as another user",
+                        !author.getProvisional());
+            }
+        }
+        return null;
+    }
+
+    private static RequestContext contextOf(DeadLetterAuthor author) {
+        return new RequestContext(Principal.user(author.getUser()), "dead letters", "[" + author.getHost() + "]:0", "");
     }
 
     /** A record that is gone or corrupt gets a letter without a copy. */
@@ -232,7 +268,9 @@ final class DeadLetters {
                 target.partitions().get(number).leader(),
                 TransactionCall.newBuilder().setDeadLetters(request).build(),
                 attempts.start(result -> {
-                    parts.path().quotas().produce().charge(author, Results.isOk(result) ? bytes : 0);
+                    if (payer != null) {
+                        parts.path().quotas().produce().charge(payer, Results.isOk(result) ? bytes : 0);
+                    }
                     return onWritten(partition, letters, target.name(), result);
                 }));
     }
