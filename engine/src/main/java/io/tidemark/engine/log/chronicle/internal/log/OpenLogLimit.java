@@ -2,10 +2,10 @@
 package io.tidemark.engine.log.chronicle.internal.log;
 
 import io.tidemark.engine.log.LogStore.StoredLog;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import net.openhft.chronicle.core.io.BackgroundResourceReleaser;
 import org.jspecify.annotations.Nullable;
@@ -19,9 +19,13 @@ public final class OpenLogLimit {
     /** Logs that wait for their owner may exceed the limit by one part in this many. */
     private static final int OVERDRAFT_PARTS = 8;
 
+    /** The files of evicted logs that Chronicle has yet to close may exceed it by one part in this many. */
+    private static final int UNRELEASED_PARTS = 64;
+
     private final int most;
-    private final Set<ChronicleLog> awake = new HashSet<>();
+    private final UseOrder<ChronicleLog> unasked = new UseOrder<>(ChronicleLog::lastUse);
     private final Set<ChronicleLog> asked = new LinkedHashSet<>();
+    private final AtomicLong evictions = new AtomicLong();
     private volatile long now;
     private volatile Consumer<StoredLog> restWanted = log -> {};
 
@@ -50,8 +54,10 @@ public final class OpenLogLimit {
                     break;
                 }
             }
-            // Chronicle closes files on a background thread, which can fall behind too.
-            BackgroundResourceReleaser.releasePendingResources();
+            // Chronicle closes files on a background thread, which can fall behind too. Catching up sleeps for 1 ms.
+            if (evictions.incrementAndGet() % (most / UNRELEASED_PARTS + 1) == 0) {
+                BackgroundResourceReleaser.releasePendingResources();
+            }
         }
     }
 
@@ -62,32 +68,22 @@ public final class OpenLogLimit {
 
     private synchronized @Nullable ChronicleLog admit(ChronicleLog log) {
         now++;
-        awake.add(log);
-        if (awake.size() - asked.size() <= most) {
-            return null;
-        }
-        ChronicleLog longestUnused = null;
-        for (ChronicleLog each : awake) {
-            if (each != log
-                    && (longestUnused == null || each.lastUse() < longestUnused.lastUse())
-                    && !asked.contains(each)) {
-                longestUnused = each;
-            }
-        }
+        ChronicleLog longestUnused = unasked.size() < most ? null : unasked.takeOldest();
         if (longestUnused != null) {
             asked.add(longestUnused);
         }
+        unasked.add(log);
         return longestUnused;
     }
 
     /** Unregisters a log that is closing its files. */
     synchronized void remove(ChronicleLog log) {
-        awake.remove(log);
+        unasked.remove(log);
         asked.remove(log);
     }
 
     /** How many logs hold files. */
     synchronized int count() {
-        return awake.size();
+        return unasked.size() + asked.size();
     }
 }
