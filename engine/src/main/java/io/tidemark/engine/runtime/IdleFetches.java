@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
  * partition, the pacer, keeps the usual wait, so that both brokers keep hearing from each other (R62). Not thread-safe.
  */
 final class IdleFetches {
-    private static final int GROWTH = 4;
-    private static final int WAITS_MAX = 64;
+    private static final int IDLE_WAITS = 64;
 
     /** One entry per followed partition. */
     private final Map<PartitionKey, Sent> sent = new LinkedHashMap<>();
@@ -39,7 +38,7 @@ final class IdleFetches {
         if (isIdle && pacer == null) {
             pacer = key;
         }
-        last.waits = isIdle && !key.equals(pacer) ? Math.min(WAITS_MAX, last.waits * GROWTH) : 1;
+        last.waits = isIdle && !key.equals(pacer) ? IDLE_WAITS : 1;
         last.fetch = fetch;
         last.foundNothing = false;
         return last.waits;
@@ -63,7 +62,7 @@ final class IdleFetches {
     }
 
     /**
-     * Forgets a partition that has left, was refused or is throttled.
+     * Forgets a partition that has left, was refused, has diverged or is throttled.
      *
      * @return its successor as the pacer, whose long wait the caller must end; null if none is needed
      */

@@ -244,11 +244,9 @@ public final class PartitionDirectory {
 
     /** Reports the log ends of leaderless partitions for which the controller is waiting. */
     void reportLogEnds(ClusterImage image) {
-        List<PartitionKey> wanted = assignments.keySet().stream()
-                .filter(key -> ports.logEnds().isWanted(image, key))
-                .sorted()
-                .toList();
-        wanted.forEach(key -> shardFor(key).deliver(key, (host, nowMs) -> host.reportLogEnd()));
+        for (PartitionKey key : ports.logEnds().wanted(image)) {
+            shardFor(key).deliver(key, (host, nowMs) -> host.reportLogEnd());
+        }
     }
 
     /** The broker's lease ends at that time of its monotonic clock; {@link BrokerLease#NONE}: it has none. */

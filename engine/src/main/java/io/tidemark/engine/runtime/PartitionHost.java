@@ -57,6 +57,8 @@ public final class PartitionHost extends HostEffects {
     /** Whether the shard has it among the hosts that get periodic ticks. */
     boolean isTicking;
 
+    private long seenProducerCount;
+
     /** Null unless the topic is tiered. */
     @Nullable
     HostTier tier;
@@ -272,6 +274,13 @@ public final class PartitionHost extends HostEffects {
     boolean isQuiet(long nowMs) {
         boolean expiresSoon = replica.producerCount() > 0 && replica.producerExpiryMs() < 10 * PartitionShard.SWEEP_MS;
         return offlineReason != null || (tier == null && !expiresSoon && !log.hasRefused() && replica.isQuiet(nowMs));
+    }
+
+    /** Whether the number of producers differs from that at the last call. */
+    boolean hasProducerCountChanged() {
+        long before = seenProducerCount;
+        seenProducerCount = replica.producerCount();
+        return before != seenProducerCount;
     }
 
     /** Applies retention: a leader raises the log start, followers adopt it. A {@link HostTier} does so by itself. */

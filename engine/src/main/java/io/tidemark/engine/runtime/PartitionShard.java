@@ -37,7 +37,7 @@ public final class PartitionShard {
     static final long REST_MS = 250;
 
     /** Time between the ticks of a quiet partition, which only expire producers. */
-    static final long SWEEP_MS = 30_000;
+    static final long SWEEP_MS = 60_000;
 
     /** Some clients give up on a fetch a third of its wait after the deadline, so short waits get finer ticks. */
     private static final long SHORT_WAIT_MS = 200;
@@ -69,6 +69,7 @@ public final class PartitionShard {
     private final StepCounter progress = new StepCounter(this::isIdle);
     private long nextTickMs;
     private long nextSweepMs = Long.MIN_VALUE;
+    private boolean hasProducerChanges;
     private boolean isBehind;
     private volatile @Nullable CombiningThread thread;
     private volatile TransactionGrants grants = TransactionGrants.NONE;
@@ -220,6 +221,7 @@ public final class PartitionShard {
                 askedTicks.values().forEach(due -> due.remove(host));
                 host.release();
                 ticking.remove(host);
+                hasProducerChanges = true;
             }
             removed.complete(Optional.ofNullable(host));
         });
@@ -283,13 +285,14 @@ public final class PartitionShard {
         if (nowMs >= nextTickMs) {
             nextTickMs = nowMs + REST_MS;
             recentBytes.reset(0);
-            producerQuota.recountIfDue(nowMs);
             if (nowMs >= nextSweepMs) {
                 nextSweepMs = nowMs + SWEEP_MS;
+                hasProducerChanges = true;
                 hosts.values().forEach(this::keepTicking);
             }
             asking.forEach(due -> due.forEach(this::keepTicking));
             List.copyOf(ticking).forEach(host -> tickUntilQuiet(host, nowMs));
+            hasProducerChanges = hasProducerChanges && !producerQuota.recountIfDue(nowMs);
         } else {
             asking.forEach(due -> due.forEach(host -> host.tick(nowMs)));
         }
@@ -297,6 +300,7 @@ public final class PartitionShard {
 
     private void tickUntilQuiet(PartitionHost host, long nowMs) {
         host.tick(nowMs);
+        hasProducerChanges |= host.hasProducerCountChanged();
         if (host.isQuiet(nowMs)) {
             host.isTicking = false;
             ticking.remove(host);

@@ -110,9 +110,10 @@ public final class ProducerQuota {
         return true;
     }
 
-    /** Counts the producers that were copied, loaded or expired since the last time. */
-    void recountIfDue(long nowMs) {
-        if (nowMs >= recountAtMs) {
+    /** Counts the producers that were copied, loaded or expired since the last time. Returns whether that was due. */
+    boolean recountIfDue(long nowMs) {
+        boolean isDue = nowMs >= recountAtMs;
+        if (isDue) {
             recountAtMs = nowMs + RECOUNT_MS;
             producers.reset(hosts.stream()
                     .mapToLong(each -> each.replica().producerCount())
@@ -123,5 +124,6 @@ public final class ProducerQuota {
                         (host, user) -> producers.attribute(user, host.replica().producerCount()));
             }
         }
+        return isDue;
     }
 }

@@ -166,7 +166,7 @@ final class ReplicaFetcher {
         }
         open.remove(key);
         idle.onReply(key, reply);
-        if (reply.error() != null) {
+        if (reply.error() != null || reply.diverging() != null) {
             forgetIdleness(key);
         }
         throttle.onTaken(key, reply.batches().remaining(), clock.monotonicMs());

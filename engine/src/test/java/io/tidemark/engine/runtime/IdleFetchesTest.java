@@ -33,8 +33,8 @@ class IdleFetchesTest {
     @Test
     void allButOneIdlePartitionWaitLongerUntilTheyMove() {
         assertThat(poll(FIRST, 0, 4)).containsOnly(1);
-        assertThat(poll(SECOND, 0, 5)).containsExactly(1, 4, 16, 64, 64);
-        assertThat(poll(SECOND, 1, 2)).containsExactly(1, 4);
+        assertThat(poll(SECOND, 0, 3)).containsExactly(1, 64, 64);
+        assertThat(poll(SECOND, 1, 2)).containsExactly(1, 64);
     }
 
     @Test

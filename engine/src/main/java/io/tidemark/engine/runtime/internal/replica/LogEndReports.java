@@ -4,6 +4,9 @@ package io.tidemark.engine.runtime.internal.replica;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.TopicImage;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +20,9 @@ public final class LogEndReports implements Runnable {
     private final int brokerId;
     private final Sender sender;
     private final SortedMap<PartitionKey, LogEnd> gathered = new TreeMap<>();
+    private volatile @Nullable Wanted wanted;
+
+    private record Wanted(ClusterImage image, List<PartitionKey> keys) {}
 
     /**
      * What a log holds.
@@ -38,13 +44,28 @@ public final class LogEndReports implements Runnable {
         this.sender = sender;
     }
 
-    /** Whether the controller is waiting for this broker's log end of the partition. */
-    public boolean isWanted(ClusterImage image, PartitionKey key) {
-        @Nullable PartitionImage partition = image.partition(key);
-        return partition != null
-                && (isCompared(partition)
-                        || (partition.lacksEligible()
-                                && partition.lastKnownElr().contains(brokerId)));
+    /** The partitions for which the controller is waiting for this broker's log end. Each image is searched once. */
+    @SuppressWarnings("ReferenceEquality") // Comparing two images costs as much as the search.
+    public List<PartitionKey> wanted(ClusterImage image) {
+        Wanted known = wanted;
+        if (known == null || known.image != image) {
+            List<PartitionKey> keys = new ArrayList<>();
+            for (TopicImage topic : image.topics().values()) {
+                for (int partition = 0; partition < topic.partitions().size(); partition++) {
+                    if (isWanted(topic.partitions().get(partition))) {
+                        keys.add(new PartitionKey(topic.topicId(), partition));
+                    }
+                }
+            }
+            known = new Wanted(image, List.copyOf(keys));
+            wanted = known;
+        }
+        return known.keys;
+    }
+
+    private boolean isWanted(PartitionImage partition) {
+        return isCompared(partition)
+                || (partition.lacksEligible() && partition.lastKnownElr().contains(brokerId));
     }
 
     /** Whether this broker's log is one of those that the controller compares after unclean stops. */
