@@ -53,12 +53,20 @@ public final class CheckedFile {
 
     /** Returns the content after the header; null if the header differs or the file is corrupt or missing. */
     public static @Nullable ByteBuffer loadBehind(Path path, ByteBuffer head) throws IOException {
-        ByteBuffer all;
+        return behind(loadIfPresent(path), head);
+    }
+
+    /** Returns the content; null if the file is corrupt or missing. */
+    public static @Nullable ByteBuffer loadIfPresent(Path path) throws IOException {
         try {
-            all = load(path);
+            return load(path);
         } catch (NoSuchFileException gone) {
             return null;
         }
+    }
+
+    /** Returns a file's content after the header; null if the header differs. */
+    public static @Nullable ByteBuffer behind(@Nullable ByteBuffer all, ByteBuffer head) {
         int headBytes = head.remaining();
         boolean isMeant = all != null
                 && all.remaining() >= headBytes

@@ -119,22 +119,23 @@ public record SegmentFiles(Path directory) {
 
     /** Deletes unfinished files, and the checkpoints and snapshots of missing segments, whose numbers may be reused. */
     public void deleteOrphans() throws IOException {
-        deleteOrphans(CHECKPOINT_SUFFIX);
-        deleteOrphans(FOLD_SUFFIX);
-        for (Path unfinished : withSuffix(CheckedFile.FRESH_SUFFIX)) {
-            Files.delete(unfinished);
-        }
-    }
-
-    private void deleteOrphans(String suffix) throws IOException {
-        for (Path path : withSuffix(suffix)) {
+        for (Path path : withSuffix("")) {
             String file = path.getFileName().toString();
-            String name = file.substring(0, file.length() - suffix.length());
-            if (Files.notExists(directory.resolve(name + SEGMENT_SUFFIX))
-                    && Files.notExists(directory.resolve(name + CLEANED_SUFFIX))) {
+            if (file.endsWith(CheckedFile.FRESH_SUFFIX)
+                    || isOrphan(file, CHECKPOINT_SUFFIX)
+                    || isOrphan(file, FOLD_SUFFIX)) {
                 Files.delete(path);
             }
         }
+    }
+
+    private boolean isOrphan(String file, String suffix) {
+        if (!file.endsWith(suffix)) {
+            return false;
+        }
+        String name = file.substring(0, file.length() - suffix.length());
+        return Files.notExists(directory.resolve(name + SEGMENT_SUFFIX))
+                && Files.notExists(directory.resolve(name + CLEANED_SUFFIX));
     }
 
     List<Path> withSuffix(String suffix) throws IOException {

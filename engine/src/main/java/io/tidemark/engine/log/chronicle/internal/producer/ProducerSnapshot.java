@@ -25,11 +25,12 @@ public record ProducerSnapshot(ByteBuffer value, boolean whole) {
 
     /** Loads a complete or incomplete snapshot; null if the file is missing, corrupt or has another header. */
     static @Nullable ProducerSnapshot load(Path path, Head head) throws IOException {
-        ByteBuffer value = CheckedFile.loadBehind(path, head.of(true));
+        ByteBuffer content = CheckedFile.loadIfPresent(path);
+        ByteBuffer value = CheckedFile.behind(content, head.of(true));
         if (value != null) {
             return new ProducerSnapshot(value, true);
         }
-        ByteBuffer part = CheckedFile.loadBehind(path, head.of(false));
+        ByteBuffer part = CheckedFile.behind(content, head.of(false));
         return part == null ? null : new ProducerSnapshot(part, false);
     }
 }

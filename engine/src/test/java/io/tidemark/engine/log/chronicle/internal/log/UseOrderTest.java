@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle.internal.log;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Comparator;
@@ -14,7 +15,7 @@ class UseOrderTest {
     private int lookUps;
     private final UseOrder<Integer> order = new UseOrder<>(item -> {
         lookUps++;
-        return uses.get(item);
+        return requireNonNull(uses.get(item));
     });
 
     @Test
@@ -28,7 +29,7 @@ class UseOrderTest {
                 order.remove(item);
             } else if (step == 1) {
                 Integer oldest = uses.keySet().stream()
-                        .min(Comparator.comparing(uses::get))
+                        .min(Comparator.comparing(each -> requireNonNull(uses.get(each))))
                         .orElse(null);
                 assertThat(order.takeOldest()).isEqualTo(oldest);
                 uses.remove(oldest);
