@@ -4,7 +4,12 @@ package io.tidemark.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
+import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -17,6 +22,39 @@ class ReleasedSurfaceTest {
     @EnumSource
     void javaSignaturesRemain(Release release) throws Exception {
         assertThat(release.surface("java-api").breaksIn(JavaApi.of(CHECKOUT))).isEmpty();
+    }
+
+    /** A public type is permanent, so each new one is a decision that the compatibility page records. */
+    @Test
+    void everyNewPublicTypeIsNamedInTheManual() throws Exception {
+        Set<String> released = Release.LAST.surface("java-api").owners();
+        String page = Files.readString(CHECKOUT.resolve("docs/reference/compatibility.md"));
+
+        assertThat(JavaApi.of(CHECKOUT).owners())
+                .filteredOn(type -> !released.contains(type))
+                .filteredOn(type -> !page.contains("`" + type.replace('$', '.') + "`"))
+                .as("new public types; make them package-private, or move them to a package named internal")
+                .isEmpty();
+    }
+
+    /** No baseline has this module, because {@code build/install-release} does not build it. */
+    @Test
+    void theTestcontainersModuleKeepsItsSignatures() {
+        StringWriter listing = new StringWriter();
+        PrintWriter out = new PrintWriter(listing, true);
+        Path type =
+                CHECKOUT.resolve("testcontainers/target/classes/io/tidemark/testcontainers/TidemarkContainer.class");
+
+        ToolProvider.findFirst("javap").orElseThrow().run(out, out, "-public", type.toString());
+
+        assertThat(listing.toString().replaceAll("([a-z]+\\.)+", ""))
+                .contains(
+                        "public final class TidemarkContainer extends GenericContainer<TidemarkContainer>",
+                        "public TidemarkContainer(String);",
+                        "public TidemarkContainer(DockerImageName);",
+                        "public TidemarkContainer withSetting(String, String);",
+                        "public String getBootstrapServers();",
+                        "public String getNetworkBootstrapServers();");
     }
 
     @ParameterizedTest

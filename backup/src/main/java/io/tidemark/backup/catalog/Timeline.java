@@ -114,19 +114,7 @@ public record Timeline(
             boolean forked,
             @Nullable List<Window> filteredTimes,
             @Nullable Long lastLateMs) {
-        /** Without the time of a late record. */
-        public Transactions(
-                long latenessMs,
-                Map<String, Long> pendingOffsets,
-                List<Window> misdated,
-                boolean filtered,
-                long sharedUntilMs,
-                boolean forked,
-                @Nullable List<Window> filteredTimes) {
-            this(latenessMs, pendingOffsets, misdated, filtered, sharedUntilMs, forked, filteredTimes, null);
-        }
-
-        /** Without the times of a filter. */
+        /** Without the times of a filter or of a late record. */
         public Transactions(
                 long latenessMs,
                 Map<String, Long> pendingOffsets,
@@ -134,8 +122,9 @@ public record Timeline(
                 boolean filtered,
                 long sharedUntilMs,
                 boolean forked) {
-            this(latenessMs, pendingOffsets, misdated, filtered, sharedUntilMs, forked, null);
+            this(latenessMs, pendingOffsets, misdated, filtered, sharedUntilMs, forked, null, null);
         }
+
         /** Of a history that the source has not lost. */
         public Transactions(
                 long latenessMs, Map<String, Long> pendingOffsets, List<Window> misdated, boolean filtered) {
