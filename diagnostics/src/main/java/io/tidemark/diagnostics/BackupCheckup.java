@@ -2,6 +2,7 @@
 package io.tidemark.diagnostics;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.record.internal.StoredTimes;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.RestoreDrillResult;
@@ -117,7 +118,7 @@ final class BackupCheckup {
 
     private boolean isRecent(long untilMs) {
         return untilMs > 0
-                && !RecordedTimes.isInFuture(untilMs, backups.getWallTimeMs())
+                && !StoredTimes.isInFuture(untilMs, backups.getWallTimeMs())
                 && backups.getWallTimeMs() - untilMs <= maxAge.toMillis();
     }
 
@@ -152,7 +153,7 @@ final class BackupCheckup {
                     "run 'tidemark backup run --repo DIR'");
         }
         Instant until = Instant.ofEpochMilli(untilMs);
-        if (RecordedTimes.isInFuture(untilMs, backups.getWallTimeMs())) {
+        if (StoredTimes.isInFuture(untilMs, backups.getWallTimeMs())) {
             return new Finding(
                     FindingCode.TOPIC_NO_RECENT_BACKUP,
                     topic,

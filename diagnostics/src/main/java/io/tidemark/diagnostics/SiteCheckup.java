@@ -4,6 +4,7 @@ package io.tidemark.diagnostics;
 import com.google.protobuf.ByteString;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.record.internal.StoredTimes;
 import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
@@ -138,7 +139,7 @@ final class SiteCheckup {
                     "has no reported mirror, so it would not survive the loss of this site without a backup",
                     "run 'tidemark mirror create' on a cluster at another site");
         }
-        if (RecordedTimes.isInFuture(receipt.getTimeMs(), recorded.getWallTimeMs())) {
+        if (StoredTimes.isInFuture(receipt.getTimeMs(), recorded.getWallTimeMs())) {
             return behind(
                     topic.getName(),
                     "has a mirror whose last report is dated in the future, because a clock was ahead",

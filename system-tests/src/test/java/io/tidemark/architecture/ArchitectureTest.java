@@ -27,6 +27,7 @@ import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.TableChanges;
 import io.tidemark.metadata.image.Tables;
+import io.tidemark.record.internal.StoredTimes;
 import io.tidemark.wire.ReservedNames;
 import io.tidemark.wire.internal.LogForks;
 import java.util.Map;
@@ -228,7 +229,8 @@ class ArchitectureTest {
                             "com.google.protobuf..",
                             "java..",
                             "org.jspecify..")
-                    .or(equivalentTo(ReservedNames.class)));
+                    .or(equivalentTo(ReservedNames.class))
+                    .or(equivalentTo(StoredTimes.class)));
 
     @ArchTest
     static final ArchRule theConsoleSeesNoProducerAndNoServerCode = noClasses()

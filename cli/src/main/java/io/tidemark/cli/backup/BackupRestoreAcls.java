@@ -60,13 +60,13 @@ final class BackupRestoreAcls implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        long timeMs = toTime == null ? Long.MAX_VALUE : BackupRestore.parseTime(toTime);
+        AccessSnapshotTime time = AccessSnapshotTime.parse(toTime);
         try (ObjectStore store = snapshot.openStore(session.terminal());
                 Admin admin = session.clients().admin(cluster.clientConfig(RestoreSelection.CLIENT_DEFAULTS))) {
             Repository repository = snapshot.open(store);
             AclSnapshot saved = repository
                     .acls()
-                    .at(timeMs)
+                    .at(time.timeMs())
                     .orElseThrow(() -> CommandException.failed(
                             "the repository has no ACLs" + (toTime == null ? "" : " from " + toTime + " or earlier")));
             Set<Acl> present = new HashSet<>(admin.security().describeAcls());
@@ -92,13 +92,7 @@ final class BackupRestoreAcls implements Callable<Integer> {
                             consent.isConfirmed()
                                     ? "added " + change
                                     : "would add " + change + "; pass --yes to confirm");
-            long endMs = Math.max(repository.catalog().listedMs(), saved.seenMs());
-            boolean isCovered = toTime == null || timeMs <= endMs;
-            if (!isCovered) {
-                session.terminal()
-                        .warn("The backup ends at " + BackupText.time(endMs) + ", so it lacks any ACL change from then"
-                                + " until " + toTime + ".");
-            }
+            boolean isCovered = time.checkCovered(repository, saved.seenMs(), "ACL change", session.terminal());
             return (isCovered && !locksOut) || !consent.isConfirmed() ? ExitCode.OK : ExitCode.UNHEALTHY;
         }
     }

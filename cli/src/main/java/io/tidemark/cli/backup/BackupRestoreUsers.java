@@ -89,23 +89,18 @@ final class BackupRestoreUsers implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        long timeMs = toTime == null ? Long.MAX_VALUE : BackupRestore.parseTime(toTime);
+        AccessSnapshotTime time = AccessSnapshotTime.parse(toTime);
         try (ObjectStore store = snapshot.openStore(session.terminal());
                 Admin admin = session.clients().admin(cluster.clientConfig(RestoreSelection.CLIENT_DEFAULTS))) {
             Repository repository = snapshot.open(store);
-            Saved saved = read(repository.acls(), timeMs);
+            Saved saved = read(repository.acls(), time.timeMs());
             UserRestorePlan plan = plan(admin.security(), saved);
             if (consent.isConfirmed()) {
                 apply(admin.security(), plan);
             }
             print(plan, saved);
-            long endMs = Math.max(repository.catalog().listedMs(), saved.seenMs());
-            boolean isCovered = toTime == null || timeMs <= endMs;
-            if (!isCovered) {
-                session.terminal()
-                        .warn("The backup ends at " + BackupText.time(endMs)
-                                + ", so it lacks any change of users or quotas from then until " + toTime + ".");
-            }
+            boolean isCovered =
+                    time.checkCovered(repository, saved.seenMs(), "change of users or quotas", session.terminal());
             return isCovered || !consent.isConfirmed() ? ExitCode.OK : ExitCode.UNHEALTHY;
         }
     }

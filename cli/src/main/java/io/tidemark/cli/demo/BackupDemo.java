@@ -13,7 +13,6 @@ import io.tidemark.cli.backup.BackupText;
 import io.tidemark.cli.demo.BackupDemoData.Consumed;
 import io.tidemark.cli.demo.BackupDemoData.Contents;
 import io.tidemark.cli.terminal.CommandException;
-import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.metadata.ClientConfig;
@@ -64,7 +63,7 @@ final class BackupDemo {
     }
 
     /** Returns the exit code. */
-    int run(boolean asJson) throws IOException {
+    int run() throws IOException {
         narrator.tell("start", DemoPlan.NODE_COUNT + " nodes under " + cluster.directory());
         cluster.nodes().startAll();
         cluster.nodes().awaitReady();
@@ -85,16 +84,11 @@ final class BackupDemo {
         if (plan.keepsFiles()) {
             narrator.tell("kept", cluster.directory().toString());
         }
-        if (asJson) {
-            session.terminal().json(report);
-        } else {
-            session.terminal()
-                    .line(
-                            report.proven()
-                                    ? "PROVEN: the topic equals its state before the bad writes, and the group resumed where it was."
-                                    : "FAILED: the topic or the group differs from its state before the bad writes.");
-        }
-        return report.proven() ? ExitCode.OK : ExitCode.ERROR;
+        return narrator.conclude(
+                report,
+                report.proven(),
+                "the topic equals its state before the bad writes, and the group resumed where it was.",
+                "the topic or the group differs from its state before the bad writes.");
     }
 
     private Before writeUnderBackup(ObjectStore store) throws IOException {

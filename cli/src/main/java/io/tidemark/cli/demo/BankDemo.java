@@ -13,7 +13,6 @@ import io.tidemark.cli.backup.BackupText;
 import io.tidemark.cli.cluster.LocalCluster;
 import io.tidemark.cli.cluster.LocalNode;
 import io.tidemark.cli.terminal.CommandException;
-import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.MirrorAdmin;
@@ -54,7 +53,7 @@ final class BankDemo {
     }
 
     /** Returns the exit code. */
-    int run(DemoCluster source, boolean asJson) throws IOException {
+    int run(DemoCluster source) throws IOException {
         // The source binds its ports before the target chooses free ones.
         Bank east = start("east", source.nodes());
         String restoredTo;
@@ -81,16 +80,11 @@ final class BankDemo {
             }
         }
         boolean proven = audits.values().stream().allMatch(audit -> audit.isBalanced() && audit.payments() > 0);
-        if (asJson) {
-            session.terminal().json(new Report(proven, restoredTo, audits));
-        } else {
-            session.terminal()
-                    .line(
-                            proven
-                                    ? "PROVEN: after each failure the balances add up, and every payment is booked once."
-                                    : "FAILED: see the audits above.");
-        }
-        return proven ? ExitCode.OK : ExitCode.ERROR;
+        return narrator.conclude(
+                new Report(proven, restoredTo, audits),
+                proven,
+                "after each failure the balances add up, and every payment is booked once.",
+                "see the audits above.");
     }
 
     private Bank start(String site, LocalCluster nodes) throws IOException {

@@ -119,10 +119,10 @@ public final class DemoCommand implements Callable<Integer> {
             try {
                 return switch (scenario) {
                     case replication -> run(plan, narrator, cluster);
-                    case backup -> new BackupDemo(plan, session, narrator, cluster).run(output.isJson());
-                    case bank -> new BankDemo(plan, session, narrator).run(cluster, output.isJson());
+                    case backup -> new BackupDemo(plan, session, narrator, cluster).run();
+                    case bank -> new BankDemo(plan, session, narrator).run(cluster);
                     case mirror -> new MirrorDemo(plan, session, narrator).run(cluster, output.isJson());
-                    case tier -> new TierDemo(plan, session, narrator, cluster).run(output.isJson());
+                    case tier -> new TierDemo(plan, session, narrator, cluster).run();
                 };
             } catch (CommandException | TidemarkException e) {
                 if (cluster.isInterrupted()) {

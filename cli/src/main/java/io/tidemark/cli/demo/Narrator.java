@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.demo;
 
+import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.Terminal;
 import java.util.List;
 
@@ -13,14 +14,14 @@ final class Narrator {
     private static final int LABEL_WIDTH = 10;
 
     private final Terminal terminal;
-    private final boolean toError;
+    private final boolean hasJson;
     private boolean hasProgress;
     private String lastQuietLine = "";
     private long nextQuietNanos = System.nanoTime();
 
-    Narrator(Terminal terminal, boolean toError) {
+    Narrator(Terminal terminal, boolean hasJson) {
         this.terminal = terminal;
-        this.toError = toError;
+        this.hasJson = hasJson;
     }
 
     /** An event under a short label. */
@@ -38,7 +39,7 @@ final class Narrator {
     /** How far it is. */
     void progress(String label, String text) {
         String line = label + " ".repeat(Math.max(1, LABEL_WIDTH - label.length())) + text;
-        if (terminal.isInteractive() && !toError) {
+        if (terminal.isInteractive() && !hasJson) {
             terminal.out().print("\r\u001b[2K" + line);
             terminal.out().flush();
             hasProgress = true;
@@ -49,6 +50,16 @@ final class Narrator {
         }
     }
 
+    /** Ends a demo with its report as JSON, or else with one of the two sentences. Returns the exit code. */
+    int conclude(Object report, boolean proven, String proof, String failure) {
+        if (hasJson) {
+            terminal.json(report);
+        } else {
+            terminal.line(proven ? "PROVEN: " + proof : "FAILED: " + failure);
+        }
+        return proven ? ExitCode.OK : ExitCode.ERROR;
+    }
+
     private void clearProgress() {
         if (hasProgress) {
             terminal.out().print("\r\u001b[2K");
@@ -57,7 +68,7 @@ final class Narrator {
     }
 
     private void print(String line) {
-        if (toError) {
+        if (hasJson) {
             terminal.news(line);
         } else {
             terminal.line(line);

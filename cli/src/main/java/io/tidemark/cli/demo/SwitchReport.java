@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.demo;
 
+import io.tidemark.cli.trial.TrialResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -35,30 +36,22 @@ record SwitchReport(
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         lines.add(String.format(Locale.ROOT, "Switchover:      no write waited longer than %,d ms", switchoverPauseMs));
-        lines.add(String.format(
-                Locale.ROOT,
-                "Recovery time:   %,d ms until the group read new writes (promotion: %,d ms)",
+        TrialResult failover = new TrialResult(
+                passed,
+                promotionMs,
                 recoveryTimeMs,
-                promotionMs));
-        lines.add(String.format(
-                Locale.ROOT,
-                "Recovery point:  at most %,d ms under load; reported at the failover: %s",
                 recoveryPointMs,
-                reportedRecoveryPointMs == null ? "unknown" : reportedRecoveryPointMs + " ms"));
-        lines.add(String.format(
-                Locale.ROOT,
-                "Not mirrored:    %,d of %,d acknowledged records%s",
-                lostRecords,
+                reportedRecoveryPointMs,
+                oldestLostMs,
                 acknowledgedRecords,
-                lostRecords == 0 ? "" : "; the oldest was " + oldestLostMs + " ms old"));
-        lines.add(String.format(Locale.ROOT, "Group:           read %,d records a second time", rereadRecords));
-        violations.forEach(violation -> lines.add("FAILED: " + violation));
-        if (passed) {
-            lines.add(String.format(
-                    Locale.ROOT,
-                    "PASSED: without a restart, %,d records are stored once and in order, the group skipped none, and the failback lists every unmirrored one.",
-                    verifiedRecords));
-        }
+                lostRecords,
+                verifiedRecords,
+                rereadRecords,
+                violations);
+        lines.addAll(failover.lines(String.format(
+                Locale.ROOT,
+                "without a restart, %,d records are stored once and in order, the group skipped none, and the failback lists every unmirrored one.",
+                verifiedRecords)));
         return lines;
     }
 }

@@ -5,7 +5,6 @@ import io.tidemark.cli.backup.BackupText;
 import io.tidemark.cli.cluster.LocalCluster;
 import io.tidemark.cli.cluster.LocalNode;
 import io.tidemark.cli.terminal.CommandException;
-import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.verify.DeliveryProof;
 import io.tidemark.cli.verify.Ledger;
@@ -75,7 +74,7 @@ final class TierDemo {
     }
 
     /** Returns the exit code. */
-    int run(boolean asJson) throws IOException {
+    int run() throws IOException {
         Path store = cluster.directory().resolve("tier");
         narrator.tell("start", DemoPlan.NODE_COUNT + " nodes with remote.log.storage.url=" + store);
         nodes.configure(Map.of(
@@ -103,18 +102,13 @@ final class TierDemo {
         if (plan.keepsFiles()) {
             narrator.tell("kept", cluster.directory().toString());
         }
-        if (asJson) {
-            session.terminal().json(report);
-        } else {
-            session.terminal()
-                    .line(
-                            report.proven()
-                                    ? "PROVEN: every record was read at its offset, although no node held more than "
-                                            + BackupText.size(report.localBytes()) + " of "
-                                            + BackupText.size(report.writtenBytes()) + "."
-                                    : "FAILED: records are missing or wrong, or the new node copied more than the tail.");
-        }
-        return report.proven() ? ExitCode.OK : ExitCode.ERROR;
+        return narrator.conclude(
+                report,
+                report.proven(),
+                "every record was read at its offset, although no node held more than "
+                        + BackupText.size(report.localBytes()) + " of "
+                        + BackupText.size(report.writtenBytes()) + ".",
+                "records are missing or wrong, or the new node copied more than the tail.");
     }
 
     /** Returns the size of the values. */

@@ -31,6 +31,14 @@ public record TrialResult(
 
     /** The report as text. */
     public List<String> lines() {
+        return lines(String.format(
+                Locale.ROOT,
+                "%,d records match at their offsets, the group skipped none, and any loss is within the reported recovery point.",
+                verifiedRecords));
+    }
+
+    /** The report as text, which ends with {@code proven} if the trial passed. */
+    public List<String> lines(String proven) {
         List<String> lines = new ArrayList<>();
         lines.add(String.format(
                 Locale.ROOT,
@@ -51,10 +59,7 @@ public record TrialResult(
         lines.add(String.format(Locale.ROOT, "Group:           read %,d records a second time", rereadRecords));
         violations.forEach(violation -> lines.add("FAILED: " + violation));
         if (passed) {
-            lines.add(String.format(
-                    Locale.ROOT,
-                    "PASSED: %,d records match at their offsets, the group skipped none, and any loss is within the reported recovery point.",
-                    verifiedRecords));
+            lines.add("PASSED: " + proven);
         }
         return lines;
     }

@@ -8,6 +8,7 @@ import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.client.consumer.internal.IsolationSwitch;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.record.internal.StoredTimes;
 import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.CommittedOffset;
 import io.tidemark.v1.DescribeGroupResponse;
@@ -28,9 +29,6 @@ import java.util.TreeSet;
 final class GroupLags {
     /** Time for one search. */
     private static final int READ_MS = 3_000;
-
-    /** A timestamp that is further ahead gives no age. */
-    private static final long AHEAD_MAX_MS = 5_000;
 
     private final Map<TopicPartition, CommittedOffset> committed = new LinkedHashMap<>();
     private final Map<TopicPartition, Long> starts = new HashMap<>();
@@ -129,7 +127,7 @@ final class GroupLags {
 
     private static OptionalLong ageMs(long timestampMs) {
         long nowMs = System.currentTimeMillis();
-        return timestampMs < 0 || timestampMs > nowMs + AHEAD_MAX_MS
+        return timestampMs < 0 || StoredTimes.isInFuture(timestampMs, nowMs)
                 ? OptionalLong.empty()
                 : OptionalLong.of(Math.max(0, nowMs - timestampMs));
     }

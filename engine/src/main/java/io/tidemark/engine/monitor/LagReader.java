@@ -14,6 +14,7 @@ import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.record.RecordBatch;
+import io.tidemark.record.internal.StoredTimes;
 import io.tidemark.v1.LagQuery;
 import io.tidemark.v1.LagReading;
 import io.tidemark.v1.ReadLagRequest;
@@ -172,7 +173,7 @@ public final class LagReader implements AutoCloseable {
     /** At least 1, because 0 means that there is no record. */
     private OptionalLong ageOf(long arrivalMs) {
         long wallMs = clock.wallMs();
-        return arrivalMs < 0 || Ages.isUnknown(arrivalMs, wallMs)
+        return arrivalMs < 0 || StoredTimes.isInFuture(arrivalMs, wallMs)
                 ? OptionalLong.empty()
                 : OptionalLong.of(Math.max(1, wallMs - arrivalMs));
     }

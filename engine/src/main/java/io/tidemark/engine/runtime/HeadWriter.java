@@ -33,7 +33,7 @@ final class HeadWriter {
     }
 
     void check(TierContent content, long nowMs) {
-        boolean isShared = Tiers.identity(host.ports.image().get()).getForeignHeartbeatsCount() > 0;
+        boolean isShared = Tiers.isShared(Tiers.identity(host.ports.image().get()));
         if (wasShared && !isShared) {
             // A copy of the cluster may have overwritten the head, and mounts will now follow it again.
             published = null;

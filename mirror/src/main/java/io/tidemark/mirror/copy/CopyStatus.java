@@ -2,6 +2,7 @@
 package io.tidemark.mirror.copy;
 
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.record.internal.StoredTimes;
 
 /**
  * The progress of one mirror partition, as its leader sees it. Offsets and times are -1 while unknown.
@@ -25,9 +26,6 @@ public record CopyStatus(
         long skippedOffsets,
         long copiedUntilMs,
         Transactions transactions) {
-
-    /** A time that is no further ahead is the present, as another synchronized clock saw it. */
-    private static final long AHEAD_MAX_MS = 5_000;
 
     /** What a copy knows of its source's transactions. */
     public enum Transactions {
@@ -71,7 +69,7 @@ public record CopyStatus(
 
     /** The recovery point in time: an upper bound, and -1 if unknown, as it is for a time in the future. */
     public long recoveryPointMs(long wallMs) {
-        return completeUntilMs < 0 || completeUntilMs - wallMs > AHEAD_MAX_MS
+        return completeUntilMs < 0 || StoredTimes.isInFuture(completeUntilMs, wallMs)
                 ? -1
                 : Math.max(0, wallMs - completeUntilMs);
     }

@@ -97,7 +97,7 @@ public record Heartbeat(String name, long writtenMs, long periodMs, long interva
 
     /** Why the cluster deletes nothing, and what to do; empty if it is alone. */
     public static String hold(TierIdentity known) {
-        return known.getForeignHeartbeatsCount() == 0
+        return !Tiers.isShared(known)
                 ? ""
                 : "the store has had a heartbeat that this cluster did not write, so a copy of it uses the same objects,"
                         + " or it runs on old disks or a recovered quorum; remove the object "

@@ -51,6 +51,11 @@ public final class Tiers {
         return identity.getHeartbeatsCount() == 0 ? "" : identity.getHeartbeats(identity.getHeartbeatsCount() - 1);
     }
 
+    /** Whether the store has had a heartbeat that this cluster did not write, so that another may use the same objects. */
+    public static boolean isShared(TierIdentity identity) {
+        return identity.getForeignHeartbeatsCount() > 0;
+    }
+
     /** The tables for a recovered quorum, which may have lost any commit of a tiered partition, and even the opening of its row. */
     public static Tables recovered(Collection<TopicImage> topics, Tables tables) {
         TableChanges changes = TableChanges.NONE;

@@ -116,15 +116,11 @@ final class HeartbeatWriter implements Runnable {
         if (known.getHeartbeatsCount() > 0) {
             dueMs = Math.max(dueMs, seenMs + periodMs);
         }
-        if (isShared(known) && (before == null || !isShared(before))) {
+        if (Tiers.isShared(known) && (before == null || !Tiers.isShared(before))) {
             LOG.error("No tiered object is deleted: {}", Heartbeat.hold(known));
         }
-        quiet = isShared(known) || before == null ? 0 : Math.min(QUIET_HEARTBEATS, quiet + 1);
+        quiet = Tiers.isShared(known) || before == null ? 0 : Math.min(QUIET_HEARTBEATS, quiet + 1);
         failure = "";
-    }
-
-    private static boolean isShared(TierIdentity identity) {
-        return identity.getForeignHeartbeatsCount() > 0;
     }
 
     private void check(TierIdentity known) throws TierException {
@@ -143,7 +139,10 @@ final class HeartbeatWriter implements Runnable {
         } else {
             boolean isShared = tier.store.find(Heartbeat.sharedKey(known.getTierId())) != null;
             quiet = isShared ? 0 : quiet;
-            if (stored == null || isShared != isShared(known) || !(isShared || isAlone()) || isDue(stored, known)) {
+            if (stored == null
+                    || isShared != Tiers.isShared(known)
+                    || !(isShared || isAlone())
+                    || isDue(stored, known)) {
                 propose(known, stored, isShared ? ANY_NAME : null);
             }
         }
