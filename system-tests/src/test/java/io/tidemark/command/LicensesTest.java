@@ -9,9 +9,13 @@ import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,16 +44,68 @@ class LicensesTest {
     @ParameterizedTest
     @CsvSource({"lib,tidemark-cli", "lib/stores,tidemark-backup-stores", "lib/schemas,tidemark-console"})
     void everyLibraryIsInTheBillOfMaterials(String directory, String module) throws IOException {
-        JsonObject bill = JsonParser.parseString(Files.readString(home.resolve("licenses/" + module + ".cdx.json")))
-                .getAsJsonObject();
-
         assertEveryLibraryIsAmong(
                 directory,
-                bill.getAsJsonArray("components").asList().stream()
-                        .map(JsonElement::getAsJsonObject)
-                        .map(each -> each.get("name").getAsString() + "-"
-                                + each.get("version").getAsString())
-                        .toList());
+                components(module).stream().map(LicensesTest::jarPrefix).toList());
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @CsvSource({"lib,tidemark-cli", "lib/stores,tidemark-backup-stores", "lib/schemas,tidemark-console"})
+    void everyLibraryComesWithALicenceText(String directory, String module) throws IOException {
+        List<JsonObject> components = components(module);
+        Set<String> embedded = components.stream()
+                .flatMap(LicensesTest::licences)
+                .filter(licence -> licence.has("text"))
+                .map(LicensesTest::id)
+                .collect(Collectors.toSet());
+        List<String> covered = new ArrayList<>();
+        for (JsonObject component : components) {
+            if (licences(component).map(LicensesTest::id).anyMatch(embedded::contains)
+                    || hasOwnText(home.resolve(directory).resolve(jarPrefix(component) + ".jar"))) {
+                covered.add(jarPrefix(component));
+            }
+        }
+
+        assertEveryLibraryIsAmong(directory, covered);
+    }
+
+    private List<JsonObject> components(String module) throws IOException {
+        JsonObject bill = JsonParser.parseString(Files.readString(home.resolve("licenses/" + module + ".cdx.json")))
+                .getAsJsonObject();
+        return objects(bill, "components").toList();
+    }
+
+    private static Stream<JsonObject> licences(JsonObject component) {
+        return objects(component, "licenses")
+                .filter(choice -> choice.has("license"))
+                .map(choice -> choice.getAsJsonObject("license"));
+    }
+
+    private static Stream<JsonObject> objects(JsonObject parent, String key) {
+        return Stream.ofNullable(parent.getAsJsonArray(key))
+                .flatMap(array -> array.asList().stream())
+                .map(JsonElement::getAsJsonObject);
+    }
+
+    /** The archive's {@code licenses/README.md} gives the Go License's standard name and its copyright notice. */
+    private static String id(JsonObject licence) {
+        String id = licence.get(licence.has("id") ? "id" : "name").getAsString();
+        return id.equals("Go License") ? "BSD-3-Clause" : id;
+    }
+
+    private static String jarPrefix(JsonObject component) {
+        return component.get("name").getAsString() + "-"
+                + component.get("version").getAsString();
+    }
+
+    private static boolean hasOwnText(Path jar) throws IOException {
+        if (!Files.exists(jar)) {
+            return false;
+        }
+        try (ZipFile entries = new ZipFile(jar.toFile())) {
+            return entries.stream().anyMatch(entry -> entry.getName().startsWith("META-INF/LICENSE"));
+        }
     }
 
     private void assertEveryLibraryIsAmong(String directory, List<String> listed) throws IOException {

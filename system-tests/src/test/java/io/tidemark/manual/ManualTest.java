@@ -6,10 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -45,13 +43,13 @@ class ManualTest {
     }
 
     @Test
-    void linksForUsersResolveInsideTheArchive() throws IOException {
-        List<Path> pages = new ArrayList<>(List.of(home.resolve("README.md"), home.resolve("docs/README.md")));
-        for (String section : List.of("guide", "operations", "performance", "examples")) {
-            try (Stream<Path> files = Files.walk(home.resolve("docs").resolve(section))) {
-                files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
-            }
-        }
+    void everyLinkResolvesInsideTheArchive() throws Exception {
+        List<Path> pages = run("tar -tzf \"$1\"/cli/target/tidemark-*.tar.gz | cut -d/ -f2-", Shell.CHECKOUT)
+                .lines()
+                .filter(name -> name.endsWith(".md"))
+                .map(home::resolve)
+                .toList();
+        assertThat(pages).contains(home.resolve("README.md"), home.resolve("docs/reference/cli.md"));
         for (Path page : pages) {
             assertThat(Pattern.compile("]\\(([^)#:]+)[)#]")
                             .matcher(Files.readString(page))
