@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/** Which fault comes next: first the planned ones, then any, as long as there is time. One thread. */
+/** Chooses the next fault: the planned ones first, then any other while time remains. Used by one thread. */
 final class FaultTurns {
-    /** A busy machine makes recoveries longer than planned; on a slower one still, the run ends as invalid. */
+    /** Allows for the longer recoveries on a busy machine. If that is not enough, the run ends as invalid. */
     private static final Duration LEAST_OVERTIME = Duration.ofMinutes(3);
 
     private final PlannedFaults faults;

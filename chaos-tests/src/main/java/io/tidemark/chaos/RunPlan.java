@@ -8,19 +8,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A run to do.
+ * The parameters of one run.
  *
  * @param seed where all its choices begin
- * @param setup the cluster, and where all files of the run lie
+ * @param setup the cluster, and the directory for all files of the run
  * @param isNamespaced whether nodes live in network namespaces
  * @param nemeses kinds of faults; those that do not suit the cluster are left out and reported
  * @param load how long clients work
- * @param topicConfig configs of the topic beyond the usual
+ * @param topicConfig config overrides of the topic
  * @param turn number of the run among those with the same faults: each continues their list where the previous one
  *     stopped
  * @param hasBackup whether a continuous backup runs, and its restore is checked
  * @param hasTransactions whether transactional clients run too
- * @param hasQueue whether a share group works off a queue too
+ * @param hasQueue whether a share group consumes a queue too
  */
 public record RunPlan(
         long seed,
@@ -33,7 +33,7 @@ public record RunPlan(
         boolean hasBackup,
         boolean hasTransactions,
         boolean hasQueue) {
-    /** Of a row whose runs have seeds one after the other. */
+    /** A plan for a row whose runs have consecutive seeds. */
     public RunPlan(
             long seed,
             ClusterSetup setup,

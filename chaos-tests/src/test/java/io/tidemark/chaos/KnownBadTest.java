@@ -39,7 +39,7 @@ class KnownBadTest {
         return result("abc", 1, RunResult.ANOMALIES, properties);
     }
 
-    /** Hunts two builds, and returns the exit code. */
+    /** Searches for two known-bad builds, and returns the exit code. */
     private int hunt(int runs, ChaosRun.Performer performer) {
         return Runner.execute(
                 new KnownBad(performer), "--dir=" + folder, "--runs=" + runs, "--build=lost-wake-up,epoch-checks-off");

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** Kills a node and damages one file of the topic's logs on it before it is started again. */
+/** Kills a node, corrupts one file of the topic's logs on it, and restarts it. */
 final class DamagedFile implements Nemesis {
     private static final int MOST_LIVES = 3;
 
@@ -61,7 +61,7 @@ final class DamagedFile implements Nemesis {
         return Duration.ofMillis(500);
     }
 
-    /** A node that is dead until healed and then finds its files changed. */
+    /** A node that stays down until the fault is healed, and then starts on the changed files. */
     private record Damaged(Kill.Dead dead, String targets, String evidence) implements Injury {
         @Override
         public void heal() {

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** SIGSTOP and, after a multiple of one of the cluster's timeouts, SIGCONT. */
+/** Stops nodes with SIGSTOP, and resumes them with SIGCONT after a multiple of one of the cluster's timeouts. */
 final class Freeze implements Nemesis {
     private final Role role;
     private final String word;
@@ -39,7 +39,7 @@ final class Freeze implements Nemesis {
         return hold;
     }
 
-    /** Nodes that stand still until healed. */
+    /** Nodes that stay frozen until the fault is healed. */
     record Frozen(Battlefield field, List<Integer> nodeIds) implements Injury {
         @Override
         public String targets() {

@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.time.Duration;
 
 /**
- * Takes all space of a disk. The node refuses writes. A voter exits if the reserve that it releases is taken too, and is
- * started again when there is space.
+ * Fills a node's disk, so that it refuses writes. A voter exits if the reserve that it releases is filled too, and is
+ * restarted once there is space.
  */
 final class FullDisk implements Nemesis {
     /** Above the reserves that a node releases at once, and below the free space that it needs to accept records. */

@@ -5,7 +5,7 @@ import io.tidemark.chaos.process.Link;
 import java.io.IOException;
 import java.time.Duration;
 
-/** Nobody reaches a node's gRPC listener, while its heartbeats, its fetches and its Raft traffic continue. */
+/** Makes a node's gRPC listener unreachable, while its heartbeats, its fetches and its Raft traffic continue. */
 record HalfOpen(Role role) implements Nemesis {
     @Override
     public String name() {

@@ -4,7 +4,7 @@ package io.tidemark.chaos.fault;
 import java.time.Duration;
 import java.util.List;
 
-/** {@code kill -9} of nodes by their role; started again later. */
+/** Selects nodes by their role, kills them with {@code kill -9}, and restarts them later. */
 final class Kill implements Nemesis {
     private static final Duration HOLD = Duration.ofSeconds(3);
 
@@ -36,7 +36,7 @@ final class Kill implements Nemesis {
         return role == Role.ALL || role == Role.MAJORITY ? Duration.ofSeconds(1) : HOLD;
     }
 
-    /** Nodes that are dead until healed. */
+    /** Nodes that stay down until the fault is healed. */
     record Dead(Battlefield field, List<Integer> nodeIds) implements Injury {
         @Override
         public String targets() {

@@ -18,7 +18,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class KillAtRejoin implements Nemesis {
     private static final Duration LIMIT = Duration.ofSeconds(8);
-    /** The hottest. */
+    /** The hottest partition. */
     private static final int PARTITION = 0;
 
     private static final int LATE_MS = 400;

@@ -5,7 +5,7 @@ import io.tidemark.v1.PartitionRecord;
 import java.io.IOException;
 import java.time.Duration;
 
-/** Kills the last replica in sync of the hottest partition: the eligible leader replica alone may lead then, and must. */
+/** Kills the last in-sync replica of the hottest partition. The eligible leader replica, and no other, must then be elected. */
 final class KillBesideElr implements Nemesis {
     @Override
     public String name() {

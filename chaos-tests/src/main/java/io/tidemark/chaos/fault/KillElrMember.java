@@ -4,7 +4,7 @@ package io.tidemark.chaos.fault;
 import java.io.IOException;
 import java.time.Duration;
 
-/** Kills the eligible leader replica of the hottest partition, whose leader is alone in sync, and lets the third return. */
+/** Shrinks the hottest partition's ISR to its leader, kills the eligible leader replica, and lets the third replica return. */
 final class KillElrMember implements Nemesis {
     @Override
     public String name() {

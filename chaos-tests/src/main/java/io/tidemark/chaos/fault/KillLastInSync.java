@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** Kills one follower, cuts the other off until the hottest partition's leader is alone in sync, then kills all. */
+/** Kills one follower and partitions the other until only the hottest partition's leader is in sync. Then kills all nodes. */
 final class KillLastInSync implements Nemesis {
     @Override
     public String name() {

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Moves replicas under load: on a cluster with a node to spare each partition gives one of its replicas to that node, else
- * it does without one for a while; then all go back.
+ * Reassigns replicas under load, and later restores the assignment. Each partition moves one replica to a spare node, or
+ * drops one if the cluster has no spare.
  */
 final class MovedReplicas implements Nemesis {
 
@@ -42,7 +42,7 @@ final class MovedReplicas implements Nemesis {
         return replicas;
     }
 
-    /** One replica, any, goes; another node takes its place if there is one. */
+    /** Removes a random replica, and adds a spare node if there is one. */
     private static List<Integer> others(Battlefield field, List<Integer> replicas) {
         List<Integer> others = new ArrayList<>(replicas);
         others.remove(field.random().nextInt(others.size()));

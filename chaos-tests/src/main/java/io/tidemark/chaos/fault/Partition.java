@@ -65,7 +65,7 @@ final class Partition implements Nemesis {
                     return "";
                 }
             }
-            // Two followers may have nothing to say to each other.
+            // Two followers may exchange no traffic.
             return seen * 2 >= links.size()
                     ? "nothing passes " + seen + " of " + links.size() + " links, the others were not used"
                     : "";

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** Cuts the power of every node at once. Only topics that are flushed before they are acknowledged outlive that. */
+/** Cuts the power of every node at once. Only topics that fsync before they acknowledge survive that. */
 final class PowerCutOfAll implements Nemesis {
     @Override
     public String name() {

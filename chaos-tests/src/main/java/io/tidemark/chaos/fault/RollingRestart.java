@@ -4,7 +4,7 @@ package io.tidemark.chaos.fault;
 import java.time.Duration;
 import java.util.List;
 
-/** Stops and starts every node gracefully, one after the other, each once the last is in sync again. */
+/** Restarts every node gracefully, each after the previous one is in sync again. */
 final class RollingRestart implements Nemesis {
 
     @Override
@@ -33,7 +33,7 @@ final class RollingRestart implements Nemesis {
         return Duration.ZERO;
     }
 
-    /** Harm that is over when it was done. */
+    /** A fault that has ended by the time its injection returns. */
     record Done(String targets, String evidence) implements Injury {
         @Override
         public void heal() {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A wrong clock, or a slow, hung or failing disk, on one node, through the seams that an agent puts into it. */
+/** Gives one node a wrong clock, or a slow, hung or failing disk, through the seams that an agent adds to it. */
 final class SeamFault implements Nemesis {
     private static final Duration HOLD = Duration.ofSeconds(5);
 
@@ -48,12 +48,12 @@ final class SeamFault implements Nemesis {
         return new Seamed(field, before, settings);
     }
 
-    /** How often each node met its seam between two counts; empty when one of them did not. */
+    /** How often the fault took effect on each node between two counts; empty if it missed any node. */
     static String metByEach(Map<Integer, Long> before, Map<Integer, Long> now) {
         Map<Integer, Long> times = new TreeMap<>();
         before.forEach((nodeId, count) -> {
             long seen = now.getOrDefault(nodeId, 0L);
-            // A node that was restarted meanwhile counts from the beginning.
+            // The count of a node that was restarted meanwhile begins at zero.
             times.put(nodeId, seen < count ? seen : seen - count);
         });
         return times.containsValue(0L) ? "" : "met by each, times: " + times;
@@ -64,7 +64,7 @@ final class SeamFault implements Nemesis {
         return HOLD;
     }
 
-    /** Settings of some nodes, with how often each had met them before. */
+    /** The settings applied to some nodes, and each node's count before they were applied. */
     private record Seamed(Battlefield field, Map<Integer, Long> before, SeamSettings settings) implements Injury {
         @Override
         public String targets() {
@@ -86,7 +86,7 @@ final class SeamFault implements Nemesis {
                 field.cluster().setSeams(nodeId, SeamSettings.NONE);
             }
             if (settings.isLogFailing()) {
-                // A log that failed takes no more changes: the operator repairs the disk and restarts the node.
+                // A failed log accepts no more writes until the node restarts.
                 field.cluster().kill(before.keySet());
                 before.keySet().forEach(field.cluster()::start);
             }

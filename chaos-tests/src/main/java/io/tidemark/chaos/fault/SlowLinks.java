@@ -8,7 +8,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 
-/** Lets everything between the hot leader and the other nodes take its time. */
+/** Delays all traffic between the hot leader and the other nodes. */
 final class SlowLinks implements Nemesis {
     private static final int DELAY_MS = 60;
 
@@ -55,7 +55,7 @@ final class SlowLinks implements Nemesis {
             return tookMs >= DELAY_MS ? "an exchange with node " + leader + " took " + tookMs + " ms" : "";
         }
 
-        /** Time for a greeting to come back from the leader: a server speaks only after it was spoken to. */
+        /** The round-trip time to the leader. The probe sends first, because the server waits for the client. */
         private long probeMs() throws IOException {
             List<String> address = List.of(field.cluster().nodes().stream()
                     .filter(node -> node.nodeId() == leader)

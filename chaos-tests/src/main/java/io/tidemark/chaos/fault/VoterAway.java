@@ -4,7 +4,7 @@ package io.tidemark.chaos.fault;
 import java.time.Duration;
 import java.util.List;
 
-/** Takes a node's vote in the metadata quorum away under load, and gives it back after a restart. */
+/** Removes a voter from the metadata quorum under load, restarts it, and adds it again. */
 final class VoterAway implements Nemesis {
     private final Role role;
 
@@ -50,7 +50,7 @@ final class VoterAway implements Nemesis {
 
         @Override
         public void heal() {
-            // A node that was taken out of the quorum takes part again only after a restart.
+            // A removed voter can rejoin only after a restart.
             field.cluster().stop(List.of(voter));
             field.cluster().start(voter);
             field.cluster().changes().addVoter(field.cluster().plan(voter));

@@ -23,7 +23,7 @@ public final class ClusterChanges {
         this.admin = admin;
     }
 
-    /** Lets other nodes hold partitions; returns once the controller knows. */
+    /** Reassigns partitions, and returns once the controller has accepted the change. */
     public void reassign(String topic, Map<Integer, List<Integer>> replicas) {
         List<Reassignment> moves = new ArrayList<>();
         replicas.forEach((partition, nodeIds) -> moves.add(Reassignment.newBuilder()
@@ -44,7 +44,7 @@ public final class ClusterChanges {
         });
     }
 
-    /** Takes a node's vote away. */
+    /** Removes a voter from the quorum. */
     public void removeVoter(int nodeId) {
         again("a quorum without node " + nodeId, () -> {
             if (voters().contains(nodeId)) {
@@ -54,7 +54,7 @@ public final class ClusterChanges {
         });
     }
 
-    /** Gives a node its vote. */
+    /** Adds a node to the quorum. */
     public void addVoter(NodePlan node) {
         again("a quorum with node " + node.nodeId(), () -> {
             if (!voters().contains(node.nodeId())) {
@@ -63,7 +63,7 @@ public final class ClusterChanges {
         });
     }
 
-    /** Lets a node's disk take the place of the one that voted for that node before. */
+    /** Replaces a voter's previous disk in the quorum with its current one. */
     public void replaceVoter(NodePlan node, UUID directoryId) {
         again("a quorum with the new disk of node " + node.nodeId(), () -> {
             if (!disks(node.nodeId()).contains(directoryId)) {
@@ -97,7 +97,7 @@ public final class ClusterChanges {
                 .toList();
     }
 
-    /** The cluster may be busy with an election, or with the change before: an operator tries again. */
+    /** Retries like an operator, because an election or the previous change may still be in progress. */
     private static void again(String what, Runnable change) {
         ProcessCluster.await(what, LIMIT, () -> {
             try {

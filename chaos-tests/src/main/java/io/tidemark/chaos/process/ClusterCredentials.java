@@ -28,7 +28,7 @@ public final class ClusterCredentials {
     private static final String WORKLOAD = "workload";
     private static final String OUTSIDER = "outsider";
 
-    /** Reaches far in both directions, because some faults move a node's clock. */
+    /** The validity extends far into the past and the future, because some faults move a node's clock. */
     private final Validity validity = new Validity(
             Instant.now().minus(Duration.ofDays(400)), Instant.now().plus(Duration.ofDays(400)));
 

@@ -51,7 +51,7 @@ public record ClusterSetup(
         return new ClusterSetup(home, directory, 3, Storage.PLAIN, List.of(), false, config);
     }
 
-    /** On another storage. */
+    /** With another kind of storage. */
     public ClusterSetup on(Storage other) {
         return new ClusterSetup(home, directory, nodeCount, other, jvmOptions, hasSeams, config);
     }

@@ -19,7 +19,7 @@ final class ConnectionOwner {
 
     private ConnectionOwner() {}
 
-    /** Node whose process holds the connection's near end; {@link Link#CLIENTS} when none does. */
+    /** The node whose process owns the connection's local end; {@link Link#CLIENTS} if none does. */
     static int of(int localPort, int remotePort, Map<Integer, Long> pids) throws IOException {
         Optional<String> inode = inode(localPort, remotePort);
         if (inode.isPresent()) {
@@ -37,7 +37,7 @@ final class ConnectionOwner {
         String remote = ":" + hex(remotePort) + " ";
         for (Path table : TABLES) {
             try (Stream<String> lines = Files.lines(table)) {
-                // Thousands of lines after many failed connections: only the one that is meant is taken apart.
+                // The table has thousands of lines after many failed connections, so only the matching one is parsed.
                 Optional<String> found = lines.filter(line -> isBetween(line, local, remote))
                         .map(line -> line.strip().split("\\s+", INODE + 2)[INODE])
                         .findFirst();

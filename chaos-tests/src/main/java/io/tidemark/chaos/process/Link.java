@@ -7,12 +7,12 @@ import java.util.stream.Stream;
 /**
  * One direction between two parties.
  *
- * @param from node id of the sender; {@link #CLIENTS} for everything that is no node
- * @param to node id of the receiver; {@link #CLIENTS} for everything that is no node
+ * @param from node id of the sender, or {@link #CLIENTS}
+ * @param to node id of the receiver, or {@link #CLIENTS}
  * @param lane which connections
  */
 public record Link(int from, int to, Lane lane) {
-    /** Stands for all clients, which live in the harness. */
+    /** Stands for all clients, which run in the harness. */
     public static final int CLIENTS = 0;
 
     /** The links that carry calls to a node's gRPC listener, from clients and from the other nodes. */
@@ -22,27 +22,27 @@ public record Link(int from, int to, Lane lane) {
                 .toList();
     }
 
-    /** Which connections between two parties. */
+    /** A subset of the traffic between two parties. */
     public enum Lane {
-        /** Those of the gRPC listener: clients, replication, heartbeats. */
+        /** The traffic of the gRPC listener: clients, replication and heartbeats. */
         BROKER,
         /** The {@link #BROKER} traffic that consists of the sender's responses, without the sender's own requests. */
         BROKER_ANSWERS,
-        /** Of {@link #BROKER} the calls to the receiver's listener, without the responses to the receiver's own calls. */
+        /** The {@link #BROKER} traffic that consists of the sender's requests, without its responses. */
         BROKER_REQUESTS,
-        /** Those of the metadata quorum. */
+        /** The traffic of the metadata quorum. */
         QUORUM,
-        /** All of these. */
+        /** All traffic. */
         ALL;
 
-        /** Whether all that goes over another lane goes over this one. */
+        /** Whether this lane includes all traffic of the other. */
         public boolean covers(Lane other) {
             return this == ALL
                     || this == other
                     || (this == BROKER && (other == BROKER_ANSWERS || other == BROKER_REQUESTS));
         }
 
-        /** The lane of the calls of this one. */
+        /** The lane that carries this lane's requests. */
         Lane requests() {
             return this == BROKER ? BROKER_REQUESTS : this;
         }

@@ -11,7 +11,7 @@ import java.util.List;
 public final class LoopbackNetwork implements Network {
     private static final String HOST = "127.0.0.1";
 
-    /** Empty. */
+    /** A network without nodes. */
     public LoopbackNetwork() {}
 
     @Override
@@ -31,7 +31,7 @@ public final class LoopbackNetwork implements Network {
 
     @Override
     public void placed(int nodeId, long pid) {
-        // Nothing is done to single processes.
+        // This network does not distinguish processes.
     }
 
     @Override
@@ -66,7 +66,7 @@ public final class LoopbackNetwork implements Network {
 
     @Override
     public void heal() {
-        // Nothing was harmed.
+        // This network has no faults to undo.
     }
 
     private static UnsupportedOperationException impossible() {

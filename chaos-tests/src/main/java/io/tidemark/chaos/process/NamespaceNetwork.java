@@ -24,13 +24,13 @@ public final class NamespaceNetwork implements Network {
     private final Map<Link, List<List<String>>> rules = new LinkedHashMap<>();
     private int nodeCount;
 
-    /** Empty; names are made from this process's id. */
+    /** A network without nodes. The names of its namespaces contain this process's id. */
     public NamespaceNetwork() {
         this.name = "tm" + ProcessHandle.current().pid();
         this.router = name + "r";
     }
 
-    /** Whether this machine can do it. */
+    /** Whether this machine supports network namespaces. */
     public static boolean isPossible() {
         return Shell.isRoot() && Shell.succeeds(List.of("ip", "netns", "list"));
     }
@@ -111,12 +111,12 @@ public final class NamespaceNetwork implements Network {
         }
     }
 
-    /** Words that choose the packets of a link among all from one party to the other. */
+    /** The selectors of {@code ip rule} that match a link's packets among those from its sender to its receiver. */
     private static List<List<String>> packets(Link link) {
         if (link.lane() == Lane.ALL && link.from() != Link.CLIENTS && link.to() != Link.CLIENTS) {
             return List.of(List.of());
         }
-        // The state page stays in sight of the harness: only the lane's own port is cut.
+        // Only the lane's own port is cut, so that the harness can still read the state page.
         List<List<String>> packets = new ArrayList<>();
         for (int port : ports(link.lane())) {
             for (String end : ends(link.lane())) {
@@ -173,7 +173,7 @@ public final class NamespaceNetwork implements Network {
         return packets(link).stream().noneMatch(packets -> isRouted(link, packets)) && !isAnswered(link);
     }
 
-    /** Whether the router would pass such packets on: its own decision for a packet that comes in from the sender. */
+    /** Asks the router whether it would forward such a packet from the sender. */
     private boolean isRouted(Link link, List<String> packets) {
         String device = link.from() == Link.CLIENTS ? "h0" : "n" + link.from();
         List<String> question = new ArrayList<>(List.of("ip", "-n", router, "route", "get", address(link.to())));
@@ -182,7 +182,7 @@ public final class NamespaceNetwork implements Network {
         return Shell.succeeds(question);
     }
 
-    /** Whether a connection between the two comes about, which needs both ways. */
+    /** Whether a connection between the link's ends can be established, which needs both directions. */
     private boolean isAnswered(Link link) {
         boolean isAnswering = link.to() == Link.CLIENTS || link.lane() == Lane.BROKER_ANSWERS;
         int target = isAnswering ? link.from() : link.to();

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  * A node to run.
  *
  * @param nodeId node id, from 1
- * @param directory where its configuration, data and log lie
+ * @param directory the directory of its configuration, data and log
  * @param host address that its process binds
  * @param ports ports that its process binds
- * @param reachedHost address where others reach it
+ * @param reachedHost address at which others reach it
  * @param reachedPorts ports where others reach it
  * @param https how the harness reads its protected pages; null if it has no TLS
  */
@@ -54,7 +54,7 @@ public record NodePlan(
             this(broker, quorum, metrics, 0);
         }
 
-        /** Free ones of loopback for each of some nodes, no two alike. */
+        /** Distinct free loopback ports for the given number of nodes. */
         static List<Ports> free(int nodeCount) {
             PortPlan plan = PortPlan.anyFree(nodeCount).withKafka(0);
             return IntStream.rangeClosed(1, nodeCount)
@@ -64,7 +64,7 @@ public record NodePlan(
         }
     }
 
-    /** Its rack, in which no other node stands. */
+    /** Its rack, which it shares with no other node. */
     public String rack() {
         return "rack-" + nodeId;
     }
@@ -74,7 +74,7 @@ public record NodePlan(
         return directory.resolve("data");
     }
 
-    /** Where its output goes. */
+    /** The file that receives its output. */
     public Path logFile() {
         return directory.resolve("node.log");
     }
@@ -83,12 +83,12 @@ public record NodePlan(
         return directory.resolve("node.properties");
     }
 
-    /** Where clients reach it. */
+    /** Its address for clients. */
     public String address() {
         return reachedHost + ":" + reachedPorts.broker();
     }
 
-    /** Where Kafka clients reach it. */
+    /** Its address for Kafka clients. */
     public String kafkaAddress() {
         return reachedHost + ":" + reachedPorts.kafka();
     }

@@ -191,7 +191,7 @@ public final class ProcessCluster implements AutoCloseable {
         return admin.describeCluster().getControllerId();
     }
 
-    /** {@code kill -9} of some nodes at once; returns when they are gone. */
+    /** Kills the given nodes at once with {@code kill -9}, and waits until they have exited. */
     public void kill(Collection<Integer> nodeIds) {
         Collection<NodeProcess> running = toEnd(nodeIds).values();
         killCount += running.size();

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** All on loopback, with a proxy before every listener; needs no rights. A cut holds bytes back until it is healed. */
+/**
+ * Runs all nodes on loopback, with a proxy in front of every listener, and needs no privileges. A cut delays bytes until
+ * it is healed.
+ */
 public final class ProxyNetwork implements Network {
     private static final String HOST = "127.0.0.1";
 
@@ -18,7 +21,7 @@ public final class ProxyNetwork implements Network {
     private final Map<Integer, Long> pids = new ConcurrentHashMap<>();
     private final List<ProxyPort> proxies = new ArrayList<>();
 
-    /** Empty. */
+    /** A network without nodes. */
     public ProxyNetwork() {}
 
     @Override

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Takes care that nothing stays behind of a harness that was itself killed and had no chance to clear up. */
+/** Removes the processes, mounts and namespaces of a harness that was killed before it could clean up. */
 final class Remains {
     private static final Pattern NAMESPACE = Pattern.compile("(tm(\\d+))(r|n\\d+).*");
     private static final Pattern LINK = Pattern.compile("\\d+: (tm(\\d+))@.*");
@@ -16,20 +16,20 @@ final class Remains {
 
     private Remains() {}
 
-    /** Words before a node's command that let the kernel end the node, even a frozen one, when the harness dies. */
+    /** A command prefix that makes the kernel kill the node, even a frozen one, when the harness dies. */
     static List<String> endsWithHarness() {
         return Shell.succeeds(List.of("setpriv", "--version"))
                 ? List.of("setpriv", "--pdeathsig", "KILL", "--")
                 : List.of();
     }
 
-    /** Marks a folder with a mount below it as this process's. */
+    /** Records this process as the owner of a directory that contains a mount. */
     static void own(Path folder) throws IOException {
         Files.writeString(
                 folder.resolve(OWNER), String.valueOf(ProcessHandle.current().pid()));
     }
 
-    /** Removes mounts and namespaces of harnesses that do not live any more. */
+    /** Removes the mounts and namespaces of harnesses that have exited. */
     static void sweep() throws IOException {
         if (!Shell.isRoot()) {
             return;

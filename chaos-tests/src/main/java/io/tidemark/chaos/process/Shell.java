@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Runs programs of the system. */
+/** Runs system commands. */
 public final class Shell {
     private static final long LIMIT_SECONDS = 30;
 

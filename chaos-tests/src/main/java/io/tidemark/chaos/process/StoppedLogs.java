@@ -37,7 +37,7 @@ public final class StoppedLogs {
     public record Found(List<ReplicaLog> logs, List<String> unreadable) {}
 
     /**
-     * Every replica of a topic, with its records, and of others, with their batches only.
+     * Reads every replica of one topic with its records, and of the other topics with only their batches.
      *
      * @param topic the topic whose records are values of a workload
      * @param others topics with records of any kind

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One node across restarts, and whether it may exit. It ends when the harness does. Not thread-safe but for reading. */
+/** One node across restarts, and whether it may exit. It exits with the harness. Only its queries are thread-safe. */
 final class SupervisedNode {
     private final NodePlan node;
     private final List<String> command;
@@ -27,7 +27,7 @@ final class SupervisedNode {
         this.command = List.copyOf(command);
     }
 
-    /** Starts it; false when it runs already. */
+    /** Starts the node. Returns false if it is already running. */
     boolean start() throws IOException {
         if (isAlive()) {
             return false;
@@ -37,7 +37,7 @@ final class SupervisedNode {
         return true;
     }
 
-    /** Whether it may end by itself in the state that it is in. */
+    /** Whether the node is currently allowed to exit by itself. */
     void expectEnd(boolean may) {
         isEndExpected = may;
     }
@@ -47,7 +47,7 @@ final class SupervisedNode {
         return current != null && current.isAlive();
     }
 
-    /** Whether it ended by itself. */
+    /** Whether the node exited by itself. */
     boolean hasEndedByItself() {
         return !isEndExpected && !isAlive();
     }
@@ -70,7 +70,7 @@ final class SupervisedNode {
         }
     }
 
-    /** Notes that the harness is about to end the node, and returns its process if that runs. */
+    /** Records that the harness is about to stop the node, and returns its process if that is running. */
     Optional<NodeProcess> toEnd() {
         isEndExpected = true;
         return Optional.ofNullable(process).filter(NodeProcess::isAlive);

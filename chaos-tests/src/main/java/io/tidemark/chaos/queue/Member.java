@@ -8,7 +8,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** A worker of the queue. It lives a few seconds at a time, so that sessions keep opening and closing. */
+/** A worker of the queue. It reconnects every few seconds, so that sessions keep opening and closing. */
 abstract class Member {
     final String name;
     final Random random;

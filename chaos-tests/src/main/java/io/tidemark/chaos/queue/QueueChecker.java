@@ -41,7 +41,7 @@ final class QueueChecker {
     /** Returns some examples of each anomaly that occurred. */
     static Map<Anomaly, List<String>> check(Collection<Job> written, List<Delivery> deliveries, Set<Job> deadLetters) {
         QueueChecker checker = new QueueChecker();
-        // A job that was unfinished when it was asked for takes a later write to finish, and a successor fences that.
+        // A successor would have fenced the write of a confirmed accept, so none existed when the job was fetched.
         deliveries.stream()
                 .filter(each -> each.outcome() == Outcome.ACCEPTED && each.leaderEpoch() != Delivery.UNKNOWN_EPOCH)
                 .forEach(each -> checker.unfencedNanos.merge(Leader.of(each), each.askedNanos(), Math::max));

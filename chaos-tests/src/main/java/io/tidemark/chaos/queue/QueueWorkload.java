@@ -40,8 +40,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Writes jobs during a chaos run, which one share group works off with the Java client, kafka-clients and bare gRPC streams. Afterwards
- * the queue must drain, and {@link QueueChecker} judges its history.
+ * Writes jobs during a chaos run, which one share group consumes with the Java client, kafka-clients and bare gRPC
+ * streams. Afterwards the queue must drain, and {@link QueueChecker} checks its history.
  */
 public final class QueueWorkload implements AutoCloseable {
     /** The node setting that lets locks expire within a run. */

@@ -12,14 +12,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** A run as one page that needs nothing else. */
+/** The report of a run, as a self-contained HTML page. */
 public final class ReportPage {
     private static final double SECOND_NANOS = 1e9;
     private static final int SHOWN = 50;
 
     private ReportPage() {}
 
-    /** Writes the page; the history lies beside it. */
+    /** Writes the page into the directory of the run's history. */
     public static void write(Path file, String title, Map<String, String> facts, RunRecord run, Verdict verdict)
             throws IOException {
         long endNanos = run.history().operations().stream()

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Puts the seams into a process: {@code java -javaagent:AGENT.jar ...}; its working directory is the node's folder. */
+/** Instruments a process that is started with {@code java -javaagent:AGENT.jar ...} in the node's directory. */
 public final class SeamAgent {
     private static final long POLL_NANOS = 50_000_000L;
 

@@ -10,7 +10,7 @@ import org.objectweb.asm.Handle;
 import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 
-/** Leads calls of the clock and of disks through {@link Seams}. Adds no place where jumps meet, so that frames stay right. */
+/** Redirects clock and disk calls to {@link Seams}. It adds no branch target, so the stack map frames stay valid. */
 final class SeamRewriter {
     private static final String SEAMS = "io/tidemark/chaos/seam/Seams";
     private static final String OWN = "io/tidemark/chaos/seam/Seam";

@@ -8,8 +8,8 @@ import io.tidemark.metadata.image.ClusterImage;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts brokers that were alive and then fenced, or in another incarnation than before: changes may come merged, and then a fencing
- * shows only in the incarnation that follows it. Thread-safe.
+ * Counts the fencings of live brokers. A new incarnation counts too, because merged changes can hide the fencing that
+ * preceded it. Thread-safe.
  */
 public final class FencingCount implements ImageListener {
     private final AtomicLong count = new AtomicLong();

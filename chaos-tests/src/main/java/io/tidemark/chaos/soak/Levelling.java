@@ -27,7 +27,7 @@ record Levelling(Outcome outcome, String evidence) {
                     "too short to tell: " + judged.size() + " of " + SAMPLES_MIN + " samples after the warm-up");
         }
         Trend whole = Trend.of(judged);
-        // The median ignores a growth that begins or ends late, so the last half has a vote of its own.
+        // The median ignores a growth that begins or ends late, so the last half is also judged separately.
         Trend last = Trend.of(judged.subList(judged.size() / 2, judged.size()));
         String figures = String.format(
                 Locale.ROOT,

@@ -19,8 +19,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Three nodes, a steady load of writes with acks=all, every processor kept busy by others, no fault: nobody may be fenced
- * or demoted. Prints the counts and exits with 1 when a bound is broken. With {@code --churn}, see {@link ChurnRun}.
+ * Writes steadily with acks=all to three nodes while other threads keep every processor busy. No fault is injected, so no
+ * broker may be fenced or demoted. Prints the counts, and exits with 1 if a bound is exceeded. With {@code --churn}, see
+ * {@link ChurnRun}.
  */
 @Command(
         name = "soak",

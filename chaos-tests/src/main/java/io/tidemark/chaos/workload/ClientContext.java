@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
  * @param plan the topic and cluster that they use
  * @param recorder records their operations
  * @param progress the progress of acknowledged writes and of reads
- * @param nextProcess ids of clients; a client that crashed comes back under a new one
+ * @param nextProcess the source of client ids; a client that crashed restarts with a new one
  * @param abandoned clients that crashed and whose connections are still open
  * @param pace slows the clients down on a saturated machine
  * @param stopping whether the workload is stopping

@@ -51,11 +51,11 @@ final class ClientThreads {
         }
     }
 
-    /** Waits until all have ended, or the time is over. */
+    /** Waits until all have ended, or the limit has passed. */
     void await(Duration limit) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + limit.toNanos();
         for (Thread thread : threads) {
-            // At least a moment each: zero would wait without end.
+            // At least a millisecond, because zero would wait forever.
             thread.join(Math.max(1, (deadlineNanos - System.nanoTime()) / 1_000_000));
         }
     }

@@ -5,9 +5,9 @@ import java.util.Map;
 
 /** Reports the bytes that the nodes have sent to consumers. */
 public interface GivenBytes {
-    /** Bytes of batches that consumers were given so far, by the id of the node that gave them; without nodes that are away. */
+    /** The bytes of batches that each node has sent to consumers, by node id. Unreachable nodes are left out. */
     Map<Integer, Long> byNode();
 
-    /** The rack of a node, in which no other stands. */
+    /** The rack of a node, which it shares with no other. */
     String rack(int nodeId);
 }

@@ -24,7 +24,7 @@ final class GroupCalls implements AutoCloseable {
 
     private final ManagedChannel channel;
 
-    /** Of the node at an address, host:port. */
+    /** Connects to the node at the given host:port. */
     GroupCalls(String address, ClientConfig config) {
         this.channel = NodeChannels.open(address, config);
     }

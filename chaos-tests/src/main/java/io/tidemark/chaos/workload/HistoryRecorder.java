@@ -44,7 +44,7 @@ public final class HistoryRecorder implements AutoCloseable {
         this.file = Files.newBufferedWriter(file, java.nio.file.StandardOpenOption.CREATE_NEW);
     }
 
-    /** Now, on the history's clock. */
+    /** The current time on the history's clock. */
     public long nowNanos() {
         return System.nanoTime() - startedNanos;
     }
@@ -89,7 +89,7 @@ public final class HistoryRecorder implements AutoCloseable {
         return acknowledged;
     }
 
-    /** Number of writes completed so far, in whatever way. */
+    /** Number of writes completed so far, with any outcome. */
     public synchronized long sent() {
         return sent;
     }

@@ -64,7 +64,7 @@ final class NearReads implements Runnable {
         }
     }
 
-    /** Nodes of which nothing shows that reads came from them; complete once it has ended. */
+    /** The nodes for which there is no evidence that they served reads; complete once the reads have ended. */
     List<String> unproven() {
         return List.copyOf(unproven);
     }

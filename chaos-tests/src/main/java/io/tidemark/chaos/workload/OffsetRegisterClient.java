@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A client of one node that reads and, while that coordinates the group, writes the committed offset of a group without
- * members: a register that no node but the present coordinator may speak for.
+ * A client of one node that uses the committed offset of a group without members as a register. Only the current
+ * coordinator may serve its reads and writes.
  */
 final class OffsetRegisterClient implements Runnable {
     private static final long PAUSE_MEAN_MS = 60;
@@ -52,7 +52,7 @@ final class OffsetRegisterClient implements Runnable {
         }
     }
 
-    /** Whether the node answered for the group. */
+    /** Returns whether the node responded as the group's coordinator. */
     private boolean read(GroupCalls node) {
         Invocation invocation = process.invoke(Function.COMMITTED, List.of());
         try {

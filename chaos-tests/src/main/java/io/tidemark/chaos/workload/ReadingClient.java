@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A client that polls some partitions, now and then takes others, those first that nobody has read to the end, and now and
- * then dies and comes back as another process that reads from the start.
+ * A client that polls some partitions. Occasionally it switches to others, preferring those with unread records, or
+ * crashes and restarts as a new process that reads from the start.
  */
 final class ReadingClient implements Runnable {
     private static final long CRASH_MEAN_MS = 30_000;

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/** Per partition the highest offset that was acknowledged and the highest that was polled. Thread-safe. */
+/** The highest acknowledged offset and the highest polled offset of each partition. Thread-safe. */
 final class SeenProgress {
     private final AtomicLongArray acknowledged;
     private final AtomicLongArray polled;
@@ -23,7 +23,7 @@ final class SeenProgress {
         polled.accumulateAndGet(partition, offset, Math::max);
     }
 
-    /** Partitions with something that nobody has read yet. */
+    /** The partitions with records that no client has read yet. */
     List<Integer> behind() {
         List<Integer> behind = new ArrayList<>();
         for (int partition = 0; partition < acknowledged.length(); partition++) {

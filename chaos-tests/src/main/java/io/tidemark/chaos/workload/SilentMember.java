@@ -154,7 +154,7 @@ final class SilentMember implements Runnable {
                 if (answer.getError() == ErrorCode.ERROR_CODE_UNSPECIFIED) {
                     List<Step> done = accepted(answer, place, offsets);
                     Outcome outcome = done.isEmpty() ? Outcome.FAIL : Outcome.OK;
-                    // What is refused now may have been committed by an attempt of unknown outcome.
+                    // An earlier attempt with an unknown outcome may have committed the offsets that are refused now.
                     boolean isInDoubt = isUnsure && done.size() < asked.size();
                     context.recorder()
                             .complete(invocation, isInDoubt ? Outcome.INFO : outcome, isInDoubt ? asked : done, "");

@@ -12,9 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /**
- * A client that writes a few values at a time and waits for their outcomes. After an outcome that it does not know, and
- * sometimes in the midst of an operation, it crashes and comes back as another process with a producer of its
- * own.
+ * A client that writes a few values at a time and waits for their outcomes. After an unknown outcome, and sometimes during
+ * an operation, it crashes and restarts as a new process with a new producer.
  */
 final class WritingClient implements Runnable {
     private static final long CRASH_MEAN_MS = 30_000;
@@ -83,7 +82,7 @@ final class WritingClient implements Runnable {
         }
     }
 
-    /** An operation is known to be done, or without effect, only if each of its values is. */
+    /** An operation has certainly succeeded, or certainly failed, only if each of its values has. */
     private static Outcome whole(List<Step> told) {
         boolean isOk = told.stream().allMatch(step -> ((Step.Sent) step).outcome() == Outcome.OK);
         boolean isFail = told.stream().allMatch(step -> ((Step.Sent) step).outcome() == Outcome.FAIL);

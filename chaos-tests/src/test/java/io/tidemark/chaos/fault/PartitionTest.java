@@ -57,7 +57,7 @@ class PartitionTest {
         void play(ProxyNetwork network, PeerProcess one, PeerProcess two) throws Exception;
     }
 
-    /** Two processes of which the second has reached the first. */
+    /** Two processes, the second of which has connected to the first. */
     private static void betweenTwo(Scene scene) throws Exception {
         try (ProxyNetwork network = new ProxyNetwork()) {
             List<NodePlan> nodes = network.plan(Path.of("unused"), 2);

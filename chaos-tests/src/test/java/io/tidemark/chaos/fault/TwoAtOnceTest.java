@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class TwoAtOnceTest {
     private final List<String> healed = new ArrayList<>();
 
-    /** An injury that was seen or not, and that notes when it is healed. */
+    /** An injury with or without evidence, which records when it is healed. */
     private Injury injury(String name, String evidence) {
         return new Injury() {
             @Override

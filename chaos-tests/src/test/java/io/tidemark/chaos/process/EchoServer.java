@@ -6,7 +6,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 
-/** Sends back every byte that it gets, one connection at a time. */
+/** Echoes every byte that it receives, one connection at a time. */
 final class EchoServer implements AutoCloseable {
     private static final int LIMIT_MS = 10_000;
 

@@ -3,7 +3,7 @@ package io.tidemark.chaos.process;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** Nodes in namespaces; needs root, and passes over without. */
+/** Runs the contract on network namespaces. Skipped without root. */
 class NamespaceNetworkTest extends NetworkContract {
     @Override
     Network network() {

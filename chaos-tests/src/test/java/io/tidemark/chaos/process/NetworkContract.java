@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
-/** What every network that can be harmed does: node 2 has a connection to node 1, and both say something over it. */
+/** The behavior of every network that supports faults. Node 2 connects to node 1, and both send over that connection. */
 @Timeout(60)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class NetworkContract {
@@ -33,7 +33,7 @@ abstract class NetworkContract {
     private PeerProcess one;
     private PeerProcess two;
 
-    /** A network that is planned for nothing yet; passes over where it is not possible. */
+    /** A network without nodes. Skips the test if this machine does not support it. */
     abstract Network network();
 
     @BeforeAll
@@ -187,7 +187,7 @@ abstract class NetworkContract {
         long startNanos = System.nanoTime();
         two.say("late");
         assertThat(one.next()).isEqualTo("late");
-        // At least so long, however busy the machine is.
+        // Only a lower bound, so a busy machine cannot fail the test.
         assertThat((System.nanoTime() - startNanos) / 1_000_000).isGreaterThanOrEqualTo(DELAY_MS);
     }
 }

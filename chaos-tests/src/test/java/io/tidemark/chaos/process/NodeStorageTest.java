@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Disks that can be filled and whose power can be cut really are full, and really lose what was not forced. Needs root. */
+/** A filled disk has no space left, and a power cut loses the data that was not fsynced. Needs root. */
 @Timeout(60)
 class NodeStorageTest {
     private static final Ports NONE = new Ports(1, 2, 3);

@@ -11,8 +11,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A process that listens on an address, prints what it receives, and does what its input asks for: {@code dial HOST
- * PORT}, then {@code say WORD} over the newest connection, inbound or outbound.
+ * A process that listens on an address and prints what it receives. It reads commands from its input:
+ * {@code dial HOST PORT} connects, and {@code say WORD} sends over the newest connection, inbound or outbound.
  */
 final class Peer {
     private static Socket newest = new Socket();

@@ -22,7 +22,7 @@ public final class PeerProcess implements AutoCloseable {
     private final Process process;
     private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
 
-    /** Starts it where the network places the node. */
+    /** Starts the peer at the node's address in the network. */
     public PeerProcess(Network network, NodePlan node) throws IOException {
         this.node = node;
         List<String> words = new ArrayList<>(network.prefix(node.nodeId()));
@@ -41,14 +41,14 @@ public final class PeerProcess implements AutoCloseable {
         thread.start();
     }
 
-    /** Connects to another. */
+    /** Connects to another peer. */
     public void dial(PeerProcess other) throws IOException {
         tell("dial " + other.node.reachedHost() + " "
                 + other.node.reachedPorts().broker());
         assertThat(next()).isEqualTo("dialed");
     }
 
-    /** Says a word over the newest connection. */
+    /** Sends a word over the newest connection. */
     public void say(String word) throws IOException {
         tell("say " + word);
     }
@@ -58,7 +58,7 @@ public final class PeerProcess implements AutoCloseable {
         process.outputWriter().flush();
     }
 
-    /** The next word that it hears; waits for it. */
+    /** Waits for the next word that it receives. */
     public @Nullable String next() {
         try {
             return heard.poll(LIMIT_SECONDS, TimeUnit.SECONDS);
@@ -68,7 +68,7 @@ public final class PeerProcess implements AutoCloseable {
         }
     }
 
-    /** Whether it heard nothing that was not asked for yet. */
+    /** Whether it has received no word that is still unread. */
     public boolean hasHeardNothing() {
         return heard.isEmpty();
     }

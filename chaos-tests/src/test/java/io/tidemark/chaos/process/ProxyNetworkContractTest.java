@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.process;
 
-/** Nodes behind proxies, known by their processes. */
+/** Runs the contract on proxies, which identify a node by its process. */
 class ProxyNetworkContractTest extends NetworkContract {
     @Override
     Network network() {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A server of node 1 behind its proxy; this test is the client, or by its process id node 2. */
+/** A server of node 1 behind its proxy. The test connects as a client, or as node 2 once its process id is registered. */
 @Timeout(30)
 class ProxyNetworkTest {
     private static final int SHORT_MS = 300;
@@ -86,7 +86,7 @@ class ProxyNetworkTest {
         try (Socket socket = connect()) {
             long startNanos = System.nanoTime();
             assertThat(echo(socket, 7, LONG_MS)).isEqualTo(7);
-            // At least so long, however busy the machine is.
+            // Only a lower bound, so a busy machine cannot fail the test.
             assertThat((System.nanoTime() - startNanos) / 1_000_000).isGreaterThanOrEqualTo(SHORT_MS);
         }
     }

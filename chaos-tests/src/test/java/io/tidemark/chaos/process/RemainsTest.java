@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nothing of a harness that was killed stays behind. */
+/** A killed harness leaves nothing behind. */
 @Timeout(60)
 class RemainsTest {
     @TempDir
@@ -25,7 +25,7 @@ class RemainsTest {
     static final class Harness {
         private Harness() {}
 
-        /** Words are the program. */
+        /** The arguments are the program's command line. */
         public static void main(String[] words) throws IOException, InterruptedException {
             Process started = new ProcessBuilder(words).start();
             System.out.println(started.pid());
@@ -52,7 +52,7 @@ class RemainsTest {
         Process harness = new ProcessBuilder(words).start();
         long node = Long.parseLong(harness.inputReader(StandardCharsets.UTF_8).readLine());
         try {
-            // Until then it is setpriv that would be frozen, before it has asked for its end.
+            // Otherwise the test could freeze setpriv before it has set the parent-death signal.
             ProcessCluster.await("the program", java.time.Duration.ofSeconds(30), () -> command(node)
                     .startsWith("sleep"));
             Shell.run("kill", "-STOP", String.valueOf(node));
@@ -65,7 +65,7 @@ class RemainsTest {
         assertThat(command(node)).isEmpty();
     }
 
-    /** Empty when the process is gone, or waits only to be noticed as such. */
+    /** Empty if the process has exited, even if it is still a zombie. */
     private static String command(long pid) {
         try {
             return Files.readString(Path.of("/proc", String.valueOf(pid), "cmdline"));

@@ -84,7 +84,7 @@ class StateWatchTest {
     private List<NodeSample> watched() throws IOException, InterruptedException {
         try (StateWatch watch =
                 new StateWatch(List.of(node()), "chaos", clockNanos::incrementAndGet, directory.resolve("states"))) {
-            // What was asked for before the last time has been taken.
+            // Every response but the last has been recorded by then.
             asked.await();
             return watch.samples();
         }

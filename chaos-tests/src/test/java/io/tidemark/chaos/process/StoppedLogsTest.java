@@ -57,7 +57,7 @@ class StoppedLogsTest {
         return builder.build(baseOffset, leaderEpoch);
     }
 
-    /** A batch whose record is no value of the workload. */
+    /** A batch whose record is not a value of the workload. */
     private static ByteBuffer deletion() {
         BatchBuilder builder = new BatchBuilder(Compression.NONE);
         builder.append(1_000, new byte[] {1}, null, List.of());

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** A cluster that is late is at fault only where the machine is not. */
+/** A missed deadline is a violation only if the machine did not stall. */
 class LatenessTest {
     private static final FaultRecord NEVER_WHOLE =
             new FaultRecord("kill-leader", "nodes [1]", 5, 6, -1, true, "gone", 0);

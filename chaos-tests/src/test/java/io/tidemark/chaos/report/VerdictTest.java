@@ -28,12 +28,12 @@ class VerdictTest {
     private static final FaultRecord PROVEN = new FaultRecord("kill-leader", "nodes [1]", 5, 6, 7, true, "gone", 0);
     private static final FaultRecord UNPROVEN = new FaultRecord("kill-leader", "nodes [1]", 5, 6, 7, false, "", 0);
 
-    /** So many acknowledged writes in one partition, all of them read, and so many leaders one after the other. */
+    /** A run on one partition with the given numbers of writes and of successive leaders. Every acknowledged write is read. */
     private static RunRecord run(int acknowledged, int unknown, int leaders, FaultRecord... faults) {
         return run(group(3, 20), acknowledged, unknown, leaders, faults);
     }
 
-    /** A group of one member that has nothing to read: so many generations, and commits of its beginning. */
+    /** A group whose only member has nothing to read, with the given numbers of generations and of commits. */
     private static List<Operation> group(int generations, int commits) {
         List<Operation> operations = new ArrayList<>();
         for (int generation = 1; generation <= generations; generation++) {

@@ -35,7 +35,7 @@ class SeamAgentTest {
         }
     }
 
-    /** What the process says in answer to a word. */
+    /** Sends a command to the process, and returns its response. */
     private String ask(String word) throws IOException {
         Process asked = process;
         if (asked == null) {
@@ -63,7 +63,7 @@ class SeamAgentTest {
         return started;
     }
 
-    /** Asks until the settings are read; what was seen of them. */
+    /** Repeats a command until the settings have taken effect, and returns how often they did. */
     private long seen(SeamSettings settings, String word) throws IOException {
         settings.write(folder);
         long deadlineNanos = System.nanoTime() + LIMIT.toNanos();

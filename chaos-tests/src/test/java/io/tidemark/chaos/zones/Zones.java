@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What the tests of lost zones share. */
+/** Helpers for the tests of lost zones. */
 final class Zones {
     static final Duration LIMIT = Duration.ofMinutes(2);
 

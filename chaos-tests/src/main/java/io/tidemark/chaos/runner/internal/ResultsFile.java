@@ -33,7 +33,7 @@ final class ResultsFile {
         return results.stream().filter(result -> result.commit().equals(commit)).toList();
     }
 
-    /** Adds a result; a torn last line goes. */
+    /** Appends a result, after removing an incomplete last line. */
     void add(RunResult result) throws IOException {
         String text = Files.exists(path) ? Files.readString(path) : "";
         if (!text.isEmpty() && !text.endsWith("\n")) {

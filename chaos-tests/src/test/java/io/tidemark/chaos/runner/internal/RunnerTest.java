@@ -69,7 +69,7 @@ class RunnerTest {
         return Files.readString(directory.resolve(file));
     }
 
-    /** Seed 1 is good, 2 has an anomaly, 3 is invalid and 4 breaks off. */
+    /** Seed 1 is good, 2 has an anomaly, 3 is invalid and 4 throws. */
     private static void everyOutcome(Run run) throws IOException {
         Files.createDirectories(run.directory().resolve("site/node-4/data/log"));
         run.count("writes", 1_000);

@@ -10,11 +10,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.function.LongSupplier;
 
-/** A process that uses clock and disk as a log does, and says what came of it. Lies in the log's package for the agent. */
+/**
+ * A process that uses the clock and the disk like a log, and prints the results. It is in the log's package, so the agent
+ * instruments it.
+ */
 public final class SeamedDisk {
     private SeamedDisk() {}
 
-    /** Answers each word with a line. */
+    /** Responds to each command with one line. */
     public static void main(String[] words) throws IOException {
         System.out.println("up");
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
@@ -37,7 +40,7 @@ public final class SeamedDisk {
         };
     }
 
-    /** From a clock that has no seam. */
+    /** The time of a clock that the agent does not instrument. */
     private static long trueMs() {
         return java.time.Clock.systemUTC().millis();
     }
