@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.record;
 
-/** The arrival time of a batch and two flags, packed into a long that is stored and replicated beside the batch. */
+/** The arrival time of a batch, two flags and an optional limit, packed into a long that is stored and replicated beside the batch. */
 public final class ArrivalStamp {
     /** No stamp: the log uses its own clock, and the time is approximate. */
     public static final long NONE = Long.MIN_VALUE;
@@ -12,6 +12,13 @@ public final class ArrivalStamp {
 
     private static final int FLAG_BITS = 2;
     private static final int FLAG_MASK = EXACT | IMPORTED;
+
+    /** The limit lies above the time, which has room for years beyond 9999. */
+    private static final int LIMIT_SHIFT = 51;
+
+    private static final long BELOW_LIMIT = (1L << LIMIT_SHIFT) - 1;
+    private static final int LIMIT_UNIT = 64;
+    private static final int LIMIT_UNITS_MAX = 4_095;
 
     private ArrivalStamp() {}
 
@@ -27,7 +34,21 @@ public final class ArrivalStamp {
 
     /** Epoch milliseconds; negative for {@link #NONE}. */
     public static long timeMs(long stamp) {
-        return stamp >> FLAG_BITS;
+        return (stamp < 0 ? stamp : stamp & BELOW_LIMIT) >> FLAG_BITS;
+    }
+
+    /** How many producers the log keeps state of after this batch; 0 if the batch sets no limit. */
+    public static int producerLimit(long stamp) {
+        return stamp < 0 ? 0 : (int) (stamp >> LIMIT_SHIFT) * LIMIT_UNIT;
+    }
+
+    /** The stamp with a {@link #producerLimit}. A positive limit is rounded down to a multiple of 64, from 64 to 262,080. */
+    public static long withProducerLimit(long stamp, int limit) {
+        if (stamp < 0 || limit <= 0) {
+            return stamp;
+        }
+        long units = Math.max(1, Math.min(LIMIT_UNITS_MAX, limit / LIMIT_UNIT));
+        return (stamp & BELOW_LIMIT) | (units << LIMIT_SHIFT);
     }
 
     /** The flag bits. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log;
 
+import io.tidemark.record.ArrivalStamp;
 import java.nio.ByteBuffer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +26,14 @@ public interface LogFold {
     /** Takes the next batch that was not imported; the buffer is valid only during the call. */
     void onBatch(ByteBuffer batch);
 
-    /** As {@link #onBatch(ByteBuffer)}, with the batch's arrival time in epoch milliseconds. The log calls this one. */
+    /** As {@link #onBatch(ByteBuffer)}, with the batch's arrival time in epoch milliseconds. */
     default void onBatch(ByteBuffer batch, long arrivalMs) {
         onBatch(batch);
+    }
+
+    /** As {@link #onBatch(ByteBuffer)}, with the batch's {@link ArrivalStamp}. The log calls this one. */
+    default void onStamped(ByteBuffer batch, long stamp) {
+        onBatch(batch, ArrivalStamp.timeMs(stamp));
     }
 
     /**

@@ -2,11 +2,9 @@
 package io.tidemark.engine.replication;
 
 import io.tidemark.record.StampedBatch;
-import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.Set;
 
 /**
  * A request of a restore or a mirror. It completes with {@link Effect.CompleteProduce}, whose base offset is the
@@ -30,7 +28,8 @@ public sealed interface ImportInput {
      * @param logStartOffset the log start to reach after the commit; at most the end of the batches
      * @param completeUntilMs the source's later batches all have later arrival times; 0 if unknown
      * @param reorderUntilMs until then the request waits for the log to reach the expected end
-     * @param keptProducers the ids whose idempotent batches create producer state, so that a promoted log recognizes their retries
+     * @param producerLimit how many producers the log may keep state of, so that it recognizes their retries once it is
+     *     promoted; 0 if the batches create no state
      */
     record Append(
             long replyToken,
@@ -42,7 +41,7 @@ public sealed interface ImportInput {
             long completeUntilMs,
             long reorderUntilMs,
             long deadlineMs,
-            Set<Long> keptProducers)
+            int producerLimit)
             implements ImportInput {
 
         /** An import that creates no producer state. */
@@ -66,7 +65,7 @@ public sealed interface ImportInput {
                     completeUntilMs,
                     reorderUntilMs,
                     deadlineMs,
-                    Collections.emptySet());
+                    0);
         }
     }
 

@@ -126,16 +126,32 @@ final class LeaderImports {
         } else if (leadership.isBelowMinimum()) {
             leadership.reject(input.replyToken(), ReplicaError.NOT_ENOUGH_REPLICAS, false, out);
         } else {
+            boolean hadForgotten = log.producers().hasForgotten();
             for (StampedBatch source : input.batches()) {
                 // The source's epochs mean nothing in this log's history (guard G23).
                 RecordBatch.setLeaderEpoch(source.batch(), leadership.leaderEpoch);
-                long stamp = log.arrivals().stampImported(source);
-                boolean isKept = mayBeRetried(source.batch())
-                        && input.keptProducers().contains(RecordBatch.producerId(source.batch()));
-                log.append(source.batch(), isKept ? stamp & ~ArrivalStamp.IMPORTED : stamp, nowMs, out);
+                log.append(source.batch(), stamp(source, input.producerLimit()), nowMs, out);
+            }
+            if (!hadForgotten && log.producers().hasForgotten()) {
+                out.emit(new Effect.Announce(
+                        "has room for only " + log.producers().knownCount()
+                                + " copied producers; the least recently written ones must start again after a switch."
+                                + " Raise the heap to keep more"));
             }
             waiting.add(new Waiting(input, log.nextOffset()));
         }
+    }
+
+    /** A batch that adds a producer beyond the limit carries that limit, so that every replica and every replay observes it. */
+    private long stamp(StampedBatch source, int producerLimit) {
+        long imported = log.arrivals().stampImported(source);
+        if (producerLimit == 0 || !mayBeRetried(source.batch())) {
+            return imported;
+        }
+        long tracked = imported & ~ArrivalStamp.IMPORTED;
+        long limited = ArrivalStamp.withProducerLimit(tracked, producerLimit);
+        boolean isFull = log.producers().knownCount() >= ArrivalStamp.producerLimit(limited);
+        return isFull && log.producers().isOfUnknown(source.batch()) ? limited : tracked;
     }
 
     /** Only a batch that still has all its records can be compared with a retry. */

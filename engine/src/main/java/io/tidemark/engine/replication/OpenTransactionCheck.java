@@ -46,6 +46,7 @@ final class OpenTransactionCheck {
     boolean compare(List<ProducerStates.Snapshot> producers, PartitionAssignment assignment, Effects out) {
         isRequired = false;
         Map<Long, Long> openAtLeader = producers.stream()
+                .filter(producer -> producer.transaction().isOpen())
                 .collect(Collectors.toMap(ProducerStates.Snapshot::producerId, producer -> producer.transaction()
                         .openOffset()));
         List<OpenTransaction> open = log.transactions().open();

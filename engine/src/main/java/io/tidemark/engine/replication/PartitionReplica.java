@@ -333,12 +333,12 @@ public final class PartitionReplica {
 
     /** The producer state, ordered by last write. Apart from expiry it is a function of the log (guard G41). */
     public List<ProducerStates.Snapshot> producers() {
-        return log.producers().snapshots();
+        return log.producers().known().toList();
     }
 
     /** As {@link #producers}, without a copy of them all. Consume it before the next input. */
     public Stream<ProducerStates.Snapshot> producerStream() {
-        return log.producers().stream();
+        return log.producers().known();
     }
 
     /** How long an idle producer's state is kept, in milliseconds. */
@@ -348,7 +348,7 @@ public final class PartitionReplica {
 
     /** The number of producers with state here. */
     public int producerCount() {
-        return log.producers().size();
+        return log.producers().knownCount();
     }
 
     /** Whether this replica leads, and appending the batch would add a producer. */

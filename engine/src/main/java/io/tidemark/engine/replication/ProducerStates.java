@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.replication;
 
+import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.ClosedTransaction;
 import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
@@ -27,6 +28,8 @@ public final class ProducerStates {
     /** The producers with an open transaction, by its first offset. */
     private final TreeMap<Long, Long> open = new TreeMap<>();
 
+    private final ForgottenProducers forgotten = new ForgottenProducers();
+
     private MarkerIndex markers = MarkerIndex.EMPTY;
     private long position;
     private boolean hasNotTimed;
@@ -45,7 +48,7 @@ public final class ProducerStates {
     public record Batch(int firstSequence, int lastSequence, long baseOffset) {}
 
     /**
-     * One producer, as stored in snapshots.
+     * One producer, as stored in snapshots. An entry with the id -1 stands for producers that {@link #applyLimit} has removed.
      *
      * @param batches its last batches, up to 5, oldest first; none if a marker started its epoch
      * @param lastArrivalMs arrival time of its last batch, in epoch milliseconds; -1 if unknown
@@ -85,7 +88,11 @@ public final class ProducerStates {
 
     /** Adds a producer as the one that wrote last. */
     public void add(Snapshot producer) {
-        put(ProducerWindow.of(producer));
+        if (producer.producerId() == RecordBatch.NO_PRODUCER_ID) {
+            forgotten.restore(producer);
+        } else {
+            put(ProducerWindow.of(producer));
+        }
     }
 
     /** Marks this state as {@link #isWhole incomplete}. */
@@ -99,26 +106,32 @@ public final class ProducerStates {
         return whole;
     }
 
-    /** Every producer, in order of its last write. */
+    /** Every producer, in order of its last write, and then the entries for the forgotten ones. */
     public List<Snapshot> snapshots() {
         return stream().toList();
     }
 
     /** As {@link #snapshots}, without holding a copy of them all. */
     public Stream<Snapshot> stream() {
+        return Stream.concat(known(), forgotten.entries());
+    }
+
+    /** The producers that have state. */
+    Stream<Snapshot> known() {
         return windows.values().stream().map(ProducerWindow::snapshot);
     }
 
-    /** Whether a batch of the log is one of the last five of a producer, or its last marker. */
+    /** Whether a batch of the log is one of the last five of a producer, its last marker, or evidence of a forgotten one. */
     public boolean remembers(ByteBuffer batch) {
         ProducerWindow window = windows.get(RecordBatch.producerId(batch));
-        return window != null && window.holds(RecordBatch.baseOffset(batch));
+        return (window != null && window.holds(RecordBatch.baseOffset(batch))) || lacksHistory(batch);
     }
 
     /** Returns an independent copy. */
     public ProducerStates copy() {
         ProducerStates copy = new ProducerStates();
         copy.windows.putAll(windows);
+        forgotten.entries().forEachOrdered(copy.forgotten::restore);
         copy.hasNotTimed = hasNotTimed;
         copy.whole = whole;
         copy.open.putAll(open);
@@ -137,9 +150,47 @@ public final class ProducerStates {
         return window != null && window.endsBy(offset);
     }
 
-    /** Number of producers. */
+    /** Whether earlier batches of this batch's producer may have been forgotten while it could still retry them. */
+    private boolean lacksHistory(ByteBuffer batch) {
+        long producerId = RecordBatch.producerId(batch);
+        if (!forgotten.mayInclude(producerId) || !isSequenced(batch) || RecordBatch.isTransactional(batch)) {
+            return false;
+        }
+        ProducerWindow window = windows.get(producerId);
+        return window == null || window.startsLate();
+    }
+
+    /** Number of {@link #snapshots}. */
     public int size() {
+        return windows.size() + forgotten.size();
+    }
+
+    /** Number of producers that have state. */
+    int knownCount() {
         return windows.size();
+    }
+
+    boolean hasForgotten() {
+        return forgotten.size() > 0;
+    }
+
+    /**
+     * Applies the {@link ArrivalStamp#producerLimit} of the last batch, if it has one. The least recently written producers lose
+     * their state, and only their ids are kept.
+     */
+    public void applyLimit(long stamp) {
+        int limit = ArrivalStamp.producerLimit(stamp);
+        if (limit == 0) {
+            return;
+        }
+        var oldestFirst = windows.values().iterator();
+        while (windows.size() > limit && oldestFirst.hasNext()) {
+            ProducerWindow window = oldestFirst.next();
+            if (mayExpire(window)) {
+                forgotten.add(window.producerId, window.arrivalMs < 0 ? ArrivalStamp.timeMs(stamp) : window.arrivalMs);
+                oldestFirst.remove();
+            }
+        }
     }
 
     /** Takes a batch that is in the log; no validation. Batches without a producer id are ignored. */
@@ -231,14 +282,27 @@ public final class ProducerStates {
     /**
      * As {@link #check(ByteBuffer)}, in a promoted log. State from below the fork only recognizes retries. The producer's later
      * batches may have been lost with the other cluster, so any other sequence counts as that of an unknown producer.
+     *
+     * <p>A batch that may repeat a forgotten one is refused in every epoch, because clients respond to a failed batch by sending
+     * the following ones under a new epoch.
      */
     SequenceCheck check(ByteBuffer batch, long forkOffset) {
         SequenceCheck check = check(batch);
+        if (!check.isDuplicate() && lacksHistory(batch) && !followsKnown(batch)) {
+            return SequenceCheck.rejected(ReplicaError.INVALID_PRODUCER_ID_MAPPING);
+        }
         return check.error() == ReplicaError.OUT_OF_ORDER_SEQUENCE
                         && isSequenced(batch)
                         && isOfIdleSince(batch, forkOffset)
                 ? beginsAt0OrElse(RecordBatch.baseSequence(batch), ReplicaError.UNKNOWN_PRODUCER_ID)
                 : check;
+    }
+
+    private boolean followsKnown(ByteBuffer batch) {
+        ProducerWindow window = windows.get(RecordBatch.producerId(batch));
+        return window != null
+                && window.producerEpoch == RecordBatch.producerEpoch(batch)
+                && window.endsBefore(RecordBatch.baseSequence(batch));
     }
 
     /**
@@ -313,6 +377,7 @@ public final class ProducerStates {
 
     /** Forgets producers whose last write is {@code expiryMs} ago. For replayed state that is its arrival time. */
     void expire(long nowMs, long wallMs, long expiryMs) {
+        forgotten.expireArrivedBy(wallMs - expiryMs);
         if (hasNotTimed) {
             windows.replaceAll((producerId, window) ->
                     window.lastWriteMs == ProducerWindow.NOT_TIMED ? window.timedAt(nowMs, wallMs) : window);
@@ -331,6 +396,7 @@ public final class ProducerStates {
 
     /** Forgets replayed producers whose last batch arrived at or before a time, in epoch milliseconds. */
     public void expireArrivedBy(long timeMs) {
+        forgotten.expireArrivedBy(timeMs);
         var oldestFirst = windows.values().iterator();
         while (oldestFirst.hasNext()) {
             ProducerWindow window = oldestFirst.next();

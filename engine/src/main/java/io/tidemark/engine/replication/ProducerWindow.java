@@ -147,6 +147,17 @@ final class ProducerWindow {
         return transaction.markerOffset() < offset && (size() == 0 || baseOffsetOf(size() - 1) < offset);
     }
 
+    /** Whether the producer could still retry batches of this epoch from before the window's first. */
+    boolean startsLate() {
+        return size() > 0 && size() < CAPACITY && firstSequenceOf(0) != 0;
+    }
+
+    /** Whether the sequence lies ahead of the last batch, by less than half of all sequences. There must be a batch. */
+    boolean endsBefore(int sequence) {
+        int ahead = ProducerStates.sequencesBetween(lastSequenceOf(size() - 1), sequence);
+        return ahead > 0 && ahead <= Integer.MAX_VALUE / 2;
+    }
+
     boolean holds(long baseOffset) {
         for (int i = 0; i < size(); i++) {
             if (baseOffsetOf(i) == baseOffset) {

@@ -44,5 +44,7 @@ public enum ReplicaError {
     /** The log does not end where the import expects. */
     UNEXPECTED_LOG_END,
     /** The batch has no grant, or the batch is plain and its producer has a transaction open. */
-    INVALID_TRANSACTION_STATE
+    INVALID_TRANSACTION_STATE,
+    /** A promoted copy has forgotten the producer, so it cannot tell whether the batch is a retry. */
+    INVALID_PRODUCER_ID_MAPPING
 }

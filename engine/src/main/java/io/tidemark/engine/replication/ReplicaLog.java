@@ -187,6 +187,7 @@ final class ReplicaLog {
         // A follower that copies old batches must not revive their producers.
         long writeMs = ProducerWindow.writeTimeMs(arrivalMs, nowMs, arrivals.wallMs());
         ProducerWindow before = isTracked ? producers.append(batch, writeMs, arrivalMs) : null;
+        producers.applyLimit(stamp);
         inFlight.addLast(
                 new InFlightAppend(baseOffset, endOffset, producerId, before, beginsEpoch, arrivals.lastMs(), markers));
         arrivals.setLastMs(Math.max(arrivals.lastMs(), arrivalMs));

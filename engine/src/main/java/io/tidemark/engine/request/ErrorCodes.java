@@ -32,6 +32,7 @@ final class ErrorCodes {
             case IMPORT_FENCED -> ErrorCode.ERROR_CODE_IMPORT_FENCED;
             case UNEXPECTED_LOG_END -> ErrorCode.ERROR_CODE_UNEXPECTED_LOG_END;
             case INVALID_TRANSACTION_STATE -> ErrorCode.ERROR_CODE_INVALID_TRANSACTION_STATE;
+            case INVALID_PRODUCER_ID_MAPPING -> ErrorCode.ERROR_CODE_INVALID_PRODUCER_ID_MAPPING;
         };
     }
 
@@ -66,6 +67,11 @@ final class ErrorCodes {
         if (code == ErrorCode.ERROR_CODE_INVALID_TRANSACTION_STATE) {
             return name + ": the batch's transaction has ended, or the batch is not transactional while its producer's"
                     + " transaction is open; abort the transaction";
+        }
+        if (code == ErrorCode.ERROR_CODE_INVALID_PRODUCER_ID_MAPPING) {
+            return name
+                    + ": the mirror had no room to keep this producer's state, so the batch may repeat a copied one;"
+                    + " treat the outcome of earlier attempts as unknown and continue with a new producer";
         }
         if (code == ErrorCode.ERROR_CODE_IMPORT_FENCED) {
             return name + ": the topic's state or owner does not allow this import; describe the topic to see them";

@@ -6,7 +6,6 @@ import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.ImportInput;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.runtime.HostInput;
-import io.tidemark.engine.runtime.PartitionHost;
 import io.tidemark.engine.runtime.ProduceReply;
 import io.tidemark.engine.runtime.ProducerQuota;
 import io.tidemark.engine.runtime.Rejection;
@@ -15,7 +14,6 @@ import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.record.CorruptBatchException;
-import io.tidemark.record.RecordBatch;
 import io.tidemark.record.StampedBatch;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ImportRequest;
@@ -24,14 +22,13 @@ import io.tidemark.v1.TopicState;
 import io.tidemark.wire.BatchErrors;
 import io.tidemark.wire.FieldBytes;
 import java.nio.ByteBuffer;
-import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 
 /** One import in flight: takes memory, validates, submits to the shard and builds the response. */
 final class ImportCall implements ProduceReply {
@@ -40,17 +37,12 @@ final class ImportCall implements ProduceReply {
 
     private static final int REORDER_MS = 1_000;
     private static final String NO_MEMORY = "the memory for unacknowledged writes is used up; retry with back-off";
-    private static final String NO_PRODUCER_ROOM =
-            "the memory for copied producers is used up; the copy continues without their state once that is recorded";
 
     private final DataPath path;
     private final TopicAccess topics;
     private final PartitionKey key;
     private final MemoryPool.Lease lease;
     private final Consumer<ImportResponse> answer;
-
-    /** Set on the shard, before anything there can respond. */
-    private boolean dropsProducers;
 
     ImportCall(DataPath path, PartitionKey key, RequestContext context, Consumer<ImportResponse> answer) {
         this.path = path;
@@ -124,15 +116,15 @@ final class ImportCall implements ProduceReply {
         if (holdOrRefuse(request, run.size())) {
             submit((host, nowMs) -> {
                 Refusal denied = deletion.authorize(host);
+                IntConsumer importing =
+                        limit -> host.importBatches(this, token -> toInput(token, request, run, limit, nowMs), nowMs);
                 if (denied != null) {
                     refuse(denied);
-                    return;
-                }
-                Set<Long> kept = keptProducers(host, run, nowMs);
-                if (dropsProducers && request.getNeedsProducerRoom()) {
-                    refuse(Refusal.overloaded(NO_PRODUCER_ROOM));
+                } else if (keepsProducers()) {
+                    ProducerQuota quota = path.directory().shardFor(key).producerQuota();
+                    quota.copy(host, path.memory().limits(), nowMs, importing);
                 } else {
-                    host.importBatches(this, token -> toInput(token, request, run, kept, nowMs), nowMs);
+                    importing.accept(0);
                 }
             });
         }
@@ -144,36 +136,17 @@ final class ImportCall implements ProduceReply {
         }
     }
 
-    /** The producers of a mirror's source may continue here. Those of a backup do not. One that has state needs no more room. */
-    private Set<Long> keptProducers(PartitionHost host, List<StampedBatch> run, long nowMs) {
+    /** The producers of a mirror's source may continue here. Those of a backup do not. */
+    private boolean keepsProducers() {
         ClusterImage image = path.image().get();
         TopicImage topic = image.topics().get(key.topicId());
-        if (topic == null
-                || topic.state() != TopicState.TOPIC_STATE_MIRROR
-                || image.featureLevel() < FeatureLevel.FOLLOWING_CLIENTS) {
-            return Set.of();
-        }
-        ProducerQuota quota = path.directory().shardFor(key).producerQuota();
-        Set<Long> kept = new HashSet<>();
-        int added = 0;
-        for (StampedBatch copied : run) {
-            long producerId = RecordBatch.producerId(copied.batch());
-            if (RecordBatch.baseSequence(copied.batch()) < 0 || kept.contains(producerId)) {
-                continue;
-            }
-            boolean isNew = host.replica().startsProducer(copied.batch());
-            if (!isNew || quota.admitsCopy(host, added, path.memory().limits(), nowMs)) {
-                kept.add(producerId);
-                added += isNew ? 1 : 0;
-            } else {
-                dropsProducers = true;
-            }
-        }
-        return kept;
+        return topic != null
+                && topic.state() == TopicState.TOPIC_STATE_MIRROR
+                && image.featureLevel() >= FeatureLevel.FOLLOWING_CLIENTS;
     }
 
     private static ImportInput toInput(
-            long token, ImportRequest request, List<StampedBatch> run, Set<Long> keptProducers, long nowMs) {
+            long token, ImportRequest request, List<StampedBatch> run, int producerLimit, long nowMs) {
         int timeoutMs = request.getTimeoutMs() == 0 ? ProduceRequests.DEFAULT_TIMEOUT_MS : request.getTimeoutMs();
         return new ImportInput.Append(
                 token,
@@ -185,7 +158,7 @@ final class ImportCall implements ProduceReply {
                 request.getCompleteUntilMs(),
                 request.getPipelined() ? nowMs + Math.min(REORDER_MS, timeoutMs) : nowMs,
                 nowMs + timeoutMs,
-                keptProducers);
+                producerLimit);
     }
 
     private void submit(HostInput input) {
@@ -229,6 +202,6 @@ final class ImportCall implements ProduceReply {
 
     private void finish(ImportResponse.Builder response) {
         lease.release();
-        answer.accept(response.setProducersDropped(dropsProducers).build());
+        answer.accept(response.build());
     }
 }

@@ -8,6 +8,8 @@ import io.tidemark.engine.replication.ProducerStates.Batch;
 import io.tidemark.engine.replication.ProducerStates.Snapshot;
 import io.tidemark.engine.replication.ProducerTransaction;
 import io.tidemark.engine.runtime.internal.replica.SavedTransactions;
+import io.tidemark.record.ArrivalStamp;
+import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The producer state of a log, as the log saves it (guard G41: a cache, never the truth). It holds every producer that
- * has not expired, so the leader's {@link ProducerQuota} bounds it.
+ * has not expired, so the leader's {@link ProducerQuota} bounds it. In a mirror, the limits in the batches' stamps do.
  *
  * <p>A snapshot lists the producers, then their arrival times, and then their last timestamps. Releases before 0.3.0
  * neither write nor read the times, so either version opens the other's snapshots.
@@ -121,6 +123,12 @@ public final class ProducerFold implements LogFold {
     }
 
     @Override
+    public void onStamped(ByteBuffer batch, long stamp) {
+        onBatch(batch, ArrivalStamp.timeMs(stamp));
+        states.applyLimit(stamp);
+    }
+
+    @Override
     public Predicate<ByteBuffer> neededHeaders() {
         return states()::remembers;
     }
@@ -128,6 +136,7 @@ public final class ProducerFold implements LogFold {
     @Override
     public long[] rememberedOffsets() {
         return states().stream()
+                .filter(producer -> producer.producerId() != RecordBatch.NO_PRODUCER_ID)
                 .flatMap(producer -> producer.batches().stream())
                 .mapToLong(batch ->
                         batch.baseOffset() + ((batch.lastSequence() - batch.firstSequence()) & Integer.MAX_VALUE))

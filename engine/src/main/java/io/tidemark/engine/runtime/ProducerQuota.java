@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.function.IntConsumer;
 
 /**
  * Bounds the producer state of one shard by refusing new producers. Evicting old ones instead could turn a retry into a
@@ -79,19 +80,15 @@ public final class ProducerQuota {
     }
 
     /**
-     * Returns false if there is no room for one more producer of copied batches. Like markers, they get only the first half of the
-     * quota. One partition gets a quarter, because with half it would admit no new producer after its promotion.
-     *
-     * @param admitted how many producers the same import already adds
+     * Runs an import of a mirror, which may not be refused, and passes it the number of producers that its partition may keep. The
+     * rule is that of new producers within three quarters of the quota, which leaves room for those that start after a promotion.
      */
-    public boolean admitsCopy(PartitionHost host, int admitted, MemoryLimits limits, long nowMs) {
+    public void copy(PartitionHost host, MemoryLimits limits, long nowMs, IntConsumer importing) {
         recountIfDue(nowMs);
-        if (producers.used() >= ceiling(limits) / 2
-                || host.replica().producerCount() + admitted >= ceiling(limits) / 4) {
-            return false;
-        }
-        producers.add(FairShare.EXEMPT, 1);
-        return true;
+        int before = host.replica().producerCount();
+        long room = ceiling(limits) * 3 / 4 - (producers.used() - before);
+        importing.accept((int) Math.max(1, Math.min(Integer.MAX_VALUE, room / 2)));
+        producers.add(FairShare.EXEMPT, host.replica().producerCount() - before);
     }
 
     private long ceiling(MemoryLimits limits) {

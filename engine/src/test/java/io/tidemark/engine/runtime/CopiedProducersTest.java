@@ -75,21 +75,34 @@ class CopiedProducersTest {
     }
 
     @Test
-    void newProducersThatFindNoRoomAreReportedAndDisplaceNone() {
-        assertThat(copyNewProducers(1_000).getProducersDropped()).isFalse();
+    void noRetryIsStoredTwiceHoweverManyProducersWereCopied() {
         while (endOffset < TOO_MANY) {
             copyNewProducers(1_000);
         }
-        List<ByteString> mixed = List.of(batch(endOffset, TOO_MANY, 0, "copied"), batch(endOffset + 1, 0, 1, "second"));
-        ImportResponse refused = send(request(mixed).setNeedsProducerRoom(true));
-        assertThat(refused.getError()).isEqualTo(ErrorCode.ERROR_CODE_OVERLOADED);
-        assertThat(refused.getProducersDropped()).isTrue();
-        assertThat(copy(mixed).getProducersDropped()).isTrue();
         promote();
 
-        ProduceResponse retry = write(0, 1, "second");
-        assertThat(retry.getError()).isEqualTo(ErrorCode.ERROR_CODE_UNSPECIFIED);
-        assertThat(retry.getBaseOffset()).isEqualTo(TOO_MANY + 1);
+        for (int recent = TOO_MANY - 7_000; recent < TOO_MANY; recent += 333) {
+            assertThat(write(recent, 0, "copied").getBaseOffset()).isEqualTo(recent);
+        }
+        for (int old = 0; old < 3_000; old += 333) {
+            ProduceResponse retry = write(old, 0, "copied");
+            assertThat(retry.getError()).isEqualTo(ErrorCode.ERROR_CODE_INVALID_PRODUCER_ID_MAPPING);
+            assertThat(retry.getErrorMessage()).contains("continue with a new producer");
+        }
+        assertThat(write(TOO_MANY, 0, "new").getBaseOffset()).isEqualTo(TOO_MANY);
+    }
+
+    @Test
+    void aProducerThatKeepsWritingOutlastsAStreamOfShortLivedOnes() {
+        int sequence = 0;
+        while (endOffset < 3 * TOO_MANY) {
+            copy(List.of(batch(endOffset, 0, sequence++, "steady")));
+            copyNewProducers(3_000);
+        }
+        promote();
+
+        assertThat(write(0, sequence - 1, "steady").getDuplicate()).isTrue();
+        assertThat(write(0, sequence, "next").getBaseOffset()).isEqualTo(endOffset);
     }
 
     private void enter(int leaderEpoch, TopicStatus.Builder status) {
@@ -108,19 +121,18 @@ class CopiedProducersTest {
     }
 
     /** Each batch has one record, and its offset as the producer id. */
-    private ImportResponse copyNewProducers(int count) {
+    private void copyNewProducers(int count) {
         List<ByteString> batches = new ArrayList<>();
         for (long offset = endOffset; offset < endOffset + count; offset++) {
             batches.add(batch(offset, offset, 0, "copied"));
         }
-        return copy(batches);
+        copy(batches);
     }
 
-    private ImportResponse copy(List<ByteString> batches) {
+    private void copy(List<ByteString> batches) {
         ImportResponse response = send(request(batches));
         assertThat(response.getError()).isEqualTo(ErrorCode.ERROR_CODE_UNSPECIFIED);
         endOffset += batches.size();
-        return response;
     }
 
     private ImportRequest.Builder request(List<ByteString> batches) {

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -77,6 +78,34 @@ class StoredProducersTest {
             assertThat(log.compact(POLICY, nowMs.get(), log.logEndOffset()).bytesBefore())
                     .isZero();
         }
+    }
+
+    @Test
+    void forgottenProducersOutlastCompactionDeletionAndRestartsUntilTheyExpire(@TempDir Path directory)
+            throws IOException {
+        List<Long> expected = LongStream.concat(LongStream.range(36, 100), LongStream.of(-1))
+                .boxed()
+                .toList();
+        try (ChronicleLogStore store = ChronicleLogStore.open(directory, this::fold);
+                PartitionLog log = open(store)) {
+            long stamp = ArrivalStamp.withProducerLimit(ArrivalStamp.of(nowMs.get(), ArrivalStamp.EXACT), 64);
+            for (long offset = 0; offset < 100; offset++) {
+                BatchBuilder batch = new BatchBuilder(Compression.NONE);
+                batch.producer(offset, (short) 0, 0);
+                batch.append(nowMs.get(), new byte[1], new byte[1], List.of());
+                log.append(batch.build(offset, 0), offset, stamp);
+            }
+            roll(log);
+            log.compact(POLICY, nowMs.get(), log.logEndOffset());
+            assertThat(producersOfEmptyBatches(log))
+                    .as("the headers from which another replica learns of them")
+                    .hasSize(99);
+            log.trimTo(log.logEndOffset());
+        }
+
+        assertThat(producersAfterRestart(directory)).isEqualTo(expected);
+        nowMs.addAndGet(EXPIRY_MS);
+        assertThat(producersAfterRestart(directory)).isEmpty();
     }
 
     private ProducerFold fold() {

@@ -2,25 +2,21 @@
 package io.tidemark.integration.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.MirrorAdmin;
-import io.tidemark.client.producer.ProducerRecord;
-import io.tidemark.client.producer.TransactionalProducer;
 import io.tidemark.integration.Polling;
 import io.tidemark.testkit.EmbeddedCluster;
-import io.tidemark.v1.AlterMirrorRequest;
 import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.MirrorSpec;
-import io.tidemark.v1.MirrorSwitch;
-import io.tidemark.v1.SwitchMirrorRequest;
-import io.tidemark.v1.TopicState;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.awaitility.core.ThrowingRunnable;
@@ -29,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A switchover whose target runs out of room for producers only while it drains. */
+/** A switchover whose target has room for fewer producers than its source. */
 @Tag("full")
 @Timeout(180)
 class UnrecognizedRetriesTest {
@@ -39,8 +35,8 @@ class UnrecognizedRetriesTest {
     /** The target's shards divide its room for producers. */
     private static final int SHARDS = 128;
 
-    /** Producers of 200 bytes may fill a quarter of the heap, and a copied partition a quarter of its shard's part. */
-    private static final long TOO_MANY = Runtime.getRuntime().maxMemory() / 4 / 200 / SHARDS / 4 * 5 / 4;
+    /** Producers of 200 bytes may fill a quarter of the heap, and a copied partition three eighths of its shard's part. */
+    private static final long TOO_MANY = Runtime.getRuntime().maxMemory() / 4 / 200 / SHARDS / 2;
 
     private final EmbeddedCluster east = EmbeddedCluster.of(1, Map.of("offsets.topic.num.partitions", "1"));
     private final EmbeddedCluster west =
@@ -61,7 +57,7 @@ class UnrecognizedRetriesTest {
     }
 
     @Test
-    void itPromotesOnlyOnceItNoLongerRedirectsClients() throws IOException {
+    void itRedirectsClientsAndStoresNoRetryTwice() throws IOException {
         eastAdmin.createTopic(TOPIC, 1, 1, Map.of());
         mirrors.create(MirrorSpec.newBuilder()
                 .setName(LINK)
@@ -69,54 +65,48 @@ class UnrecognizedRetriesTest {
                 .setRedirectClients(true)
                 .setSyncIntervalMs(50)
                 .build());
-        try (TransactionalProducer slow = TransactionalProducer.create(
-                east.clientConfig().with("transactional.id", "slow").with("transaction.timeout.ms", "180000"))) {
-            // The copy waits for the open transaction, so the switchover's earlier checks find nothing.
-            slow.begin();
-            slow.send(ProducerRecord.of(TOPIC, null, new byte[1])).join();
-            writeOnceEach();
-            eventually(this::startSwitchover);
-            eventually(() -> assertThat(state(eastAdmin)).isEqualTo(TopicState.TOPIC_STATE_READ_ONLY));
-            slow.abort();
-        }
-
-        eventually(() -> assertThat(mirrors.describe(LINK).getReport().getWaitingFor())
-                .contains("an abort", "stored twice in orders-0"));
-        assertThat(state(westAdmin)).isEqualTo(TopicState.TOPIC_STATE_MIRROR);
-
-        mirrors.abort(LINK);
-        eventually(() -> assertThat(state(eastAdmin)).isEqualTo(TopicState.TOPIC_STATE_UNSPECIFIED));
-        assertThatThrownBy(this::startSwitchover).hasMessageContainingAll("not started", "stored twice in orders-0");
-        assertThat(mirrors.plan(LINK, MirrorSwitch.MIRROR_SWITCH_FAILOVER).getWarningsList())
-                .anyMatch(warning -> warning.contains("stored twice in orders-0"));
-
-        mirrors.alter(AlterMirrorRequest.newBuilder()
-                .setName(LINK)
-                .setRedirectClients(false)
-                .build());
-        assertThat(mirrors.switchover(LINK).getLink().getPhase()).isEqualTo(MirrorPhase.MIRROR_PHASE_SWITCHED_OVER);
-    }
-
-    private void writeOnceEach() throws IOException {
         try (KafkaSocket socket = new KafkaSocket(east.kafkaAddress(1))) {
             for (long producerId = 0; producerId < TOO_MANY; producerId++) {
-                MemoryRecords batch = MemoryRecords.withIdempotentRecords(
-                        Compression.NONE, producerId, (short) 0, 0, new SimpleRecord(new byte[1]));
-                assertThat(socket.produce(11, TOPIC, batch).errorCode()).isZero();
+                assertThat(write(socket, producerId, 0).errorCode()).isZero();
             }
+        }
+
+        eventually(() -> assertThat(mirrors.switchover(LINK).getLink().getPhase())
+                .isEqualTo(MirrorPhase.MIRROR_PHASE_SWITCHED_OVER));
+        checkRetries();
+        west.stop(1);
+        west.start(1);
+        west.awaitReady();
+        checkRetries();
+    }
+
+    private void checkRetries() throws IOException {
+        try (KafkaSocket socket = new KafkaSocket(west.kafkaAddress(1));
+                KafkaSocket librdkafka = new KafkaSocket(west.kafkaAddress(1))) {
+            eventually(() ->
+                    assertThat(write(socket, TOO_MANY - 1, 0).baseOffset()).isEqualTo(TOO_MANY - 1));
+            for (int epoch = 0; epoch < 2; epoch++) {
+                PartitionProduceResponse refusal = write(socket, 0, epoch);
+                assertThat(refusal.errorCode()).isEqualTo(Errors.UNKNOWN_SERVER_ERROR.code());
+                assertThat(refusal.errorMessage()).contains("continue with a new producer");
+            }
+            librdkafka.call(
+                    3,
+                    new ApiVersionsRequestData()
+                            .setClientSoftwareName("librdkafka")
+                            .setClientSoftwareVersion("1"),
+                    new ApiVersionsResponseData());
+            assertThat(write(librdkafka, 0, 0).errorCode()).isEqualTo(Errors.REQUEST_TIMED_OUT.code());
+            assertThat(write(socket, TOO_MANY, 0).baseOffset())
+                    .as("a new producer")
+                    .isEqualTo(TOO_MANY);
         }
     }
 
-    private void startSwitchover() {
-        mirrors.submit(SwitchMirrorRequest.newBuilder()
-                .setName(LINK)
-                .setKind(MirrorSwitch.MIRROR_SWITCH_SWITCHOVER)
-                .setExecute(true)
-                .build());
-    }
-
-    private static TopicState state(Admin site) {
-        return site.describeTopics(List.of(TOPIC)).get(0).getStatus().getState();
+    private static PartitionProduceResponse write(KafkaSocket socket, long producerId, int epoch) throws IOException {
+        MemoryRecords batch = MemoryRecords.withIdempotentRecords(
+                Compression.NONE, producerId, (short) epoch, 0, new SimpleRecord(new byte[1]));
+        return socket.produce(11, TOPIC, batch);
     }
 
     private static void eventually(ThrowingRunnable assertions) {

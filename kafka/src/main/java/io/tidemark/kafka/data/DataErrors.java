@@ -24,6 +24,18 @@ final class DataErrors {
         };
     }
 
+    /**
+     * For a batch outside transactions. A forgotten producer cannot get Kafka's error for it, after which franz-go silently repeats the
+     * batch under new epochs and finally a new id. After any permanent error, librdkafka sends the pending retries of its other
+     * partitions under a new epoch, so it is left to time out.
+     */
+    static Errors plain(ErrorCode code, short version, String topic, boolean isLibrdkafka) {
+        if (code == ErrorCode.ERROR_CODE_INVALID_PRODUCER_ID_MAPPING) {
+            return isLibrdkafka ? Errors.REQUEST_TIMED_OUT : Errors.UNKNOWN_SERVER_ERROR;
+        }
+        return produce(code, version, topic);
+    }
+
     static Errors produce(ErrorCode code, short version, String topic) {
         return switch (code) {
             // Clients retry CORRUPT_MESSAGE, which helps only with a wrong checksum; see BatchErrors.

@@ -13,6 +13,7 @@ import io.tidemark.kafka.api.ClientConnection;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.kafka.api.KafkaEndpoints;
 import io.tidemark.kafka.api.TransactionCalls;
+import io.tidemark.kafka.api.internal.ClientLibrary;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.record.BatchFault;
@@ -153,6 +154,7 @@ final class ProduceApi {
         private final int timeoutMs;
         private final long startMs = clock.monotonicMs();
         private final RefusedSequences refused;
+        private final boolean isLibrdkafka;
         private final Deque<Write> unsent = new ArrayDeque<>();
         private final ProduceResponseData response = new ProduceResponseData();
         private final CompletableFuture<ProduceResponseData> done = new CompletableFuture<>();
@@ -176,6 +178,7 @@ final class ProduceApi {
             this.acks = acks;
             this.timeoutMs = timeoutMs;
             this.mayReorder = ClientConnection.of(call).namesSoftware();
+            this.isLibrdkafka = ClientLibrary.of(call).isLibrdkafka();
             this.refused = call.connectionState(
                     RefusedSequences.class,
                     () -> new RefusedSequences(
@@ -270,7 +273,7 @@ final class ProduceApi {
                         : isTransactional
                                 ? DataErrors.transactional(
                                         answer.getError(), call.version(), partition.topic(), startsAtZero)
-                                : DataErrors.produce(answer.getError(), call.version(), partition.topic());
+                                : DataErrors.plain(answer.getError(), call.version(), partition.topic(), isLibrdkafka);
                 // Clients retry this error in order, with fresh metadata.
                 error = answer.getMoving() ? Errors.NOT_LEADER_OR_FOLLOWER : error;
                 onOutcome(

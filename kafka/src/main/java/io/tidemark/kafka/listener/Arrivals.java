@@ -2,6 +2,7 @@
 package io.tidemark.kafka.listener;
 
 import io.tidemark.kafka.api.KafkaCall;
+import io.tidemark.kafka.api.internal.ClientLibrary;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
@@ -25,7 +26,7 @@ final class Arrivals {
      */
     static void onFindCoordinator(KafkaCall call, ClusterImage image) {
         Follower client = Follower.of(call);
-        if (client.isLibrdkafka()
+        if (ClientLibrary.of(call).isLibrdkafka()
                 && !client.hasResetCoordinator
                 && image.rows(MirrorLinks.TABLE).values().stream().anyMatch(Arrivals::bringsClients)) {
             client.hasResetCoordinator = true;
@@ -36,7 +37,7 @@ final class Arrivals {
     /** Removes the leader epochs of promoted topics from a request if they would only mislead this cluster or its client. */
     static void onRequest(KafkaCall call, ApiMessage request, ClusterImage image) {
         if (request instanceof OffsetCommitRequestData commit
-                && !Follower.of(call).tracksEpochs()) {
+                && !ClientLibrary.of(call).tracksEpochs()) {
             // Epoch 0 ends at the first fork, so the commit would be lowered, or its next reader would go back there.
             commit.topics().stream()
                     .filter(topic -> isPromoted(image.topic(topic.name())))
@@ -44,12 +45,12 @@ final class Arrivals {
                     .filter(partition -> partition.committedLeaderEpoch() == 0)
                     .forEach(partition -> partition.setCommittedLeaderEpoch(-1));
         } else if (request instanceof OffsetForLeaderEpochRequestData ends
-                && Follower.of(call).isFranzGo()) {
+                && ClientLibrary.of(call).isFranzGo()) {
             ends.topics().forEach(topic -> topic.partitions()
                     .forEach(each -> each.setCurrentLeaderEpoch(
                             unfenced(image.topic(topic.topic()), each.partition(), each.currentLeaderEpoch()))));
         } else if (request instanceof ListOffsetsRequestData list
-                && Follower.of(call).isFranzGo()) {
+                && ClientLibrary.of(call).isFranzGo()) {
             list.topics().forEach(topic -> topic.partitions()
                     .forEach(each -> each.setCurrentLeaderEpoch(
                             unfenced(image.topic(topic.name()), each.partitionIndex(), each.currentLeaderEpoch()))));

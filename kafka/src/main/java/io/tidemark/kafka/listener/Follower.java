@@ -2,7 +2,6 @@
 package io.tidemark.kafka.listener;
 
 import io.tidemark.kafka.api.KafkaCall;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** What a connection has shown of its client, as far as that decides how the client follows a switch. Only for the connection's thread. */
@@ -25,47 +24,10 @@ final class Follower implements KafkaCall.ConnectionState {
     /** Whether the connection's member subscribes to topics by name, and to none that a failback has set aside. */
     boolean readsNoDivergedTopic;
 
-    private boolean isFranzGo;
-    private boolean isJava;
-    private boolean isLibrdkafka;
-    private boolean tracksEpochs;
-
     private Follower() {}
 
     static Follower of(KafkaCall call) {
         return call.connectionState(Follower.class, Follower::new);
-    }
-
-    /** Records the name in an ApiVersions request (KIP-511). */
-    void onSoftware(String name) {
-        String lower = name.toLowerCase(Locale.ROOT);
-        isFranzGo = lower.equals("kgo");
-        isJava = lower.equals("apache-kafka-java");
-        isLibrdkafka = lower.contains("rdkafka") || lower.startsWith("confluent-kafka");
-        tracksEpochs = !lower.isEmpty() && !lower.equals("sarama");
-    }
-
-    /** False for sarama, and for the libraries that give no name, such as kafka-go. Their leader epoch 0 is an unset field. */
-    boolean tracksEpochs() {
-        return tracksEpochs;
-    }
-
-    /**
-     * Whether it is Apache Kafka's Java client. That keeps its connection to a node id even if the node gets another address. Its
-     * admin client takes no addresses from the metadata of topics.
-     */
-    boolean isJava() {
-        return isJava;
-    }
-
-    /** Whether it is librdkafka. That keeps a coordinator's old address for as long as the coordinator has the same node id. */
-    boolean isLibrdkafka() {
-        return isLibrdkafka;
-    }
-
-    /** Whether it is franz-go. That knows a topic only by the first id that it has seen for the name. */
-    boolean isFranzGo() {
-        return isFranzGo;
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.tidemark.engine.request.Authorizer;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.kafka.api.KafkaIds;
+import io.tidemark.kafka.api.internal.ClientLibrary;
 import io.tidemark.kafka.listener.Destinations.Site;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.TopicImage;
@@ -113,7 +114,7 @@ final class Redirection {
             KafkaApi api, KafkaCall call, ApiMessage request, ClusterImage image) {
         Arrivals.onRequest(call, request, image);
         return request instanceof ConsumerGroupHeartbeatRequestData heartbeat
-                        && Follower.of(call).isFranzGo()
+                        && ClientLibrary.of(call).isFranzGo()
                 ? FormerAssignments.heartbeat(api, call, heartbeat, image, formerIds.byFormerId(image))
                 : api.handler().handle(call, request);
     }
@@ -125,6 +126,7 @@ final class Redirection {
         private final ApiMessage body;
         private final Destinations destinations;
         private final Follower client;
+        private final ClientLibrary library;
 
         Request(KafkaApi api, KafkaCall call, ApiMessage body, Destinations destinations) {
             this.api = api;
@@ -132,6 +134,7 @@ final class Redirection {
             this.body = body;
             this.destinations = destinations;
             this.client = Follower.of(call);
+            this.library = ClientLibrary.of(call);
         }
 
         CompletableFuture<? extends ApiMessage> serve() {
@@ -193,7 +196,7 @@ final class Redirection {
         }
 
         private void disconnectJava() {
-            if (client.isJava() && call instanceof Exchange exchange) {
+            if (library.isJava() && call instanceof Exchange exchange) {
                 exchange.closeAfterResponse();
             }
         }
@@ -201,11 +204,11 @@ final class Redirection {
         private CompletableFuture<? extends ApiMessage> metadata(MetadataRequestData request) {
             boolean namesTopics = request.topics() != null && !request.topics().isEmpty();
             // franz-go closes idle connections, so it usually opens one for this request.
-            boolean wasRefused = (client.isFranzGo() && namesTopics)
+            boolean wasRefused = (library.isFranzGo() && namesTopics)
                     ? refused.contains(call.context(), System.nanoTime())
                     : refused.contains(call.context(), client.openedNanos, System.nanoTime());
             Site site = namesTopics ? destinations.of(names(request)) : ofUnnamed(request, wasRefused);
-            boolean redirects = site != null && (wasRefused || client.isJava());
+            boolean redirects = site != null && (wasRefused || library.isJava());
             if (site == null && (namesTopics || destinations.isResident())) {
                 return pass();
             } else if (redirects) {
@@ -235,11 +238,11 @@ final class Redirection {
          */
         private @Nullable Site ofUnnamed(MetadataRequestData request, boolean wasRefused) {
             boolean listsAll = request.topics() == null;
-            if (client.isJava() && !listsAll) {
+            if (library.isJava() && !listsAll) {
                 return null;
             }
             Site all = destinations.ofAll();
-            boolean isKnown = listsAll && wasRefused && (client.isJava() || client.wasRefused);
+            boolean isKnown = listsAll && wasRefused && (library.isJava() || client.wasRefused);
             return all == null && isKnown ? destinations.of(SiteMoves.movedTopics(destinations.image())) : all;
         }
 
@@ -263,7 +266,7 @@ final class Redirection {
 
         /** franz-go may wait five seconds for metadata, but follows a hint at once. A hint moves all its topics. */
         private boolean takesHints(int firstVersion) {
-            return client.isFranzGo() && call.version() >= firstVersion && destinations.ofAll() != null;
+            return library.isFranzGo() && call.version() >= firstVersion && destinations.ofAll() != null;
         }
 
         private CompletableFuture<? extends ApiMessage> fetch(FetchRequestData request) {

@@ -23,7 +23,6 @@ import io.tidemark.mirror.copy.CopyState;
 import io.tidemark.mirror.copy.CopyStatus;
 import io.tidemark.mirror.sync.Cuts;
 import io.tidemark.mirror.sync.Links;
-import io.tidemark.mirror.sync.producers.internal.DroppedProducers;
 import io.tidemark.v1.DescribeMirrorRequest;
 import io.tidemark.v1.MirrorCutHold;
 import io.tidemark.v1.MirrorDescription;
@@ -113,10 +112,6 @@ final class LinkDescriptions {
                 MirrorPartitionStatus status = reported.get(new TopicPartition(topic.name(), number));
                 description.addPartitions(status == null ? withoutCopier(image, topic, number) : status);
             }
-        }
-        if (MirrorLinks.isFollowing(link)) {
-            DroppedProducers.omission(description.getPartitionsList())
-                    .ifPresent(omission -> description.getReportBuilder().addOmissions(omission));
         }
         return description.build();
     }
@@ -256,7 +251,6 @@ final class LinkDescriptions {
                 .setPartition(number)
                 .setSourceTopic(topic.status().getOrigins(0).getTopic())
                 .addAllGaps(row.getGapsList())
-                .setTornCuts(row.getTornCuts())
-                .setProducersDropped(DroppedProducers.isRecent(row));
+                .setTornCuts(row.getTornCuts());
     }
 }

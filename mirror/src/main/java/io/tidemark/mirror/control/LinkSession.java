@@ -24,7 +24,6 @@ import io.tidemark.mirror.sync.Reversal;
 import io.tidemark.mirror.sync.SwitchoverCheck;
 import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.mirror.sync.internal.FormerChains;
-import io.tidemark.mirror.sync.producers.internal.DroppedProducers;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionStatus;
@@ -188,14 +187,6 @@ final class LinkSession implements AutoCloseable {
         String backlog = Drain.waitingFor(ends, partitions);
         if (!backlog.isEmpty()) {
             return backlog;
-        }
-        String retries = DroppedProducers.obstacle(
-                link,
-                partitions.stream()
-                        .filter(partition -> ends.containsKey(partition.getSourceTopic()))
-                        .toList());
-        if (!retries.isEmpty()) {
-            return "an abort, or another remedy: " + retries;
         }
         topics.syncConfigs(link, sync.followed(), report);
         if (!groups.sync(link, sync.followed(), () -> partitions, report)) {

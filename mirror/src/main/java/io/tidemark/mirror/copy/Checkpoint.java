@@ -24,12 +24,8 @@ final class Checkpoint {
     private static final long CUT_PERIOD_MS = 5_000;
     private static final long STALLED_MS = 2_000;
 
-    /** How long a stored time allows imports to drop producers. It is renewed halfway, so that the copy does not wait again. */
-    private static final long DROPPING_MS = 120_000;
-
     private final MirrorPartitionRecord.Builder row;
     private long storedSequence;
-    private long storedDroppedMs;
     private long sentSequence;
     private long sentAtMs;
 
@@ -39,7 +35,6 @@ final class Checkpoint {
                 .setPartition(task.key().partition())
                 .setLeaderEpoch(task.leaderEpoch());
         storedSequence = row.getSequence();
-        storedDroppedMs = row.getProducersDroppedMs();
         sentSequence = storedSequence;
         sentAtMs = nowMs;
     }
@@ -125,17 +120,6 @@ final class Checkpoint {
         }
     }
 
-    /** Whether the metadata already shows that batches are copied without the state of their producers. */
-    boolean mayDropProducers(long wallMs) {
-        return storedDroppedMs > 0 && wallMs - storedDroppedMs < DROPPING_MS;
-    }
-
-    void onProducersDropped(long wallMs) {
-        if (row.getProducersDroppedMs() == 0 || wallMs - row.getProducersDroppedMs() >= DROPPING_MS / 2) {
-            change().setProducersDroppedMs(wallMs);
-        }
-    }
-
     void putCutFrom(long offset) {
         change().setCutFromOffset(offset);
     }
@@ -184,7 +168,6 @@ final class Checkpoint {
     void onStored(@Nullable MirrorPartitionRecord stored) {
         if (stored != null && stored.getLeaderEpoch() == row.getLeaderEpoch()) {
             storedSequence = Math.max(storedSequence, stored.getSequence());
-            storedDroppedMs = stored.getProducersDroppedMs();
         }
     }
 

@@ -75,7 +75,7 @@ final class ImportQueue {
 
     /** The import to send now, if any. */
     @Nullable
-    ImportRequest poll(Checkpoint checkpoint, long sourceStartOffset, long completeUntilMs, long wallMs) {
+    ImportRequest poll(Checkpoint checkpoint, long sourceStartOffset, long completeUntilMs) {
         if (inFlight) {
             return null;
         } else if (!positioned) {
@@ -85,7 +85,7 @@ final class ImportQueue {
         ImportRequest.Builder request;
         if (!chunks.isEmpty() && checkpoint.isStored(chunks.getFirst().sequence())) {
             importing = chunks.removeFirst();
-            request = importing.request().setNeedsProducerRoom(!checkpoint.mayDropProducers(wallMs));
+            request = importing.request();
         } else if (Math.min(sourceStartOffset, committedOffset) > logStartOffset
                 || completeUntilMs - relayedMs >= RELAY_MS) {
             request = query.toBuilder().setExpectedEndOffset(committedOffset).setEndOffset(committedOffset);

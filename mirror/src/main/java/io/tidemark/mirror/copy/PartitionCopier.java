@@ -364,8 +364,7 @@ final class PartitionCopier {
                 ? queue.poll(
                         checkpoint,
                         Math.min(sourceStartOffset, cut.trims().released()),
-                        isFinal(nowMs) ? clock.wallMs() : recoveryPoint.completeUntilMs(),
-                        clock.wallMs())
+                        isFinal(nowMs) ? clock.wallMs() : recoveryPoint.completeUntilMs())
                 : null;
     }
 
@@ -380,9 +379,6 @@ final class PartitionCopier {
     void onImported(ImportRequest request, ImportResponse response) {
         boolean wasPositioned = queue.isPositioned();
         queue.onResponse(response);
-        if (response.getProducersDropped()) {
-            checkpoint.onProducersDropped(clock.wallMs());
-        }
         if (queue.isPositioned() && !wasPositioned) {
             localEnd.find(queue.endOffset(), checkpoint.row());
         }

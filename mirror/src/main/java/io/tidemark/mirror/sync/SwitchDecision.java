@@ -25,7 +25,6 @@ import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
-import io.tidemark.mirror.sync.producers.internal.DroppedProducers;
 import io.tidemark.text.internal.StreamsState;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.MirrorDescription;
@@ -123,7 +122,6 @@ public final class SwitchDecision {
             warnOfOtherTopics(image);
         }
         warnOfClients(image);
-        DroppedProducers.omission(mirror.getPartitionsList()).ifPresent(this::warnOf);
         if (link.getSpec().getThrottleBytesPerS() > 0) {
             plan.addWarnings("The throttle stays in force, and nobody can write until the backlog is copied.");
         }

@@ -8,7 +8,6 @@ import io.tidemark.metadata.command.MetadataCodec;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.mirror.sync.producers.internal.DroppedProducers;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorProblem;
@@ -32,7 +31,7 @@ public final class SwitchoverCheck {
                 .orElse("");
     }
 
-    /** The first mirror partition that cannot catch up, be promoted or take over the producers. The topics in {@code ignored} stay behind. */
+    /** The first mirror partition that cannot catch up or be promoted. The topics in {@code ignored} stay behind. */
     public static String ofTarget(ClusterImage image, MirrorDescription mirror, Collection<String> ignored) {
         for (TopicImage topic : Links.topicsOf(image, mirror.getLink())) {
             for (int number = 0; number < topic.partitions().size() && !ignored.contains(topic.name()); number++) {
@@ -56,11 +55,7 @@ public final class SwitchoverCheck {
                         + (partition.getMessage().isEmpty() ? "" : ": " + partition.getMessage());
             }
         }
-        return DroppedProducers.obstacle(
-                mirror.getLink(),
-                mirror.getPartitionsList().stream()
-                        .filter(partition -> !ignored.contains(partition.getTopic()))
-                        .toList());
+        return "";
     }
 
     /** The first source partition that could not confirm its log end. */

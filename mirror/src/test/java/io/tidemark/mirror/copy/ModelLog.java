@@ -35,7 +35,6 @@ final class ModelLog {
     boolean checksRange;
 
     boolean isFull;
-    boolean lacksProducerRoom;
     long end;
     long compactedEnd;
     /** Batches below it lack records, even while the pass that removed them is still running. */
@@ -145,13 +144,6 @@ final class ModelLog {
                     .setError(ErrorCode.ERROR_CODE_DISK_FULL)
                     .build();
         }
-        boolean dropsProducers = lacksProducerRoom && !added.isEmpty();
-        if (dropsProducers && request.getNeedsProducerRoom()) {
-            return ImportResponse.newBuilder()
-                    .setError(ErrorCode.ERROR_CODE_OVERLOADED)
-                    .setProducersDropped(true)
-                    .build();
-        }
         batches.addAll(added);
         completeUntilMs = Math.max(completeUntilMs, request.getCompleteUntilMs());
         end = Math.max(end, request.getEndOffset());
@@ -160,7 +152,6 @@ final class ModelLog {
         return ImportResponse.newBuilder()
                 .setEndOffset(end)
                 .setLogStartOffset(start)
-                .setProducersDropped(dropsProducers)
                 .build();
     }
 }

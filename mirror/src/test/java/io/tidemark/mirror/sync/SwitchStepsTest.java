@@ -121,20 +121,6 @@ class SwitchStepsTest {
     }
 
     @Test
-    void aSwitchoverSendsNoProducersToACopyThatWouldStoreTheirRetriesAgain() {
-        MirrorDescription.Builder mirror = MirrorDescription.newBuilder().setLink(west.link());
-        mirror.addPartitionsBuilder()
-                .setTopic("t")
-                .setState(MIRROR_PARTITION_STATE_COPYING)
-                .setProducersDropped(true);
-        assertThat(plan(mirror).getWarningsList()).anyMatch(line -> line.contains("stored twice in t-0"));
-
-        mirror.getLinkBuilder().getSpecBuilder().setRedirectClients(true);
-        assertThatThrownBy(() -> plan(mirror))
-                .hasMessageContainingAll("not started", "stored twice in t-0", "--redirect-clients=false");
-    }
-
-    @Test
     void anAbortResumesAndIsPossibleOnlyBeforeThePromotion() {
         west.start(MIRROR_SWITCH_SWITCHOVER);
         west.start(MIRROR_SWITCH_ABORT);

@@ -387,7 +387,7 @@ public final class MemoryLog implements PartitionLog {
             for (int i = 0; i < segment.batches().size(); i++) {
                 ByteBuffer batch = segment.batches().get(i);
                 if (RecordBatch.endOffset(batch) <= upperOffset && !ArrivalStamp.isImported(segment.stamp(i))) {
-                    fold.onBatch(batch.duplicate(), ArrivalStamp.timeMs(segment.stamp(i)));
+                    fold.onStamped(batch.duplicate(), segment.stamp(i));
                 }
             }
         }

@@ -99,7 +99,7 @@ public final class ScannedLog {
             try (LogSlice added = log.read(foldedTo, Integer.MAX_VALUE, offset)) {
                 added.forEachStamped((batch, stamp) -> {
                     if (!ArrivalStamp.isImported(stamp)) {
-                        fold.onBatch(batch, ArrivalStamp.timeMs(stamp));
+                        fold.onStamped(batch, stamp);
                     }
                 });
             }

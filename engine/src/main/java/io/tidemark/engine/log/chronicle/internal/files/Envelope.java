@@ -30,6 +30,11 @@ public final class Envelope {
     /** The body of a record that consists only of its envelope. */
     public static final ByteBuffer NO_BODY = ByteBuffer.allocate(0);
 
+    /** The flags hold a producer limit, which is a multiple of 64, in their bits 2 to 13. */
+    private static final int LIMIT_MASK = 0x3ffc;
+
+    private static final int LIMIT_SHIFT = 4;
+
     private static final int FLAGS_AT = 2;
     private static final int CRC_AT = 4;
     private static final int PREVIOUS_END_AT = 8;
@@ -55,7 +60,8 @@ public final class Envelope {
 
     public ByteBuffer sealStamped(byte kind, long previousEndOffset, int leaderEpoch, long stamp, ByteBuffer body) {
         ByteBuffer bytes = toSeal();
-        bytes.put(kind).put(VERSION).putShort((short) ArrivalStamp.flags(stamp)).putInt(0);
+        int flags = ArrivalStamp.flags(stamp) | (ArrivalStamp.producerLimit(stamp) >> LIMIT_SHIFT);
+        bytes.put(kind).put(VERSION).putShort((short) flags).putInt(0);
         bytes.putLong(previousEndOffset).putInt(body.remaining()).putInt(leaderEpoch);
         bytes.putLong(ArrivalStamp.timeMs(stamp)).flip();
         bytes.putInt(CRC_AT, checksum(bytes, 0, body, body.position(), body.remaining()));
@@ -118,6 +124,8 @@ public final class Envelope {
     }
 
     public static long stamp(ByteBuffer record, int at) {
-        return ArrivalStamp.of(appendMs(record, at), record.getShort(at + FLAGS_AT));
+        int flags = record.getShort(at + FLAGS_AT);
+        return ArrivalStamp.withProducerLimit(
+                ArrivalStamp.of(appendMs(record, at), flags), (flags & LIMIT_MASK) << LIMIT_SHIFT);
     }
 }

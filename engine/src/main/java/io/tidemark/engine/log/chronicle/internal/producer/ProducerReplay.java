@@ -131,7 +131,7 @@ public final class ProducerReplay {
             MappedReads.run(() -> {
                 while (cursor.next() && cursor.batchEndOffset() <= upperOffset) {
                     if (!ArrivalStamp.isImported(cursor.stamp())) {
-                        fold.onBatch(cursor.batch(), ArrivalStamp.timeMs(cursor.stamp()));
+                        fold.onStamped(cursor.batch(), cursor.stamp());
                     }
                 }
             });
