@@ -2,8 +2,10 @@
 package io.tidemark.integration.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.tidemark.client.admin.GroupAdmin;
+import io.tidemark.integration.FranzGo;
 import io.tidemark.integration.Polling;
 import io.tidemark.testkit.EmbeddedCluster;
 import java.nio.file.Files;
@@ -16,18 +18,17 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The share consumer of franz-go 1.21. {@code TEST_FRANZ_GO_SHARE} must name a build of {@code share.go}. */
+/** The share consumer of franz-go 1.21, from {@code build/install-franz-go}. */
 @Tag("full")
 @Timeout(180)
-@EnabledIfEnvironmentVariable(named = "TEST_FRANZ_GO_SHARE", matches = ".+")
 class FranzGoShareTest {
     private static final int JOBS = 3_000;
 
     @Test
     void aWorkerAcceptsReleasesRenewsAndRejects(@TempDir Path directory) throws Exception {
+        String program = FranzGo.program("share").orElseGet(() -> abort(FranzGo.MISSING));
         try (EmbeddedCluster cluster = EmbeddedCluster.of(2, Map.of("offsets.topic.num.partitions", "1"));
                 Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.kafkaBootstrap()));
                 GroupAdmin groups = GroupAdmin.create(cluster.clientConfig());
@@ -38,11 +39,7 @@ class FranzGoShareTest {
             ShareClients.write(producer, "jobs", 0, JOBS);
             Path output = directory.resolve("output");
 
-            Process worker = new ProcessBuilder(
-                            System.getenv("TEST_FRANZ_GO_SHARE"),
-                            cluster.kafkaBootstrap(),
-                            "jobs",
-                            String.valueOf(JOBS))
+            Process worker = new ProcessBuilder(program, cluster.kafkaBootstrap(), "jobs", String.valueOf(JOBS))
                     .redirectErrorStream(true)
                     .redirectOutput(output.toFile())
                     .start();

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.integration.FranzGo;
 import io.tidemark.integration.Polling;
 import io.tidemark.testkit.EmbeddedCluster;
 import io.tidemark.v1.ElectionKind;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Applications with default settings run through a switchover, the loss of a site, a failback and a switchover back, on two secured
  * clusters. The pauses are logged. The librdkafka clients come from {@code build/install-kafka-clients}. The franz-go client takes part
- * if {@code TEST_FRANZ_GO_SWITCH} names a build of {@code switch.go}.
+ * if {@code build/install-franz-go} has built its program.
  */
 @Tag("full")
 @Timeout(600)
@@ -47,7 +48,7 @@ class FollowingClientsTest {
     private static final Path CLIENTS = Path.of(System.getenv()
             .getOrDefault(
                     "TEST_KAFKA_CLIENTS_DIR", System.getProperty("user.home") + "/.cache/tidemark/kafka-clients"));
-    private static final String FRANZ_GO = System.getenv().getOrDefault("TEST_FRANZ_GO_SWITCH", "");
+    private static final String FRANZ_GO = FranzGo.program("switch").orElse("");
 
     /** For a shorter run, give {@code -Dfollowing.nodes=1} or select applications with {@code -Dfollowing.clients=REGEX}. */
     private static final int NODES = Integer.getInteger("following.nodes", 3);
@@ -205,7 +206,9 @@ class FollowingClientsTest {
         add("tidemark", "consumer", "assigned");
         add("librdkafka", "classic", "consumer", "assigned");
         add("librdkafka-older", "classic", "assigned");
-        if (!FRANZ_GO.isEmpty()) {
+        if (FRANZ_GO.isEmpty()) {
+            LOG.warn("Skipping franz-go: {}", FranzGo.MISSING);
+        } else {
             add("franz-go", "classic", "consumer", "assigned");
         }
         west.mirrors.create(MirrorSpec.newBuilder()
