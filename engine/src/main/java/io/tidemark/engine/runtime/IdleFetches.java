@@ -21,6 +21,9 @@ final class IdleFetches {
 
     private @Nullable PartitionKey pacer;
 
+    /** Reading or storing records can take long, so the next idle partition relieves a pacer that has received some. */
+    private boolean isPacerBusy;
+
     private static final class Sent {
         Effect.SendFetch fetch;
         int waits = 1;
@@ -35,8 +38,9 @@ final class IdleFetches {
     int onSend(PartitionKey key, Effect.SendFetch fetch) {
         Sent last = sent.computeIfAbsent(key, any -> new Sent(fetch));
         boolean isIdle = last.foundNothing && repeats(fetch, last.fetch);
-        if (isIdle && pacer == null) {
+        if (isIdle && (pacer == null || isPacerBusy)) {
             pacer = key;
+            isPacerBusy = false;
         }
         last.waits = isIdle && !key.equals(pacer) ? IDLE_WAITS : 1;
         last.fetch = fetch;
@@ -58,6 +62,7 @@ final class IdleFetches {
             last.foundNothing = reply.error() == null
                     && reply.diverging() == null
                     && !reply.batches().hasRemaining();
+            isPacerBusy |= !last.foundNothing && key.equals(pacer);
         }
     }
 

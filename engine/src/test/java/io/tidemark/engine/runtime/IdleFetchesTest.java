@@ -8,6 +8,8 @@ import io.tidemark.engine.replication.FetchReply;
 import io.tidemark.engine.request.ReplicaWire;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.ReplicaFetchedPartition;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -35,6 +37,17 @@ class IdleFetchesTest {
         assertThat(poll(FIRST, 0, 4)).containsOnly(1);
         assertThat(poll(SECOND, 0, 3)).containsExactly(1, 64, 64);
         assertThat(poll(SECOND, 1, 2)).containsExactly(1, 64);
+    }
+
+    @Test
+    void anIdlePartitionRelievesAPacerThatStallsOnItsRecords() {
+        poll(FIRST, 0, 2);
+        poll(SECOND, 0, 2);
+
+        idle.onReply(FIRST, new FetchReply(1, null, 0, 1, 0, 1, null, List.of(), ByteBuffer.allocate(1)));
+
+        assertThat(poll(SECOND, 0, 3)).containsOnly(1);
+        assertThat(poll(FIRST, 1, 2)).containsExactly(1, 64);
     }
 
     @Test
