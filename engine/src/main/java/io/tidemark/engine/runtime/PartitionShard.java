@@ -44,6 +44,11 @@ public final class PartitionShard {
 
     private static final long SHORT_TICK_MS = 10;
 
+    /** Only idle followers wait longer. A tick stays asked for when its fetch ends early, so these waits share coarse ticks. */
+    private static final long LONG_WAIT_MS = 60_000;
+
+    private static final long LONG_TICK_MS = 5_000;
+
     private static final long NEVER_MS = 60_000;
 
     private static final int ROUND_INPUTS = 512;
@@ -165,7 +170,17 @@ public final class PartitionShard {
 
     /** As {@link #tickAt}, for the deadline of a fetch. */
     void tickAtEndOfWait(PartitionHost host, long deadlineMs, long nowMs) {
-        askForTick(host, deadlineMs, deadlineMs - nowMs < SHORT_WAIT_MS ? SHORT_TICK_MS : TICK_MS);
+        long waitMs = deadlineMs - nowMs;
+        if (waitMs > LONG_WAIT_MS) {
+            askForTick(host, deadlineMs, LONG_TICK_MS);
+        } else {
+            askForTick(host, deadlineMs, waitMs < SHORT_WAIT_MS ? SHORT_TICK_MS : TICK_MS);
+        }
+    }
+
+    /** The number of times for which ticks were asked. Owner only. */
+    int askedTickTimes() {
+        return askedTicks.size();
     }
 
     private void askForTick(PartitionHost host, long dueMs, long stepMs) {

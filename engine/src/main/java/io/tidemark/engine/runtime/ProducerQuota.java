@@ -94,6 +94,11 @@ public final class ProducerQuota {
         return true;
     }
 
+    /** The producers that take room in the ledger. */
+    long counted() {
+        return producers.used();
+    }
+
     private long ceiling(MemoryLimits limits) {
         return Budget.PRODUCERS.ceiling(limits.heapBytes()) / shardCount;
     }

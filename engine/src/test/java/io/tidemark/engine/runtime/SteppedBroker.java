@@ -46,8 +46,8 @@ public final class SteppedBroker implements AutoCloseable {
     public static final UUID TOPIC_ID = TestCluster.TOPIC_ID;
 
     final RecordingSender sender = new RecordingSender();
+    final RecordingMetadata metadata = new RecordingMetadata();
 
-    private final RecordingMetadata metadata = new RecordingMetadata();
     private final ManualClock clock = new ManualClock();
     private final Map<String, Long> rates = new HashMap<>();
     private volatile long requestNanosPerSecond;
