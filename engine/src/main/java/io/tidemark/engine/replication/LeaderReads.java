@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A leader's read path: followers up to the log end, consumers up to the last stable offset or high watermark, offsets. */
 final class LeaderReads {
+    /** The longest wait of a fetch from outside the ISR. */
+    private static final long OUTSIDE_WAIT_MS = 3_000;
+
     private static final int NONE = -1;
 
     private final Leadership leadership;
@@ -159,7 +162,7 @@ final class LeaderReads {
         }
         proposeFloor(nowMs, out);
         pending.takeFollowers(
-                fetch -> fetch.deadlineMs() <= nowMs || knowsLessCommitted(fetch) || isAwaited(fetch),
+                fetch -> isDue(fetch, nowMs) || knowsLessCommitted(fetch) || isAwaited(fetch),
                 fetch -> serve(fetch, log.logEndOffset(), out));
         pending.takeConsumers(fetch -> fetch.deadlineMs() <= nowMs, fetch -> serve(fetch, out));
     }
@@ -328,6 +331,15 @@ final class LeaderReads {
                 || fetch.arrivalFloorMs() < log.arrivals().floorMs()
                 || (fetch.hasReaders() && knowsLessCommitted(fetch))
                 || Math.min(log.firstOffset(), usableHighWatermark(fetch)) > fetch.logStartOffset();
+    }
+
+    /** Outside the ISR only a fetch shows that a follower is alive, so the long wait of an idle one would count as lag. */
+    private boolean isDue(FetchInput.Follower fetch, long nowMs) {
+        ReplicaProgress progress = leadership.followers.of(fetch.replica().brokerId());
+        return fetch.deadlineMs() <= nowMs
+                || (progress != null
+                        && !leadership.isr.isCommitted(progress.replica)
+                        && progress.hasWaited(OUTSIDE_WAIT_MS, nowMs));
     }
 
     private boolean isAwaited(FetchInput.Follower fetch) {

@@ -113,6 +113,11 @@ final class ReplicaProgress {
         return !isSilent(lagMaxMs, nowMs) && fetchedMs - repeatsSinceMs > lagMaxMs;
     }
 
+    /** Whether its last fetch arrived at least that long ago. */
+    boolean hasWaited(long waitMs, long nowMs) {
+        return fetchedMs <= nowMs - waitMs;
+    }
+
     private boolean isSilent(long lagMaxMs, long nowMs) {
         return fetchedMs == NEVER || nowMs - fetchedMs > lagMaxMs / 2;
     }
