@@ -91,6 +91,11 @@ public final class ProducerQuota {
         producers.add(FairShare.EXEMPT, host.replica().producerCount() - before);
     }
 
+    /** The producers that take room in the ledger. */
+    long counted() {
+        return producers.used();
+    }
+
     private long ceiling(MemoryLimits limits) {
         return Budget.PRODUCERS.ceiling(limits.heapBytes()) / shardCount;
     }
