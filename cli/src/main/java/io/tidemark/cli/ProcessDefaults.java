@@ -23,7 +23,8 @@ final class ProcessDefaults {
         System.setProperty(DNS_TTL, seconds);
         Security.setProperty(DNS_TTL, seconds);
         Security.setProperty(DNS_NEGATIVE_TTL, System.getProperty(DNS_NEGATIVE_TTL, "1"));
-        // While the name server fails, Java 21 and newer then use the last known address.
+        // For names other than those of peers: while the name server fails, Java 21 and newer use the last known
+        // address.
         Security.setProperty(DNS_STALE_TTL, System.getProperty(DNS_STALE_TTL, "604800"));
     }
 }

@@ -2,6 +2,7 @@
 package io.tidemark.tls;
 
 import io.grpc.netty.NettyChannelBuilder;
+import io.tidemark.names.internal.PeerChannels;
 import org.jspecify.annotations.Nullable;
 
 /** Opens gRPC channels from one node to another, with the node's transport security. */
@@ -19,6 +20,6 @@ public interface NodeDialer {
 
     /** A builder whose transport security is set. */
     default NettyChannelBuilder channelTo(String host, int port) {
-        return secure(NettyChannelBuilder.forAddress(host, port));
+        return secure(PeerChannels.resolving(host, NettyChannelBuilder.forAddress(host, port)));
     }
 }

@@ -20,6 +20,7 @@ import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.tidemark.client.security.RejectionFilter;
+import io.tidemark.names.internal.PeerChannels;
 import io.tidemark.socket.SocketSizes;
 import io.tidemark.wire.ClientIdHeader;
 import java.util.HashMap;
@@ -105,7 +106,8 @@ public final class Connections implements AutoCloseable {
     }
 
     private static Function<NodeAddress, NettyChannelBuilder> builders(ChannelCredentials credentials) {
-        return node -> NettyChannelBuilder.forAddress(node.host(), node.port(), credentials);
+        return node -> PeerChannels.resolving(
+                node.host(), NettyChannelBuilder.forAddress(node.host(), node.port(), credentials));
     }
 
     /** Plaintext connections of the client with this id. */

@@ -115,6 +115,9 @@ public final class Node {
                     loops.dialer());
             closing.add("metadata client", metadata);
             metadata.addListener((before, after, delta) -> limits.onClusterConfigs(after.clusterConfigs()));
+            PeerNames names = new PeerNames(config.voters());
+            closing.add("peer names", names);
+            metadata.addListener((before, after, delta) -> names.onImage(after));
             authorizer = startAccess();
             startLogins(listeners);
             broker = config.hasBrokerRole() ? brokerRole() : null;

@@ -72,8 +72,9 @@ final class KafkaNetwork implements AutoCloseable {
         ChannelBuilder channels =
                 new LimitedChannels(ClientUtils.createChannelBuilder(config, Time.SYSTEM, context), this::checkSize);
         client = new NetworkClient(
-                new Selector(IDLE_MS, metrics, Time.SYSTEM, "mirror", channels, context),
                 new ManualMetadataUpdater(),
+                null,
+                new Selector(IDLE_MS, metrics, Time.SYSTEM, "mirror", channels, context),
                 config.getString(AdminClientConfig.CLIENT_ID_CONFIG),
                 1,
                 0,
@@ -86,7 +87,11 @@ final class KafkaNetwork implements AutoCloseable {
                 Time.SYSTEM,
                 true,
                 new ApiVersions(),
+                null,
                 context,
+                new SourceHosts(),
+                null,
+                Long.MAX_VALUE,
                 MetadataRecoveryStrategy.NONE,
                 BootstrapConfiguration.DISABLED,
                 false);

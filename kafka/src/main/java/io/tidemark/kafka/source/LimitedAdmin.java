@@ -2,14 +2,11 @@
 package io.tidemark.kafka.source;
 
 import java.lang.reflect.Method;
-import java.net.InetSocketAddress;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.BootstrapConfiguration;
 import org.apache.kafka.clients.ClientUtils;
-import org.apache.kafka.clients.DefaultHostResolver;
 import org.apache.kafka.clients.KafkaClient;
 import org.apache.kafka.clients.MetadataRecoveryStrategy;
 import org.apache.kafka.clients.NetworkClient;
@@ -43,10 +40,7 @@ final class LimitedAdmin {
                 config.getLong(AdminClientConfig.RETRY_BACKOFF_MS_CONFIG),
                 config.getLong(AdminClientConfig.METADATA_MAX_AGE_CONFIG),
                 false);
-        List<InetSocketAddress> addresses = ClientUtils.parseAndValidateAddresses(
-                config.getList(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG),
-                config.getString(AdminClientConfig.CLIENT_DNS_LOOKUP_CONFIG));
-        metadata.update(Cluster.bootstrap(addresses), Time.SYSTEM.milliseconds());
+        metadata.update(Cluster.bootstrap(SourceHosts.bootstrap(config)), Time.SYSTEM.milliseconds());
         NetworkClient network = network(config, metadata, context);
         try {
             Method factory = KafkaAdminClient.class.getDeclaredMethod(
@@ -93,7 +87,7 @@ final class LimitedAdmin {
                 new ApiVersions(),
                 null,
                 context,
-                new DefaultHostResolver(),
+                new SourceHosts(),
                 null,
                 config.getLong(AdminClientConfig.METADATA_RECOVERY_REBOOTSTRAP_TRIGGER_MS_CONFIG),
                 MetadataRecoveryStrategy.REBOOTSTRAP,

@@ -4,7 +4,6 @@ package io.tidemark.metadata.ratis;
 import io.tidemark.metadata.image.Endpoint;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.util.Map;
@@ -96,7 +95,7 @@ final class LeaderWatch implements AutoCloseable {
     /** Returns when the connection breaks, cannot be made, or another node leads. */
     private void holdConnection(RaftPeerId leader, Endpoint endpoint) {
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(endpoint.host(), endpoint.port()), CONNECT_TIMEOUT_MS);
+            socket.connect(ProcessProbe.addressOf(endpoint), CONNECT_TIMEOUT_MS);
             socket.setSoTimeout(IDLE_MS);
             held = socket;
             InputStream input = socket.getInputStream();

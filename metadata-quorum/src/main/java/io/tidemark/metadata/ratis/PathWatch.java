@@ -2,14 +2,13 @@
 package io.tidemark.metadata.ratis;
 
 import io.tidemark.metadata.image.Endpoint;
+import io.tidemark.names.internal.PeerAddresses;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.channels.SocketChannel;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -104,7 +103,7 @@ final class PathWatch implements AutoCloseable {
 
     static Set<InetAddress> lookUp(Endpoint endpoint) {
         try {
-            return Set.copyOf(List.of(InetAddress.getAllByName(endpoint.host())));
+            return Set.copyOf(PeerAddresses.ofProcess().resolve(endpoint.host()));
         } catch (UnknownHostException unknown) {
             return Set.of();
         }
@@ -113,7 +112,7 @@ final class PathWatch implements AutoCloseable {
     /** Whether the host responds. A refusal is a response: the voter has exited, and Ratis notices that by itself. */
     static boolean responds(Endpoint endpoint) {
         try (SocketChannel channel = SocketChannel.open()) {
-            channel.socket().connect(new InetSocketAddress(endpoint.host(), endpoint.port()), CONNECT_TIMEOUT_MS);
+            channel.socket().connect(ProcessProbe.addressOf(endpoint), CONNECT_TIMEOUT_MS);
             return true;
         } catch (ConnectException refused) {
             return true;

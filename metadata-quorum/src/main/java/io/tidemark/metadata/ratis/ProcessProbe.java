@@ -2,9 +2,11 @@
 package io.tidemark.metadata.ratis;
 
 import io.tidemark.metadata.image.Endpoint;
+import io.tidemark.names.internal.PeerAddresses;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.nio.channels.SocketChannel;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -42,9 +44,9 @@ final class ProcessProbe implements AutoCloseable {
         threads.execute(() -> result.accept(isRefused(endpoint)));
     }
 
-    /** Whether a connection is refused now. Blocks for at most half a second. */
+    /** Whether a connection is refused now. Blocks for at most half a second, after a bounded wait for the address. */
     static boolean isRefused(Endpoint endpoint) {
-        InetSocketAddress address = new InetSocketAddress(endpoint.host(), endpoint.port());
+        InetSocketAddress address = addressOf(endpoint);
         long startNanos = System.nanoTime();
         try (SocketChannel channel = SocketChannel.open()) {
             channel.socket().connect(address, CONNECT_TIMEOUT_MS);
@@ -56,6 +58,16 @@ final class ProcessProbe implements AutoCloseable {
         } catch (IOException e) {
             LOG.debug("The probe of {} was inconclusive", endpoint, e);
             return false;
+        }
+    }
+
+    /** The address that a new connection would use. It is unresolved if none is known. */
+    static InetSocketAddress addressOf(Endpoint endpoint) {
+        try {
+            return new InetSocketAddress(
+                    PeerAddresses.ofProcess().resolve(endpoint.host()).get(0), endpoint.port());
+        } catch (UnknownHostException unknown) {
+            return InetSocketAddress.createUnresolved(endpoint.host(), endpoint.port());
         }
     }
 

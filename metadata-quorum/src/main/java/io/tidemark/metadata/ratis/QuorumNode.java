@@ -176,6 +176,7 @@ public final class QuorumNode implements AutoCloseable {
         NodeTls tls = config.tls();
         division.room()
                 .locate(identity.groupDirectory(bootstrap.quorumDirectory()).resolve("current"));
+        RaftNames.install();
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(QuorumIdentity.peerId(self()))
                 .setGroup(identity.group(members))

@@ -6,7 +6,6 @@ import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.tidemark.metadata.client.VoterAddress;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -23,8 +22,7 @@ final class TestVoter implements AutoCloseable {
     static TestVoter start(QuorumNodeConfig config) throws QuorumStartException, IOException {
         VoterAddress self = config.self();
         QuorumNode node = QuorumNode.start(config);
-        NettyServerBuilder server = NettyServerBuilder.forAddress(
-                        new InetSocketAddress(self.grpc().host(), self.grpc().port()))
+        NettyServerBuilder server = NettyServerBuilder.forAddress(ProcessProbe.addressOf(self.grpc()))
                 .permitKeepAliveTime(5, TimeUnit.SECONDS)
                 .directExecutor();
         for (BindableService service : node.services()) {

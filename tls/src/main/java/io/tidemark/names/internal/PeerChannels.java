@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.names.internal;
+
+import io.grpc.EquivalentAddressGroup;
+import io.grpc.NameResolver;
+import io.grpc.Status;
+import io.grpc.StatusOr;
+import io.grpc.netty.NettyChannelBuilder;
+import java.net.Proxy;
+import java.net.ProxySelector;
+import java.net.URI;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Makes a gRPC channel take its addresses from {@link PeerAddresses}. */
+public final class PeerChannels extends NameResolver.Factory {
+    private PeerChannels() {}
+
+    /** Leaves gRPC's resolver in place for an IP address, and for a host that is reached through a proxy, which resolves it. */
+    @SuppressWarnings("deprecation") // The alternative is the global registry, which belongs to the application.
+    public static NettyChannelBuilder resolving(String host, NettyChannelBuilder channel) {
+        return PeerAddresses.isLiteral(host) || isProxied(host)
+                ? channel
+                : channel.nameResolverFactory(new PeerChannels());
+    }
+
+    private static boolean isProxied(String host) {
+        ProxySelector proxies = ProxySelector.getDefault();
+        return proxies != null
+                && proxies.select(URI.create("https://" + host)).stream()
+                        .anyMatch(proxy -> proxy.type() != Proxy.Type.DIRECT);
+    }
+
+    @Override
+    public String getDefaultScheme() {
+        return "dns";
+    }
+
+    @Override
+    public NameResolver newNameResolver(URI target, NameResolver.Args args) {
+        return new Resolver(AddressWatch.peerOf(target), args);
+    }
+
+    private static final class Resolver extends NameResolver {
+        private final URI peer;
+        private final Args args;
+        private @Nullable AddressWatch watch;
+
+        Resolver(URI peer, Args args) {
+            this.peer = peer;
+            this.args = args;
+        }
+
+        @Override
+        public String getServiceAuthority() {
+            return peer.getAuthority();
+        }
+
+        @Override
+        public void start(Listener2 listener) {
+            watch = new AddressWatch(
+                    peer,
+                    args.getSynchronizationContext(),
+                    found -> listener.onResult(ResolutionResult.newBuilder()
+                            .setAddressesOrError(StatusOr.fromValue(found.stream()
+                                    .map(EquivalentAddressGroup::new)
+                                    .toList()))
+                            .build()),
+                    unknown -> listener.onError(Status.UNAVAILABLE
+                            .withDescription("Unable to resolve host " + peer.getHost())
+                            .withCause(unknown)));
+            watch.refresh();
+        }
+
+        @Override
+        public void refresh() {
+            Objects.requireNonNull(watch).refresh();
+        }
+
+        @Override
+        public void shutdown() {
+            if (watch != null) {
+                watch.close();
+            }
+        }
+    }
+}
