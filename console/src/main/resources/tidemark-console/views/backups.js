@@ -11,9 +11,9 @@ import { panel } from "../lib/panel.js";
 /**
  * @typedef {object} Topic
  * @property {string} name
- * @property {{untilMs: Long, ageMs: Long, recent: boolean}} [backup]
- * @property {{passed: boolean, ageMs: Long, durationMs: Long}} [drill]
- * @property {{cluster: string, link: string, ageMs: Long, recoveryPointMs: Long}} [copy]
+ * @property {{untilMs: Long, ageMs?: Long, recent: boolean}} [backup]
+ * @property {{passed: boolean, ageMs?: Long, durationMs: Long}} [drill]
+ * @property {{cluster: string, link: string, ageMs?: Long, recoveryPointMs: Long}} [copy]
  */
 
 /** @type {View} */
@@ -38,22 +38,27 @@ function render({ supported, topics }) {
   return card("", rows, h("p", { class: "pager" }, note(origin)));
 }
 
+/** A clock that was ahead can leave a time that has no age. @param {{ageMs?: Long}} recorded */
+function ago({ ageMs }) {
+  return ageMs === undefined ? "at a future time" : `${duration(ageMs)} ago`;
+}
+
 /** @param {Topic} topic */
 function backupCell({ backup }) {
-  return backup ? badge(backup.recent ? "good" : "warn", `${duration(backup.ageMs)} ago`) : badge("warn", "None");
+  return backup ? badge(backup.recent ? "good" : "warn", ago(backup)) : badge("warn", "None");
 }
 
 /** @param {Topic} topic */
 function drillCell({ drill }) {
   if (!drill) return badge("neutral", "Not run");
-  const age = `${duration(drill.ageMs)} ago`;
+  const age = ago(drill);
   if (!drill.passed) return badge("bad", `Failed ${age}`);
-  return badge("good", `Passed ${age} in ${duration(drill.durationMs)}`);
+  return badge(drill.ageMs === undefined ? "warn" : "good", `Passed ${age} in ${duration(drill.durationMs)}`);
 }
 
 /** @param {Topic} topic */
 function copyCell({ copy }) {
   if (!copy) return badge("neutral", "None");
-  const progress = `${duration(copy.recoveryPointMs)} behind, ${duration(copy.ageMs)} ago`;
+  const progress = `${duration(copy.recoveryPointMs)} behind, ${ago(copy)}`;
   return [progress, note(`Link ${copy.link} in ${copy.cluster}`)];
 }

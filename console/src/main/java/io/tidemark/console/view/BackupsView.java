@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.tidemark.console.http.Query;
 import io.tidemark.console.source.Topology;
 import io.tidemark.diagnostics.Diagnostics;
+import io.tidemark.record.internal.StoredTimes;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.MirrorReceipt;
@@ -15,13 +16,16 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The backups, restore drills and remote mirrors that are recorded for each topic. Ages use the cluster's clock. */
+/**
+ * The backups, restore drills and remote mirrors that are recorded for each topic. Ages use the cluster's clock, and are
+ * null for a time in the future.
+ */
 record BackupsView(boolean supported, Page<Topic> topics) {
-    record Backup(long untilMs, long ageMs, boolean recent) {}
+    record Backup(long untilMs, @Nullable Long ageMs, boolean recent) {}
 
-    record Drill(boolean passed, long ageMs, long durationMs) {}
+    record Drill(boolean passed, @Nullable Long ageMs, long durationMs) {}
 
-    record Copy(String cluster, String link, long ageMs, long recoveryPointMs) {}
+    record Copy(String cluster, String link, @Nullable Long ageMs, long recoveryPointMs) {}
 
     record Topic(
             String name,
@@ -45,21 +49,26 @@ record BackupsView(boolean supported, Page<Topic> topics) {
 
     private static Topic row(String name, BackupStatus status, long nowMs) {
         long untilMs = status.getRestorableUntilMs();
-        boolean recent = nowMs - untilMs <= Diagnostics.BACKUP_MAX_AGE.toMillis();
+        Long ageMs = ageMs(untilMs, nowMs);
+        boolean recent = ageMs != null && ageMs <= Diagnostics.BACKUP_MAX_AGE.toMillis();
         RestoreDrillResult drill = status.getDrill();
         MirrorReceipt copy = status.getMirror();
         return new Topic(
                 name,
-                untilMs == 0 ? null : new Backup(untilMs, nowMs - untilMs, recent),
+                untilMs == 0 ? null : new Backup(untilMs, ageMs, recent),
                 status.hasDrill()
-                        ? new Drill(drill.getPassed(), nowMs - drill.getTimeMs(), drill.getRecoveryTimeMs())
+                        ? new Drill(drill.getPassed(), ageMs(drill.getTimeMs(), nowMs), drill.getRecoveryTimeMs())
                         : null,
                 status.hasMirror()
                         ? new Copy(
                                 copy.getClusterId(),
                                 copy.getLink(),
-                                nowMs - copy.getTimeMs(),
+                                ageMs(copy.getTimeMs(), nowMs),
                                 copy.getRecoveryPointMs())
                         : null);
+    }
+
+    private static @Nullable Long ageMs(long timeMs, long nowMs) {
+        return StoredTimes.isInFuture(timeMs, nowMs) ? null : Math.max(0, nowMs - timeMs);
     }
 }

@@ -9,6 +9,8 @@ import io.tidemark.diagnostics.Finding;
 import io.tidemark.diagnostics.FindingCode;
 import io.tidemark.diagnostics.MirrorProgress;
 import io.tidemark.diagnostics.Resource;
+import io.tidemark.v1.BackupStatus;
+import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.TopicDescription;
@@ -42,6 +44,35 @@ class ViewsTest {
                 .extracting(PartitionRow::id)
                 .containsExactly(7_777);
         assertThat(MapView.of(topology, new Query("q=.*")).partitions().items()).isEmpty();
+    }
+
+    @Test
+    void aTimeInTheFutureHasNoAgeAndIsNotRecent() {
+        assertThat(recordedAt(1_000, 2_000).backup()).isEqualTo(new BackupsView.Backup(1_000, 1_000L, true));
+        assertThat(recordedAt(3_000, 2_000).backup()).isEqualTo(new BackupsView.Backup(3_000, 0L, true));
+        assertThat(recordedAt(60_000, 2_000))
+                .isEqualTo(new BackupsView.Topic(
+                        "orders",
+                        new BackupsView.Backup(60_000, null, false),
+                        new BackupsView.Drill(false, null, 0),
+                        new BackupsView.Copy("", "", null, 0)));
+    }
+
+    private static BackupsView.Topic recordedAt(long timeMs, long nowMs) {
+        BackupStatus.Builder status = BackupStatus.newBuilder().setRestorableUntilMs(timeMs);
+        status.getDrillBuilder().setTimeMs(timeMs);
+        status.getMirrorBuilder().setTimeMs(timeMs);
+        Topology topology = Topology.of(
+                DescribeClusterResponse.getDefaultInstance(),
+                List.of(TopicDescription.newBuilder().setName("orders").build()));
+        DescribeBackupsResponse recorded = DescribeBackupsResponse.newBuilder()
+                .setWallTimeMs(nowMs)
+                .addStatuses(status)
+                .build();
+        return BackupsView.of(topology, recorded, new Query(""))
+                .topics()
+                .items()
+                .get(0);
     }
 
     @Test
