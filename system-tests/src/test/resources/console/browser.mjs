@@ -171,6 +171,8 @@ async function aSearchPausesStopsAndCompletes() {
   await page.locator("[name=text]").fill("refunded");
   await see("Complete · 1 match in 3 records");
   await see("1 record could not be decoded");
+  await see("Open transactions hold back the newest records");
+  await see("Offsets after the last stable offset: 51.");
   await check("search-decoded");
 
   await page.goto(`${origin}/#/topic?name=clicks&tab=search&text=item/1`);

@@ -12,7 +12,7 @@ import { LONG_OPEN_MS } from "./transactions.js";
 /**
  * @typedef {{topic: string, partition: number, offset?: Long}} Place
  * @typedef {{cause: string, name: string, clientId: string, places: Place[], placeCount: number, offsets: Long,
- *   ageMs?: Long, timeoutMs?: Long}} Blocker
+ *   shared: boolean, ageMs?: Long, timeoutMs?: Long}} Blocker
  * @typedef {[tone: Tone, label: string, what: Content, remedy: string]} Wording
  */
 
@@ -33,8 +33,15 @@ const CAUSES = {
   TRANSACTION: (each) => [
     toneOfTransaction(each),
     "Held back",
-    [transaction(each), ` holds back ${offsets(each)} of `, places(each), "."],
-    `A read_committed consumer stops there until the transaction ends. ${ending(each)}`,
+    [
+      transaction(each),
+      ` ${each.shared ? "is one of several that together hold" : "holds"} back ${offsets(each)} of `,
+      places(each),
+      ".",
+    ],
+    each.shared
+      ? `A read_committed consumer stops at the first record of each until it ends. ${ending(each)}`
+      : `A read_committed consumer stops there until the transaction ends. ${ending(each)}`,
   ],
   PENDING_OFFSETS: (each) => [
     toneOfTransaction(each),

@@ -86,6 +86,7 @@ final class Blockers {
      *
      * @param name the transactional id or member id; empty if there is none or it is unknown
      * @param offsets how many offsets wait, or were deleted
+     * @param shared other transactions are open in one of the partitions, so this one may hold back only some of the offsets
      * @param ageMs how long the transaction has been open, or the member has not committed
      */
     record Blocker(
@@ -95,6 +96,7 @@ final class Blockers {
             List<Place> places,
             int placeCount,
             long offsets,
+            boolean shared,
             @Nullable Long ageMs,
             @Nullable Long timeoutMs) {}
 
@@ -104,6 +106,7 @@ final class Blockers {
         private final List<Place> places = new ArrayList<>();
         private String clientId = "";
         private long offsets;
+        private boolean shared;
         private @Nullable Long ageMs;
         private @Nullable Long timeoutMs;
 
@@ -189,7 +192,8 @@ final class Blockers {
             of(Cause.TRANSACTION).at(standing.partition, standing.stable.end(), held);
         }
         for (TransactionInfo writer : writers) {
-            of(Cause.TRANSACTION, writer).at(standing.partition, standing.stable.end(), held);
+            Draft draft = of(Cause.TRANSACTION, writer).at(standing.partition, standing.stable.end(), held);
+            draft.shared |= writers.size() > 1;
         }
     }
 
@@ -281,6 +285,7 @@ final class Blockers {
                 draft.places.stream().limit(PARTITIONS_MAX).toList(),
                 draft.places.size(),
                 draft.offsets,
+                draft.shared,
                 draft.ageMs,
                 draft.timeoutMs);
     }

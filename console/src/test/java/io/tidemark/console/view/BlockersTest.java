@@ -59,6 +59,19 @@ class BlockersTest {
     }
 
     @Test
+    void transactionsOfOnePartitionShareItsHeldOffsets() {
+        TransactionInfo refunds =
+                PAYMENTS.toBuilder().setTransactionalId("refunds").build();
+        TransactionInfo elsewhere = refunds.toBuilder()
+                .setPartitions(0, ORDERS.toBuilder().setTopic("other"))
+                .build();
+
+        assertThat(find(at(7, 7, 58, 0), PAYMENTS, refunds))
+                .containsExactly("TRANSACTION payments 51 shared", "TRANSACTION refunds 51 shared");
+        assertThat(find(at(7, 7, 58, 0), PAYMENTS, elsewhere)).containsExactly("TRANSACTION payments 51");
+    }
+
+    @Test
     void aMemberIsNotBlamedForTheRecordsThatATransactionHoldsBack() {
         long ageMs = 5 * Blockers.IDLE_MS;
         TransactionInfo old =
@@ -87,7 +100,7 @@ class BlockersTest {
                 .build());
 
         assertThat(find(at(5, 50, 80, 5 * Blockers.IDLE_MS), open))
-                .startsWith("TRANSACTION t0 30")
+                .startsWith("TRANSACTION t0 30 shared")
                 .endsWith("NO_COMMITS m1 75");
     }
 
@@ -144,7 +157,8 @@ class BlockersTest {
         Topology topology = Topology.of(DescribeClusterResponse.getDefaultInstance(), List.of(topic.build()));
         return new Blockers(group.build(), topology, NOW_MS)
                 .find("billing", List.of(standing), List.of(open)).stream()
-                        .map(blocker -> blocker.cause() + " " + blocker.name() + " " + blocker.offsets())
+                        .map(blocker -> blocker.cause() + " " + blocker.name() + " " + blocker.offsets()
+                                + (blocker.shared() ? " shared" : ""))
                         .toList();
     }
 }

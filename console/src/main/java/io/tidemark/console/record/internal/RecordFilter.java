@@ -7,6 +7,7 @@ import io.tidemark.console.schema.internal.Decoding;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,11 @@ final class RecordFilter {
     /** A large value is searched in pieces, so that it is never copied whole. */
     static final int WINDOW_BYTES = 65_536;
 
-    private static final int BYTES_PER_CHAR_MAX = 4;
+    /** The longest form of a char is its JSON escape. */
+    private static final int BYTES_PER_CHAR_MAX = 6;
+
+    private static final String SHORT_ESCAPES = "\"\\/bfnrt";
+    private static final String SHORT_ESCAPED = "\"\\/\b\f\n\r\t";
 
     private static final int UPPER_CASE_CHARS = 64;
 
@@ -26,7 +31,7 @@ final class RecordFilter {
 
     /**
      * @param key the whole key: as text, as a big-endian integer of four or eight bytes, or as its decoded JSON
-     * @param text a part of the key, the value or a header, raw or decoded, in any letter case
+     * @param text a part of the key, the value or a header, raw or decoded, in any letter case, with or without JSON escapes
      */
     RecordFilter(String key, String text) {
         this.key = key;
@@ -66,7 +71,36 @@ final class RecordFilter {
     }
 
     private boolean isIn(@Nullable String content) {
-        return content != null && upperCase(content).contains(text);
+        return content != null
+                && (upperCase(content).contains(text)
+                        || (content.indexOf('\\') >= 0
+                                && upperCase(unescape(content)).contains(text)));
+    }
+
+    /** A JSON parser would not do: the content may be a piece of a document, or text that only contains one. */
+    private static String unescape(String content) {
+        StringBuilder plain = new StringBuilder(content.length());
+        for (int at = 0; at < content.length(); ) {
+            boolean isEscape = content.charAt(at) == '\\' && at + 1 < content.length();
+            int kind = isEscape ? SHORT_ESCAPES.indexOf(content.charAt(at + 1)) : -1;
+            if (kind >= 0) {
+                plain.append(SHORT_ESCAPED.charAt(kind));
+                at += 2;
+            } else if (isEscape && isCodeUnit(content, at)) {
+                plain.append((char) HexFormat.fromHexDigits(content, at + 2, at + BYTES_PER_CHAR_MAX));
+                at += BYTES_PER_CHAR_MAX;
+            } else {
+                plain.append(content.charAt(at++));
+            }
+        }
+        return plain.toString();
+    }
+
+    private static boolean isCodeUnit(String content, int at) {
+        int end = at + BYTES_PER_CHAR_MAX;
+        return end <= content.length()
+                && content.charAt(at + 1) == 'u'
+                && content.substring(at + 2, end).chars().allMatch(HexFormat::isHexDigit);
     }
 
     /** In pieces, because the JDK copies its result for every letter that grows, such as the sharp s. */

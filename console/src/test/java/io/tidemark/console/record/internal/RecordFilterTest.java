@@ -39,6 +39,24 @@ class RecordFilterTest {
     }
 
     @Test
+    void textIsFoundBehindJsonEscapes() {
+        assertThat(finds("köln", "{\"city\":\"K\\u00F6ln\"}")).isTrue();
+        assertThat(finds("k\\u00f6ln", "{\"city\":\"K\\u00f6ln\"}")).isTrue();
+        assertThat(finds("a/\"b\"", "\"a\\/\\\"b\\\"\"")).isTrue();
+        assertThat(finds(Character.toString(0x1F600), "\\ud83d\\ude00")).isTrue();
+        assertThat(finds("ö", "\\\\u00f6 \\u00fz \\u00f")).isFalse();
+        assertThat(finds("ö", "\\")).isFalse();
+        for (int before = RecordFilter.WINDOW_BYTES - 20; before <= RecordFilter.WINDOW_BYTES; before++) {
+            assertThat(finds("äöü", "x".repeat(before) + "\\u00e4\\u00f6\\u00fc"))
+                    .isTrue();
+        }
+    }
+
+    private static boolean finds(String text, String value) {
+        return new RecordFilter("", text).matchesText(record(value.getBytes(UTF_8)), null, null);
+    }
+
+    @Test
     void textIsFoundInHeadersAndDecodedValues() {
         RecordFilter filter = new RecordFilter("", "paid");
 
