@@ -5,6 +5,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -28,10 +29,9 @@ final class LogLevels {
     SortedMap<String, String> all() {
         SortedMap<String, String> levels = new TreeMap<>();
         for (Logger logger : context.getLoggerList()) {
-            Level level = logger.getEffectiveLevel();
             levels.put(
                     logger.getName().equals(Logger.ROOT_LOGGER_NAME) ? ROOT : logger.getName(),
-                    level.equals(Level.OFF) ? "FATAL" : level.toInt() < Level.TRACE_INT ? "TRACE" : level.toString());
+                    nameOf(logger.getEffectiveLevel()));
         }
         return levels;
     }
@@ -41,24 +41,51 @@ final class LogLevels {
     }
 
     boolean revealsTraffic(String name, String level) {
-        return isVerbose(levelOf(level)) && WIRE_LOGGERS.stream().anyMatch(wire -> (name + ".").startsWith(wire + "."));
+        return isVerbose(levelOf(level)) && WIRE_LOGGERS.stream().anyMatch(wire -> isWithin(name, wire));
     }
 
-    /** Sets a level, or with null lets the logger inherit one. The loggers of the traffic never become verbose through it. */
+    /**
+     * The level that a logger would have after the changes, if the loggers of the traffic were not protected.
+     *
+     * @param changes levels by logger; an empty one is removed
+     */
+    String levelAfter(String name, Map<String, String> changes) {
+        for (String each = name; ; each = each.contains(".") ? each.substring(0, each.lastIndexOf('.')) : ROOT) {
+            Level own = context.getLogger(each).getLevel();
+            String level = changes.getOrDefault(each, own == null ? "" : nameOf(own));
+            if (!level.isEmpty() || each.equals(ROOT)) {
+                return level;
+            }
+        }
+    }
+
+    /**
+     * Sets a level, or with null lets the logger inherit one. A logger of the traffic that would become verbose through a parent
+     * keeps its level instead.
+     */
     void set(String name, @Nullable String level) {
         synchronized (context) {
-            List<Logger> quiet = WIRE_LOGGERS.stream()
+            Map<String, String> change = Map.of(name, level == null ? "" : level);
+            List<Logger> endangered = WIRE_LOGGERS.stream()
+                    .filter(wire -> revealsTraffic(wire, levelAfter(wire, change)))
                     .map(context::getLogger)
                     .filter(wire -> !isVerbose(wire.getEffectiveLevel()))
                     .toList();
-            Logger logger = context.getLogger(name);
-            Level wanted = level == null ? null : levelOf(level);
             // They are pinned first, since other threads log in the meantime.
-            quiet.forEach(wire -> wire.setLevel(wire.getEffectiveLevel()));
-            if (wanted != null || !quiet.contains(logger)) {
-                logger.setLevel(wanted);
+            endangered.forEach(wire -> wire.setLevel(wire.getEffectiveLevel()));
+            Logger logger = context.getLogger(name);
+            if (!endangered.contains(logger)) {
+                logger.setLevel(level == null ? null : levelOf(level));
             }
         }
+    }
+
+    private static boolean isWithin(String name, String ancestor) {
+        return (name + ".").startsWith(ancestor + ".");
+    }
+
+    private static String nameOf(Level level) {
+        return level.equals(Level.OFF) ? "FATAL" : level.toInt() < Level.TRACE_INT ? "TRACE" : level.toString();
     }
 
     private static boolean isVerbose(Level level) {

@@ -9,6 +9,7 @@ import io.tidemark.engine.request.RequestContext;
 import io.tidemark.v1.AlterConfigsRequest;
 import io.tidemark.v1.AlterConfigsResponse;
 import io.tidemark.v1.ErrorCode;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,11 @@ public final class LoggerRequests {
 
     /** A tool may write back every level that it has read. */
     private static final int CHANGES_MAX = 4_096;
+
+    /** A removed level must inherit the parent's new one. */
+    private static final Comparator<String> PARENTS_FIRST = Comparator.comparing(
+                    (String name) -> !name.equals(LogLevels.ROOT))
+            .thenComparing(Comparator.naturalOrder());
 
     private final int nodeId;
     private final Authorizer authorizer;
@@ -48,7 +54,8 @@ public final class LoggerRequests {
             RequestContext context, int targetId, AlterConfigsRequest request, boolean validateOnly) {
         authorizer.require(context, Permission.CLUSTER_ALTER_CONFIGS, Authorizer.CLUSTER);
         ControlLimits.check((long) request.getSetCount() + request.getRemoveCount(), CHANGES_MAX, "loggers");
-        Map<String, String> changes = new TreeMap<>(request.getSetMap());
+        Map<String, String> changes = new TreeMap<>(PARENTS_FIRST);
+        changes.putAll(request.getSetMap());
         request.getRemoveList().forEach(name -> changes.put(name, ""));
         AlterConfigsResponse response = validate(targetId, changes);
         if (validateOnly) {
@@ -94,6 +101,11 @@ public final class LoggerRequests {
                         ErrorCode.ERROR_CODE_INVALID_CONFIG,
                         name + " would log credentials and records at " + level
                                 + "; only the node's logback.xml can set that");
+            } else if (level.isEmpty() && levels.revealsTraffic(name, levels.levelAfter(name, changes))) {
+                return failed(
+                        ErrorCode.ERROR_CODE_INVALID_CONFIG,
+                        name + " would inherit " + levels.levelAfter(name, changes)
+                                + " and log credentials and records; raise its parent to INFO first");
             }
         }
         return AlterConfigsResponse.getDefaultInstance();
