@@ -10,9 +10,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -63,6 +65,11 @@ class LiveCommandsTest {
     @Test
     void limitsOnConnectionsAreCheckedAndStored() {
         run(0, "config set --broker 2 max.connections.per.ip=4321");
+        // Another broker may respond, which learns of the change a moment later.
+        Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(
+                        run(0, "config describe --limits").out())
+                .containsPattern("broker.2.max.connections.per.ip +4321"));
+        run(2, "config describe --limits --topic orders");
         run(0, "config set --broker 2 --remove max.connections.per.ip");
         assertThat(run(1, "config set max.connections.per.ip=0").err()).contains("no client can connect");
         assertThat(run(1, "config set --broker 7 max.connections=9").err()).contains("not registered");

@@ -2,6 +2,7 @@
 package io.tidemark.cli.server;
 
 import io.tidemark.cli.terminal.ClusterOptions;
+import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
@@ -18,13 +19,19 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "describe",
-        description = "Print the effective value and the source of every topic config.",
-        footer = {"", "Example:", "  tidemark config describe --topic orders"})
+        description =
+                "Print the effective value and the source of every topic config, or the stored limits on connections.",
+        footer = {"", "Examples:", "  tidemark config describe --topic orders", "  tidemark config describe --limits"})
 final class ConfigDescribe implements Callable<Integer> {
     private final Session session;
 
     @Option(names = "--topic", paramLabel = "NAME", description = "Topic. Default: the cluster-wide defaults.")
     private String topic = "";
+
+    @Option(
+            names = "--limits",
+            description = "Print the stored limits on connections instead. One broker's start with broker.ID.")
+    private boolean limits;
 
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
@@ -38,15 +45,20 @@ final class ConfigDescribe implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (limits && !topic.isEmpty()) {
+            throw CommandException.usage("--limits cannot be combined with --topic");
+        }
         List<ConfigEntry> entries;
         try (Admin admin = session.clients().admin(cluster.clientConfig(Map.of()))) {
-            entries = admin.describeConfigs(topic);
+            entries = limits ? admin.describeConnectionLimits() : admin.describeConfigs(topic);
         }
         if (output.isJson()) {
             session.terminal()
                     .json(Map.of(
                             "configs",
                             entries.stream().map(ConfigDescribe::json).toList()));
+        } else if (limits && entries.isEmpty()) {
+            session.terminal().line("No limits on connections are stored; each node uses its own settings.");
         } else {
             Table table = new Table("CONFIG", "VALUE", "SET");
             entries.forEach(entry -> table.row(entry.getName(), entry.getValue(), words(entry)));

@@ -139,6 +139,14 @@ public interface Admin extends AutoCloseable {
     List<ConfigEntry> describeConfigs(String topic);
 
     /**
+     * The limits on connections that are stored in the cluster, under the names that {@link #alterConfigs} takes. One broker's limit
+     * has the prefix {@code broker.ID.}. The limits in the nodes' own files are not included.
+     */
+    default List<ConfigEntry> describeConnectionLimits() {
+        throw new UnsupportedOperationException("this Admin implementation does not describe limits on connections");
+    }
+
+    /**
      * Elects a leader for each partition independently, and returns the outcomes in order.
      *
      * @param kind preferred: the first replica if it is in sync; unclean: any live replica, which may lose records

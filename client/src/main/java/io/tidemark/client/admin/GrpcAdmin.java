@@ -173,7 +173,12 @@ final class GrpcAdmin implements Admin {
 
     @Override
     public List<ConfigEntry> describeConfigs(String topic) {
-        return topics.describeConfigs(topic);
+        return topics.describeConfigs(topic).getEntriesList();
+    }
+
+    @Override
+    public List<ConfigEntry> describeConnectionLimits() {
+        return topics.describeConfigs("").getConnectionLimitsList();
     }
 
     @Override

@@ -11,7 +11,6 @@ import io.tidemark.v1.AlterConfigsRequest;
 import io.tidemark.v1.AlterConfigsResponse;
 import io.tidemark.v1.AlterTopicsRequest;
 import io.tidemark.v1.AlterTopicsResponse;
-import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.CreatePartitionsRequest;
 import io.tidemark.v1.CreatePartitionsResponse;
 import io.tidemark.v1.CreateTopicInStateRequest;
@@ -180,7 +179,7 @@ final class TopicCalls {
         AdminErrors.check(what, answer.getError(), answer.getErrorMessage());
     }
 
-    List<ConfigEntry> describeConfigs(String topic) {
+    DescribeConfigsResponse describeConfigs(String topic) {
         String what = topic.isEmpty() ? "describe the cluster's configs" : "describe configs of topic " + topic;
         DescribeConfigsResponse answer = ask(
                         what,
@@ -189,7 +188,7 @@ final class TopicCalls {
                         DescribeConfigsResponse::getError)
                 .value();
         AdminErrors.check(what, answer.getError(), answer.getErrorMessage());
-        return answer.getEntriesList();
+        return answer;
     }
 
     void undeleteTopic(String name) {

@@ -230,6 +230,7 @@ final class BrokerRole {
                         parts.loops().memory().limits(),
                         parts.metrics()));
         int partitions = (int) config.number(ConfigKey.MAX_BROKER_PARTITIONS);
+        var defaults = ConfigKey.GROUP_CONFIGS.withTopicDefaults(config.values(), config.explicitTopicDefaults());
         AdminBackend admin = new AdminBackend(
                 new VetoedMetadata(parts.metadata()),
                 progress,
@@ -238,7 +239,7 @@ final class BrokerRole {
                 directory.clusterId(),
                 (int) config.number(ConfigKey.NUM_PARTITIONS),
                 (int) config.number(ConfigKey.DEFAULT_REPLICATION_FACTOR),
-                ConfigKey.GROUP_CONFIGS.withTopicDefaults(config.values(), config.explicitTopicDefaults()),
+                ConfigKey.CONNECTIONS.withLimits(config.values(), defaults),
                 this::snapshot,
                 shared.authorizer(),
                 directory.path().toFile()::getTotalSpace,

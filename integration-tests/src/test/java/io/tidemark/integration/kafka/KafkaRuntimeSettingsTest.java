@@ -116,11 +116,28 @@ class KafkaRuntimeSettingsTest {
         Logger frames = LoggerFactory.getLogger("io.grpc.netty.NettyServerHandler");
 
         fails(alter(LOGGERS, set(frames.getName(), "DEBUG")), Errors.INVALID_CONFIG);
-        alter(LOGGERS, set("io.grpc", "TRACE"), delete("io.grpc.netty")).get();
+        fails(alter(LOGGERS, set("io.grpc", "TRACE"), delete("io.grpc.netty")), Errors.INVALID_CONFIG);
+        alter(LOGGERS, set("io.grpc", "TRACE")).get();
         boolean isVerbose = frames.isDebugEnabled();
-        alter(LOGGERS, delete("io.grpc")).get();
+        try {
+            fails(alter(LOGGERS, delete("io.grpc.netty")), Errors.INVALID_CONFIG);
+        } finally {
+            alter(LOGGERS, delete("io.grpc")).get();
+        }
 
         assertThat(isVerbose).isFalse();
+    }
+
+    @Test
+    void aLoggerOfTheTrafficInheritsALevelThatRevealsNothing() throws Exception {
+        alter(LOGGERS, set("io.grpc.netty", "FATAL")).get();
+
+        alter(LOGGERS, set("io.grpc", "ERROR"), delete("io.grpc.netty")).get();
+        assertThat(config(LOGGERS, "io.grpc.netty").value()).isEqualTo("ERROR");
+
+        alter(LOGGERS, delete("io.grpc")).get();
+        assertThat(config(LOGGERS, "io.grpc.netty").value())
+                .isEqualTo(config(LOGGERS, "io.grpc").value());
     }
 
     @Test
@@ -134,6 +151,16 @@ class KafkaRuntimeSettingsTest {
         assertThat(config(BROKER, OVERRIDES).isReadOnly()).isFalse();
         assertThat(config(ALL, OVERRIDES).value()).isEqualTo("127.0.0.1:1000");
         fails(alter(ALL, delete(OVERRIDES)), Errors.INVALID_REQUEST);
+        try (var admin = io.tidemark.client.admin.Admin.create(CLUSTER.clientConfig())) {
+            assertThat(admin.describeConnectionLimits())
+                    .extracting(limit -> limit.getName() + "=" + limit.getValue())
+                    .containsExactly(
+                            "broker.1." + OVERRIDES + "=127.0.0.1:1000, 127.0.0.2:5",
+                            PER_IP + "=0",
+                            OVERRIDES + "=127.0.0.1:1000");
+            assertThat(admin.describeConfigs(""))
+                    .noneMatch(entry -> entry.getName().contains(PER_IP));
+        }
 
         restart("true");
         assertThat(admits("127.0.0.3")).isFalse();
@@ -145,6 +172,18 @@ class KafkaRuntimeSettingsTest {
         alter(BROKER, delete(OVERRIDES)).get();
         restart("true");
         assertThat(admits("127.0.0.3")).isTrue();
+    }
+
+    @Test
+    void theLimitsInTheBrokersFileDecideWhetherAChangeLocksClientsOut() throws Exception {
+        restart(Map.of(PER_IP, "0", OVERRIDES, "127.0.0.1:1000"));
+        try {
+            fails(alter(ALL, set(OVERRIDES, "127.0.0.2:0")), Errors.INVALID_REQUEST);
+            alter(ALL, set(PER_IP, "0")).get();
+            alter(ALL, delete(PER_IP)).get();
+        } finally {
+            restart(Map.of(PER_IP, String.valueOf(Integer.MAX_VALUE), OVERRIDES, ""));
+        }
     }
 
     @Test
@@ -179,8 +218,12 @@ class KafkaRuntimeSettingsTest {
     }
 
     private static void restart(String usesStoredLimits) {
+        restart(Map.of("max.connections.dynamic.enable", usesStoredLimits));
+    }
+
+    private static void restart(Map<String, String> changes) {
         CLUSTER.stop(1);
-        CLUSTER.start(1, Map.of("max.connections.dynamic.enable", usesStoredLimits));
+        CLUSTER.start(1, changes);
         CLUSTER.awaitReady();
     }
 

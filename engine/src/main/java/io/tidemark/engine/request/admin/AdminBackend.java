@@ -38,7 +38,7 @@ import java.util.function.Supplier;
  * @param partitionCount default partition count of new topics
  * @param replicationFactor default replication factor of new topics
  * @param nodeConfigs topic configs whose default is set in this node's configuration, by topic config name; also
- *     the node's explicit defaults and bounds for group configs
+ *     the node's explicit defaults and bounds for group configs, and its limits on the connections of an address
  * @param snapshot captures the state of this broker's replicas; may block briefly
  * @param diskTotalBytes the size of this broker's volume; 0 if unknown
  * @param brokerPartitions the partitions of one broker, of which users get shares

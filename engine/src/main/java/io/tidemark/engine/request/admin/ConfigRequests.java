@@ -33,6 +33,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and changes topic configs; an empty topic name means the cluster defaults. See {@link AdminRequests}. */
@@ -68,6 +69,16 @@ public final class ConfigRequests {
             }
         }
         response.addAllEntries(entries.values());
+        if (topic == null) {
+            new TreeMap<>(image.clusterConfigs()).forEach((limit, value) -> {
+                if (StoredLimits.isLimit(limit)) {
+                    response.addConnectionLimitsBuilder()
+                            .setName(limit)
+                            .setValue(value)
+                            .setSource(ConfigSource.CONFIG_SOURCE_CLUSTER);
+                }
+            });
+        }
         return response.build();
     }
 
@@ -214,6 +225,10 @@ public final class ConfigRequests {
         if (TopicAccess.isInternal(backend.metadata().image(), request.getTopic())) {
             problems.addAll(internalTopicProblems(request, values.configs));
         }
+        if (problems.isEmpty() && topic == null) {
+            Optional.ofNullable(lockout(values.configs, request.getRemoveList()))
+                    .ifPresent(problems::add);
+        }
         if (!problems.isEmpty()) {
             return refuse(problems);
         }
@@ -222,6 +237,18 @@ public final class ConfigRequests {
         values.configs.forEach((key, value) -> changes.add(new ClusterCommand.ConfigChange(topicId, key, value)));
         request.getRemoveList().forEach(key -> changes.add(new ClusterCommand.ConfigChange(topicId, key, null)));
         return backend.submit(new ClusterCommand.AlterConfigs(changes), validateOnly);
+    }
+
+    /** The controller knows no broker's file, so this broker's stands in for all. */
+    private @Nullable String lockout(Map<String, String> set, List<String> remove) {
+        if (Stream.concat(set.keySet().stream(), remove.stream()).noneMatch(StoredLimits::isLimit)) {
+            return null;
+        }
+        ClusterImage image = backend.metadata().image();
+        Map<String, String> after = new TreeMap<>(image.clusterConfigs());
+        after.putAll(set);
+        remove.forEach(after::remove);
+        return StoredLimits.lockout(after, image.brokers().keySet(), backend.nodeConfigs());
     }
 
     private static List<String> internalTopicProblems(AlterConfigsRequest request, Map<String, String> canonical) {

@@ -10,6 +10,7 @@ import io.tidemark.metadata.control.internal.cluster.StoredLimits;
 import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.ConfigSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,6 +56,27 @@ public final class ConnectionKeys {
         }
     }
 
+    /** Adds this node's own limits per address to other settings. */
+    public Map<String, String> withLimits(NodeValues config, Map<String, String> others) {
+        Map<String, String> all = new HashMap<>(others);
+        all.put(StoredLimits.PER_ADDRESS, String.valueOf(config.number(perAddress)));
+        all.put(StoredLimits.OVERRIDES, config.text(overrides));
+        return all;
+    }
+
+    /**
+     * Whether the stored limits per address would admit nobody on this broker, which therefore ignores them. The broker that
+     * accepted them may have another file.
+     */
+    boolean isLockedOut(NodeValues config, Map<String, String> clusterConfigs) {
+        return usesStored(config)
+                && StoredLimits.refusesAll(clusterConfigs, config.nodeId(), withLimits(config, Map.of()));
+    }
+
+    private boolean usesStored(NodeValues config) {
+        return config.hasBrokerRole() && config.get(dynamic);
+    }
+
     /**
      * A limit's value at each level that sets it, starting with the one in force. Stored limits apply only to brokers. The entry
      * of this broker alone has its stored name.
@@ -77,7 +99,7 @@ public final class ConnectionKeys {
                         .build());
             }
         };
-        if (config.hasBrokerRole() && config.get(dynamic)) {
+        if (usesStored(config) && (name.equals(StoredLimits.TOTAL) || !isLockedOut(config, clusterConfigs))) {
             String own = ReplicationThrottles.configName(config.nodeId(), name);
             add.accept(clusterConfigs.get(own), ConfigSource.CONFIG_SOURCE_CLUSTER);
             levels.replaceAll(level -> level.toBuilder().setName(own).build());

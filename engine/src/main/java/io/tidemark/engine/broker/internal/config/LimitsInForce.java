@@ -80,6 +80,14 @@ public final class LimitsInForce implements AutoCloseable {
             return;
         }
         List<ConfigEntry> before = describe();
+        if (ConfigKey.CONNECTIONS.isLockedOut(config, changed)
+                && !ConfigKey.CONNECTIONS.isLockedOut(config, clusterConfigs)) {
+            LOG.warn(
+                    "Ignoring the stored limits per address: with this broker's settings they admit no client. Store"
+                            + " both {} and {}, or remove them",
+                    StoredLimits.PER_ADDRESS,
+                    StoredLimits.OVERRIDES);
+        }
         clusterConfigs = changed;
         List<ConfigEntry> after = describe();
         if (after.equals(before)) {

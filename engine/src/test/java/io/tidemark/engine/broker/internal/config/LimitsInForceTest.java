@@ -38,6 +38,19 @@ class LimitsInForceTest {
         assertThat(lookups).hasValue(2);
     }
 
+    @Test
+    void storedLimitsThatAdmitNobodyWithThisBrokersFileAreIgnored() throws Exception {
+        NodeValues file = new NodeValues(
+                Map.of("node.id", "1", StoredLimits.PER_ADDRESS, "0", StoredLimits.OVERRIDES, "127.0.0.1:5"));
+        try (LimitsInForce inForce = new LimitsInForce(file, limits)) {
+            inForce.onClusterConfigs(Map.of(StoredLimits.OVERRIDES, "127.0.0.2:1"));
+            assertThat(admitsLoopback()).isFalse();
+
+            inForce.onClusterConfigs(Map.of(StoredLimits.OVERRIDES, "127.0.0.2:0"));
+            assertThat(admitsLoopback()).isTrue();
+        }
+    }
+
     private boolean admitsLoopback() {
         EmbeddedChannel channel = new EmbeddedChannel() {
             @Override

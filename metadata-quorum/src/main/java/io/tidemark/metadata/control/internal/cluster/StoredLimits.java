@@ -9,6 +9,8 @@ import io.tidemark.metadata.image.FeatureLevel;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -79,24 +81,44 @@ public final class StoredLimits {
         }
     }
 
-    /** One line that says why these cluster configs would keep every client from a broker; null if they would not. */
+    /**
+     * One line that says why these cluster configs would keep every client from a broker, whatever its own settings are; null if
+     * they would not.
+     */
     public static @Nullable String lockout(Map<String, String> clusterConfigs, Iterable<Integer> brokerIds) {
-        boolean locksOut = refusesAll(clusterConfigs.get(PER_ADDRESS), clusterConfigs.get(OVERRIDES));
+        return lockout(clusterConfigs, brokerIds, new TreeMap<>());
+    }
+
+    /** As above, for brokers with these settings of their own. A limit that is absent there is unknown, and counts as admitting. */
+    public static @Nullable String lockout(
+            Map<String, String> clusterConfigs, Iterable<Integer> brokerIds, Map<String, String> own) {
+        boolean locksOut = refusesAll(clusterConfigs::get, own);
         for (int brokerId : brokerIds) {
-            locksOut |= refusesAll(
-                    stored(clusterConfigs, brokerId, PER_ADDRESS), stored(clusterConfigs, brokerId, OVERRIDES));
+            locksOut |= refusesAll(clusterConfigs, brokerId, own);
         }
         return locksOut
-                ? PER_ADDRESS + "=0 needs a stored " + OVERRIDES
-                        + " that admits some address; otherwise no client can connect"
+                ? PER_ADDRESS + "=0 needs " + OVERRIDES + " to admit some address; otherwise no client can connect."
+                        + " A stored value replaces the one in a broker's file"
                 : null;
     }
 
-    private static boolean refusesAll(@Nullable String perAddress, @Nullable String overrides) {
+    /** Whether the stored limits, on top of one broker's own settings, admit no address. */
+    public static boolean refusesAll(Map<String, String> clusterConfigs, int brokerId, Map<String, String> own) {
+        return refusesAll(limit -> stored(clusterConfigs, brokerId, limit), own);
+    }
+
+    private static boolean refusesAll(Function<String, @Nullable String> stored, Map<String, String> own) {
+        String perAddress = stored.apply(PER_ADDRESS);
+        String overrides = stored.apply(OVERRIDES);
+        if (perAddress == null && overrides == null) {
+            return false;
+        }
+        perAddress = perAddress == null ? own.get(PER_ADDRESS) : perAddress;
+        overrides = overrides == null ? own.get(OVERRIDES) : overrides;
         return perAddress != null
+                && overrides != null
                 && Long.parseLong(perAddress) == 0
-                && (overrides == null
-                        || parseOverrides(overrides).values().stream().allMatch(count -> count == 0));
+                && parseOverrides(overrides).values().stream().allMatch(count -> count == 0);
     }
 
     /** The limits by host name or address; none for a blank text. */

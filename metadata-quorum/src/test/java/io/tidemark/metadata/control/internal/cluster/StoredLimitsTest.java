@@ -31,8 +31,32 @@ class StoredLimitsTest {
                         Map.of(perIp, "0", overrides, "a:0"),
                         Map.of("broker.2." + perIp, "0", "broker.1." + overrides, "a:1"),
                         Map.of(perIp, "0", overrides, "a:1", "broker.2." + overrides, "")))
-                .allSatisfy(configs ->
-                        assertThat(StoredLimits.lockout(configs, BROKERS)).contains("no client"));
+                .allSatisfy(configs -> assertThat(StoredLimits.lockout(configs, BROKERS, Map.of(overrides, "")))
+                        .contains("no client"));
+    }
+
+    @Test
+    void theLimitsInABrokersFileCount() {
+        String perIp = StoredLimits.PER_ADDRESS;
+        String overrides = StoredLimits.OVERRIDES;
+        Map<String, String> file = Map.of(perIp, "0", overrides, "a:1");
+
+        assertThat(StoredLimits.lockout(Map.of(overrides, "b:0"), BROKERS, file))
+                .contains("no client");
+        assertThat(StoredLimits.lockout(Map.of("broker.2." + overrides, ""), BROKERS, file))
+                .contains("no client");
+        assertThat(StoredLimits.lockout(Map.of(overrides, "b:0", perIp, "5"), BROKERS, file))
+                .isNull();
+        assertThat(StoredLimits.lockout(Map.of(perIp, "0"), BROKERS, file)).isNull();
+    }
+
+    @Test
+    void withoutTheFilesOnlyACertainLockoutIsRefused() {
+        Map<String, String> both = Map.of(StoredLimits.PER_ADDRESS, "0", StoredLimits.OVERRIDES, "a:0");
+
+        assertThat(StoredLimits.lockout(both, BROKERS)).contains("no client");
+        assertThat(StoredLimits.lockout(Map.of(StoredLimits.PER_ADDRESS, "0"), BROKERS))
+                .isNull();
     }
 
     @Test
