@@ -154,11 +154,9 @@ final class LeaderImports {
         return isFull && log.producers().isOfUnknown(source.batch()) ? limited : tracked;
     }
 
-    /** Only a batch that still has all its records can be compared with a retry. */
+    /** A batch with expired tombstones stays marked as imported, or in-sync followers would copy the log again. */
     private static boolean mayBeRetried(ByteBuffer batch) {
-        return ProducerStates.isSequenced(batch)
-                && RecordBatch.count(batch) == RecordBatch.lastOffsetDelta(batch) + 1
-                && !CompactedBatches.hasExpiredTombstones(batch);
+        return ProducerStates.isSequenced(batch) && !CompactedBatches.hasExpiredTombstones(batch);
     }
 
     private boolean isConfirmed(ImportInput input) {

@@ -10,7 +10,10 @@ import io.tidemark.engine.request.RequestContext;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.record.BatchBuilder;
+import io.tidemark.record.BatchRecords;
+import io.tidemark.record.BatchSubset;
 import io.tidemark.record.Compression;
+import io.tidemark.record.RecordView;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ImportRequest;
 import io.tidemark.v1.ImportResponse;
@@ -20,6 +23,7 @@ import io.tidemark.v1.ProduceResponse;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +63,26 @@ class CopiedProducersTest {
         ProduceResponse retry = write(0, 0, "copied");
         assertThat(retry.getError()).isEqualTo(ErrorCode.ERROR_CODE_UNSPECIFIED);
         assertThat(retry.getBaseOffset()).isZero();
+    }
+
+    @Test
+    void aRetryIsNotStoredTwiceIfTheSourceCompactedItsBatchBeforeTheCopy() {
+        BatchBuilder builder = new BatchBuilder(Compression.NONE);
+        builder.producer(0, (short) 0, 0);
+        builder.append(1, new byte[] {1}, new byte[1], List.of());
+        builder.append(1, new byte[] {2}, new byte[1], List.of());
+        ByteBuffer thinned = builder.build(0, -1);
+        ByteBuffer emptied = batch(2, 1, 0, "superseded").asReadOnlyByteBuffer();
+        RecordView first = BatchRecords.of(thinned).iterator().next();
+        copy(List.of(
+                ByteString.copyFrom(BatchSubset.of(thinned, List.of(first), -1)),
+                ByteString.copyFrom(BatchSubset.of(emptied, List.of(), -1))));
+        endOffset = 3;
+        promote();
+
+        assertThat(write(ByteString.copyFrom(thinned)).getError()).isEqualTo(ErrorCode.ERROR_CODE_DUPLICATE_SEQUENCE);
+        assertThat(write(1, 0, "superseded").getError()).isEqualTo(ErrorCode.ERROR_CODE_DUPLICATE_SEQUENCE);
+        assertThat(write(1, 1, "next").getBaseOffset()).isEqualTo(3);
     }
 
     @Test
@@ -151,8 +175,12 @@ class CopiedProducersTest {
     }
 
     private ProduceResponse write(long producerId, int sequence, String value) {
+        return write(batch(0, producerId, sequence, value));
+    }
+
+    private ProduceResponse write(ByteString batch) {
         ProduceRequest request = SteppedBroker.write(0, Compression.NONE, 1, 1).toBuilder()
-                .setBatch(batch(0, producerId, sequence, value))
+                .setBatch(batch)
                 .build();
         List<ProduceResponse> responses = new ArrayList<>();
         broker.writes().produce(RequestContext.LOCAL, request, responses::add);
