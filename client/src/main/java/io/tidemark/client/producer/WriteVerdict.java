@@ -17,7 +17,7 @@ enum WriteVerdict {
     UNKNOWN,
     /** The log holds neither this batch nor the one before it. */
     SEQUENCE_GAP,
-    /** A newer epoch of this producer id has written. */
+    /** This producer id cannot continue: a newer epoch of it has written, or the cluster has forgotten it. */
     FENCED,
     /** This attempt wrote nothing and no other would. */
     REJECTED;
@@ -38,7 +38,9 @@ enum WriteVerdict {
                     ERROR_CODE_OVERLOADED,
                     ERROR_CODE_CONCURRENT_TRANSACTIONS -> REFUSED_FOR_NOW;
             case ERROR_CODE_OUT_OF_ORDER_SEQUENCE, ERROR_CODE_UNKNOWN_PRODUCER_ID -> SEQUENCE_GAP;
-            case ERROR_CODE_INVALID_PRODUCER_EPOCH, ERROR_CODE_PRODUCER_FENCED -> FENCED;
+            case ERROR_CODE_INVALID_PRODUCER_EPOCH,
+                    ERROR_CODE_PRODUCER_FENCED,
+                    ERROR_CODE_INVALID_PRODUCER_ID_MAPPING -> FENCED;
             case ERROR_CODE_CORRUPT_BATCH,
                     ERROR_CODE_BATCH_TOO_LARGE,
                     ERROR_CODE_INVALID_TIMESTAMP,
@@ -48,7 +50,6 @@ enum WriteVerdict {
                     ERROR_CODE_NOT_AUTHORIZED,
                     ERROR_CODE_TOPIC_NOT_WRITABLE,
                     ERROR_CODE_INVALID_TRANSACTION_STATE,
-                    ERROR_CODE_INVALID_PRODUCER_ID_MAPPING,
                     ERROR_CODE_TRANSACTION_TOO_LARGE,
                     ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
                     ERROR_CODE_INVALID_TOPIC_NAME -> REJECTED;

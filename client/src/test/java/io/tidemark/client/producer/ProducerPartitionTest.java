@@ -402,6 +402,15 @@ class ProducerPartitionTest {
         }
 
         @Test
+        void asksForAnotherProducerIdWhenThePartitionHasForgottenIt() {
+            ready(2);
+            reply(send(0), ErrorCode.ERROR_CODE_INVALID_PRODUCER_ID_MAPPING, false, 0);
+
+            assertThat(next(0)).isNull();
+            assertThat(partition.wantsProducerId()).isTrue();
+        }
+
+        @Test
         void asksForAnotherProducerIdAfterTheLastEpoch() {
             partition.onProducerId(7, Short.MAX_VALUE);
             connect(3, 1);
