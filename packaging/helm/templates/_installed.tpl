@@ -1,11 +1,16 @@
-{{/* A size such as 1.5Gi in bytes. Kubernetes stores another spelling than it was given. */}}
-{{- define "tidemark.bytes" -}}
-{{- $bytes := regexFind "^[0-9.]+" . | float64 }}
+{{/* A quantity such as 1.5Gi or 500m as a number. */}}
+{{- define "tidemark.number" -}}
+{{- $number := regexFind "^[0-9.]+([eE][-+]?[0-9]+)?" . | float64 }}
 {{- $unit := regexFind "[A-Za-z]*$" . }}
-{{- range until (get (dict "" 0 "m" 0 "k" 1 "K" 1 "M" 2 "G" 3 "T" 4 "P" 5 "E" 6) (trunc 1 $unit)) }}
-  {{- $bytes = mulf $bytes (hasSuffix "i" $unit | ternary 1024 1000) }}
+{{- range until (get (dict "k" 1 "K" 1 "M" 2 "G" 3 "T" 4 "P" 5 "E" 6) (trunc 1 $unit) | int) }}
+  {{- $number = mulf $number (hasSuffix "i" $unit | ternary 1024 1000) }}
 {{- end }}
-{{- eq $unit "m" | ternary (divf $bytes 1000) $bytes | ceil | int64 }}
+{{- eq $unit "m" | ternary (divf $number 1000) $number }}
+{{- end }}
+
+{{/* A size in bytes. Kubernetes stores another spelling than it was given. */}}
+{{- define "tidemark.bytes" -}}
+{{ include "tidemark.number" . | ceil | int64 }}
 {{- end }}
 
 {{/* The values in the fields of the StatefulSet that Kubernetes refuses to change, as JSON. */}}

@@ -20,6 +20,14 @@
 {{- end }}
 
 {{- /* Kubernetes may accept such a StatefulSet, and then refuse the pod that replaces a running one. */}}
+{{- range $key, $resources := pick $v "resources" "toolResources" }}
+  {{- range $name, $request := $resources.requests }}
+    {{- $limit := get (default dict $resources.limits) $name }}
+    {{- if and $limit (gt (toString $request | include "tidemark.number" | float64) (toString $limit | include "tidemark.number" | float64)) }}
+      {{- fail (printf "%s.requests.%s is %v, which is above its limit of %v; lower the request too" $key $name $request $limit) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
 {{- $volumes := list }}
 {{- range $v.extraVolumes }}
   {{- if has .name (concat $volumes (list "data" "tmp" "config" "tls")) }}
@@ -93,8 +101,9 @@
 
 {{- range include "tidemark.mounted" . | fromJson }}
   {{- $before := get . (printf "%s-0.properties" $.Release.Name) }}
-  {{- $both := print $before (include "tidemark.properties" (list $ 0)) }}
-  {{- if and $before (ne (contains "\nssl.ca.location=" $before) $v.tls.enabled) (not (contains "\nssl.node.mode=accept" $both)) }}
+  {{- $after := include "tidemark.properties" (list $ 0) }}
+  {{- $switches := ne (contains "\nssl.ca.location=" $before) (contains "\nssl.ca.location=" $after) }}
+  {{- if and $before $switches (not (contains "\nssl.node.mode=accept" (print $before $after))) }}
     {{- fail "changing tls.enabled in one step would split the cluster; follow docs/operations/securing-a-cluster.md, with its settings under settings" }}
   {{- end }}
 {{- end }}

@@ -5,8 +5,9 @@
   {{- $fixed = append $fixed (print $name "=" $value) }}
 {{- end }}
 {{- $env := list (dict "name" "FIXED" "value" (join "\n" $fixed)) (dict "name" "INSTALLED" "value" "/etc/tidemark/fixed") }}
-{{- $check := list "printf '%s' \"$1\" > /tmp/settings && tidemark config print --config /tmp/settings > /dev/null" "check"
-  (include "tidemark.properties" (list . 0)) }}
+{{- /* Only such a tool, like Argo CD, updates the copy of the settings every time; see configmap.yaml. */}}
+{{- $compares := and (.Capabilities.APIVersions.Has "v1/ConfigMap") (include "tidemark.mounted" . | fromJson | empty) }}
+{{- $check := list (.Files.Get "files/check-settings.sh") "check-settings.sh" (include "tidemark.properties" (list . 0)) $compares }}
 {{- $v := .Values }}
 {{- $scale := list (.Files.Get "files/scale.sh") "scale.sh" }}
 {{- $size := list (int $v.replicas) (int $v.scaleDownSeconds) (include "tidemark.bootstrap" .)

@@ -36,6 +36,9 @@ class ChartTest {
             replicas=17                                                   | raise maxReplicas
             storage.size=100GB                                            | /storage/size
             resources.limits.memory=null                                  | resources.limits.memory is not set
+            resources.limits.memory=2Gi                                   | resources.requests.memory is 4Gi, which is above
+            resources.limits.cpu=500m                                     | resources.requests.cpu is 1, which is above
+            toolResources.limits.memory=500000000                         | toolResources.requests.memory is 512Mi
             settings.node.id=4                                            | the chart sets node.id itself
             settings.super.users={a,b}                                    | super.users is a list
             tls.certManager=true                                          | set tls.enabled=true
@@ -133,6 +136,54 @@ class ChartTest {
         assertThat(jobs[1]).contains("[\"drill\",\"restore\",\"--repo\",\"/backup/main\"", "podAffinity", "secretRef");
         assertThat(jobs[2])
                 .contains("\"prune\",\"--keep\",\"30d\",\"--record\",\"--yes\"", "concurrencyPolicy: Forbid");
+    }
+
+    @Test
+    void theJobsCanBeEnabledOnTheReusedValuesOfTheReleasedChart() throws Exception {
+        String enabled = "backup.enabled=true,backup.repository=s3://b,backup.drill.enabled=true"
+                + ",backup.prune.enabled=true,backup.prune.keep=30d";
+        String absent = "backup.drill.schedule=null,backup.drill.deadlineSeconds=null,backup.drill.arguments=null";
+
+        assertThat(render("schedules", "--set", enabled, "--set", absent, "--set", absent.replace("drill", "prune")))
+                .isEqualTo(render("schedules", "--set", enabled));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"memory, 4096Mi", "memory, 4e10", "memory, 5G", "cpu, 1000m", "cpu, 1.5"})
+    void aLimitAtOrAboveItsRequestIsAcceptedInEverySpelling(String name, String limit) throws Exception {
+        assertThat(render("statefulset", "--set", "resources.limits." + name + "=" + limit))
+                .contains(limit);
+    }
+
+    /** As under Argo CD, Helm cannot look up the installed settings. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            tls.enabled=false                              | tls.enabled=true                               | true
+            tls.enabled=true                               | tls.enabled=false                              | true
+            tls.enabled=true                               | tls.enabled=true                               | false
+            tls.enabled=false                              | tls.enabled=true,settings.ssl.node.mode=accept | false
+            tls.enabled=true,settings.ssl.node.mode=accept | tls.enabled=false                              | false
+            """)
+    void theFirstHookRefusesToSwitchTlsInOneStep(String before, String after, boolean refused, @TempDir Path directory)
+            throws Exception {
+        Files.writeString(directory.resolve("node.properties"), properties(0, "--set", before) + "\n");
+        String arguments = render("hooks", "--set", after, "--api-versions", "v1/ConfigMap")
+                .lines()
+                .filter(line -> line.matches(" +args: .*"))
+                .findFirst()
+                .orElseThrow();
+        List<String> words = new ArrayList<>();
+        JsonParser.parseString(arguments.substring(arguments.indexOf('[')).replace("$$", "$"))
+                .getAsJsonArray()
+                .forEach(word -> words.add(word.getAsString().replace("/tmp/", directory + "/")));
+        // The check of the settings themselves would need the pod's certificates.
+        words.set(0, "tidemark() { :; }\n" + words.get(0));
+        words.addAll(0, List.of("env", "FIXED=voters=3", "INSTALLED=" + directory, "bash", "-c"));
+
+        Tools.Result result = Tools.run(words);
+
+        assertThat(result.exitCode()).as(result.output()).isEqualTo(refused ? 1 : 0);
+        assertThat(result.output().contains("would split the cluster")).isEqualTo(refused);
     }
 
     @ParameterizedTest

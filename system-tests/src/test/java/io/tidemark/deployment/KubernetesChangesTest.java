@@ -134,6 +134,15 @@ class KubernetesChangesTest {
     }
 
     @Test
+    void aReleaseWhoseSettingsTurnOnTlsCanBeUpgraded() {
+        sandbox.run(helm(CHART, "--values values.yaml --set settings.ssl.ca.location=/etc/tidemark/own/ca.crt"));
+
+        sandbox.run(helm(CHART, "--reuse-values --set replicas=5"));
+
+        assertThat(sandbox.refused(helm(CHART, "--values values.yaml"))).contains("would split the cluster");
+    }
+
+    @Test
     void theReleasedChartUpgradesWithItsValuesAndRollsBack() {
         sandbox.run(helm(RELEASED, "--values values.yaml"));
         sandbox.await("kubectl get pod tm-0 tm-1 tm-2 tm-3");
