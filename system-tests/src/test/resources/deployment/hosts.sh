@@ -15,7 +15,7 @@ cat > /run/hosts/bin/on <<'END'
 host=$1 && shift
 PATH=/run/hosts/bin:/usr/sbin:/usr/bin exec nsenter --target "$(cat "/run/hosts/$host")" --net --mount --uts --wd="$PWD" "$@"
 END
-# Stand-ins for two programs that need a booted system: "sudo -u USER COMMAND" and "systemctl enable --now|start|stop UNIT".
+# Stand-ins for two programs that need a booted system: "sudo -u USER COMMAND" and "systemctl enable --now|start|stop|is-active UNIT".
 cat > /run/hosts/bin/sudo <<'END'
 #!/bin/sh
 user=$2 && shift 2
@@ -27,6 +27,10 @@ unit=/etc/systemd/system/${3:-$2}.service pid=/run/hosts/$(hostname).pid
 if [ "$1" = stop ]; then
     kill "$(cat "$pid")"
     exec tail --pid "$(cat "$pid")" --sleep-interval 0.2 --follow /dev/null
+elif [ -f "$pid" ] && [ -d "/proc/$(cat "$pid")" ]; then
+    exit 0
+elif [ "$1" = is-active ]; then
+    exit 3
 fi
 cd /
 sudo -u "$(sed -n 's/^User=//p' "$unit")" env $(sed -n 's/^Environment=//p' "$unit") $(sed -n 's/^ExecStart=//p' "$unit") \

@@ -29,6 +29,10 @@ class HostUpgradeTest {
             installRelease(sandbox);
             Workload client = new Workload(sandbox, "kafka " + SERVERS, 3);
 
+            // Even "bash -e" continues after a refused stop, because that is not the last command of its list.
+            sandbox.refused(on(1, "version=next\n" + step("mv -T") + "\n" + step("ln -sfT")));
+            sandbox.run(on(1, "test -d /opt/tidemark/lib; test ! -L /opt/tidemark"));
+
             switchTo(sandbox, 1, "next", "--keep-old-files", "can-stop", "mv -T", "ln -sfT");
             assertThat(sandbox.refused(on(1, "version=next\n" + step("--keep-old-files"))))
                     .contains("File exists");
