@@ -54,6 +54,7 @@ import io.tidemark.engine.transport.SecurityService;
 import io.tidemark.engine.transport.TopicStateService;
 import io.tidemark.engine.transport.TransactionService;
 import io.tidemark.engine.transport.TransferService;
+import io.tidemark.engine.transport.internal.Addressee;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.command.ClusterCommand.RegisterBroker;
 import io.tidemark.metadata.control.HealthGrade;
@@ -196,13 +197,14 @@ final class BrokerRole {
         DataPath shared = context.dataPath();
         shares = new BrokerShares(context, groups);
         samples = new BrokerSamples(context, groups);
+        Addressee addressee = new Addressee(identity.incarnationId());
         GrpcServer.Services services = new GrpcServer.Services(
                         List.of(
                                 new ProduceService(shared, settings, context.producerIds(), parts.clock()),
                                 new FetchService(shared),
                                 new TransferService(shared, config.maxMessageBytes()),
-                                samples().service(),
-                                transactions.service(shares.requests()),
+                                addressee.guard(samples().service()),
+                                addressee.guard(transactions.service(shares.requests())),
                                 new GroupService(context.groups()),
                                 new GroupService(context.groups()).shares(shared),
                                 new TransactionService(context.transactions(), context.groups()),

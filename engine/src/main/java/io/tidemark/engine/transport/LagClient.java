@@ -5,6 +5,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.tidemark.engine.monitor.LagQueries;
+import io.tidemark.engine.transport.internal.Addressee;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.v1.LagServiceGrpc;
 import io.tidemark.v1.ReadLagRequest;
@@ -38,7 +39,7 @@ public final class LagClient implements LagQueries.Transport, AutoCloseable {
             return CompletableFuture.failedFuture(new IOException("the broker is stopping"));
         }
         CompletableFuture<ReadLagResponse> result = new CompletableFuture<>();
-        LagServiceGrpc.newStub(channel)
+        LagServiceGrpc.newStub(Addressee.only(broker, channel))
                 .withDeadlineAfter(LagQueries.ROUND_MS, TimeUnit.MILLISECONDS)
                 .readLag(request, new Response(channel, result));
         return result;

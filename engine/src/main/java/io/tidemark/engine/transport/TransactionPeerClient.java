@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.tidemark.engine.runtime.TransactionPeers;
 import io.tidemark.engine.transaction.Results;
+import io.tidemark.engine.transport.internal.Addressee;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.v1.TransactionCall;
 import io.tidemark.v1.TransactionCallBatch;
@@ -79,7 +80,7 @@ public final class TransactionPeerClient implements TransactionPeers, AutoClosea
         }
         Exchange fresh =
                 new Exchange(broker.brokerEpoch(), loops.channelTo(broker.endpoint(), RESPONSE_MAX_BYTES), sender);
-        fresh.start();
+        fresh.start(broker);
         exchanges.put(broker.brokerId(), fresh);
         return fresh;
     }
@@ -105,8 +106,9 @@ public final class TransactionPeerClient implements TransactionPeers, AutoClosea
                     TransactionPeerService.BATCH_MAX, TransactionCall::getSerializedSize, sender, this::write);
         }
 
-        void start() {
-            out = TransactionPeerServiceGrpc.newStub(channel).exchange(this);
+        void start(BrokerImage broker) {
+            out = TransactionPeerServiceGrpc.newStub(Addressee.only(broker, channel))
+                    .exchange(this);
         }
 
         void send(TransactionCall call, Consumer<TransactionResult> done) {

@@ -11,6 +11,7 @@ import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSPECIFIED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.Channel;
 import io.tidemark.engine.log.memory.MemoryLogStore;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.RequestContext;
@@ -19,14 +20,18 @@ import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.engine.runtime.TransactionTopic;
 import io.tidemark.engine.transaction.Participants;
+import io.tidemark.engine.transport.internal.Addressee;
 import io.tidemark.metadata.command.ClusterCommand;
+import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.AbortTransactionRequest;
 import io.tidemark.v1.FetchOffsetsRequest;
 import io.tidemark.v1.FetchOffsetsResponse;
 import io.tidemark.v1.GroupServiceGrpc;
+import io.tidemark.v1.LagServiceGrpc;
 import io.tidemark.v1.ListTransactionsRequest;
 import io.tidemark.v1.ProducerEpoch;
+import io.tidemark.v1.ReadLagRequest;
 import io.tidemark.v1.TransactionCall;
 import io.tidemark.v1.TransactionCallBatch;
 import io.tidemark.v1.TransactionGrant;
@@ -384,6 +389,20 @@ class TransactionBrokersTest {
         assertThatThrownBy(stream::read).hasMessageContaining("256 calls");
         assertThat(client.produceSomewhere(ALL, "malformed", "first").getBaseOffset())
                 .isZero();
+    }
+
+    @Test
+    void aBrokerAnswersNoCallThatIsMeantForTheFormerOwnerOfItsAddress() throws Exception {
+        Map<Integer, BrokerImage> brokers = BROKERS.quorum().image().brokers();
+        Channel misdirected = Addressee.only(Objects.requireNonNull(brokers.get(2)), client.channel(1));
+        var stream = TransactionPeerServiceGrpc.newBlockingV2Stub(misdirected)
+                .withDeadlineAfter(1, TimeUnit.MINUTES)
+                .exchange();
+        var lag = LagServiceGrpc.newBlockingV2Stub(misdirected).withDeadlineAfter(1, TimeUnit.MINUTES);
+
+        assertThatThrownBy(stream::read).hasMessageContaining("UNAVAILABLE: another process");
+        assertThatThrownBy(() -> lag.readLag(ReadLagRequest.getDefaultInstance()))
+                .hasMessageContaining("UNAVAILABLE: another process");
     }
 
     @Test
