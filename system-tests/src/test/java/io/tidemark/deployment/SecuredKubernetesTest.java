@@ -14,8 +14,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class SecuredKubernetesTest {
     private static final String OPTIONS = "--set tls.enabled=true,rackFrom=node,console.enabled=true"
+            + ",settings.metrics.anonymous=true"
             + ",external.enabled=true,external.type=NodePort,external.host=10.77.0.1"
-            + ",backup.enabled=true,backup.claim=backup,backup.repository=/backup/tm";
+            + ",backup.enabled=true,backup.claim=backup,backup.repository=/backup/tm"
+            + ",backup.drill.enabled=true,backup.prune.enabled=true,backup.prune.keep=30d";
     private static final List<String> OUTSIDE = List.of("10.77.0.1:30095", "10.77.0.1:30096", "10.77.0.1:30097");
     private static final String CREDENTIALS = "security.protocol=SSL ssl.truststore.type=PEM ssl.keystore.type=PEM"
             + " ssl.truststore.location=certs/node-ca.crt ssl.keystore.location=certs/user-admin.pem";
@@ -49,10 +51,27 @@ class SecuredKubernetesTest {
                     .containsIgnoringCase("authenticat");
             sandbox.await("kubectl exec deployment/tm-backup -- tidemark backup list --repo /backup/tm | grep "
                     + client.topic);
+            runScheduledJobs(sandbox);
             sandbox.start("kubectl port-forward deployment/tm-console 8080");
             sandbox.await(
                     "kubectl logs deployment/tm-console | grep 127.0.0.1:8080; curl --fail http://127.0.0.1:8080/");
         }
+    }
+
+    /** Each job exits with 0 only if it has passed, and the controller's metrics show that it was recorded. */
+    private static void runScheduledJobs(Sandbox sandbox) {
+        for (String job : List.of("drill", "prune")) {
+            sandbox.run("kubectl create job first-%1$s --from cronjob/tm-%1$s".formatted(job));
+            String conditions = "kubectl get job first-" + job + " --output jsonpath='{.status.conditions[*].type}'";
+            sandbox.await(conditions + " | grep -E 'Complete|Failed'");
+            assertThat(sandbox.run(conditions))
+                    .as(sandbox.run("kubectl logs job/first-" + job))
+                    .contains("Complete");
+        }
+        // An age that counts from 1970 has ten digits, or an exponent.
+        sandbox.await(
+                "metrics=$(for id in 0 1 2; do " + Release.get("$id", "/metrics") + "; done)\n"
+                        + "[ \"$(grep -cE '^tidemark_(restore_drill|prune)_age_seconds [0-9]{1,3}(\\.[0-9]+)?$' <<< \"$metrics\")\" = 2 ]");
     }
 
     private static void install(Release release) throws IOException {
