@@ -15,6 +15,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,11 +31,14 @@ public final class PeerAddresses {
     private static final int NAMES_MAX = 4096;
     private static final int THREADS = 16;
 
-    /** How long a lookup may delay the use of a known address. */
+    /** How long a lookup may delay the use of a known address, if the name was looked up recently. */
     private static final long PATIENCE_MS = 100;
 
-    /** How long a lookup may block a caller if no address is known. */
+    /** The same for any other name. Its old address may still accept connections, but belong to a cluster that was replaced. */
     private static final long FIRST_WAIT_MS = 2_000;
+
+    /** As long as the JVM caches an address by default. */
+    private static final long RECENT_MS = 30_000;
 
     /** The C library's shortest timeout. After a timeout it may ask another source, which then denies the name. */
     private static final long RESOLVER_TIMEOUT_MIN_MS = 1_000;
@@ -46,6 +50,7 @@ public final class PeerAddresses {
     private static volatile PeerAddresses ofProcess = new PeerAddresses(InetAddress::getAllByName);
 
     private final NameService service;
+    private final LongSupplier nowNanos;
     private final Map<String, Name> names = new LinkedHashMap<>(16, 0.75f, true);
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
             THREADS,
@@ -61,7 +66,12 @@ public final class PeerAddresses {
     }
 
     public PeerAddresses(NameService service) {
+        this(service, System::nanoTime);
+    }
+
+    PeerAddresses(NameService service, LongSupplier nowNanos) {
         this.service = service;
+        this.nowNanos = nowNanos;
         threads.allowCoreThreadTimeOut(true);
     }
 
@@ -83,8 +93,8 @@ public final class PeerAddresses {
     }
 
     /**
-     * Returns at least one address. Blocks for at most 100 ms if one is known, and for at most 2 s otherwise. Both times count from
-     * the start of the lookup, so the later callers of a stalled lookup do not wait.
+     * Returns at least one address. Blocks for at most 100 ms if one is known and the name was looked up recently, and for at most 2 s
+     * otherwise. Both times count from the start of the lookup, so the later callers of a stalled lookup do not wait.
      */
     public List<InetAddress> resolve(String host) throws UnknownHostException {
         if (isLiteral(host)) {
@@ -93,7 +103,7 @@ public final class PeerAddresses {
         Name name = name(host);
         Lookup lookup = name.lookUp();
         try {
-            lookup.done().get(lookup.restMs(name.isKnown() ? PATIENCE_MS : FIRST_WAIT_MS), TimeUnit.MILLISECONDS);
+            lookup.done().get(restMs(lookup), TimeUnit.MILLISECONDS);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         } catch (TimeoutException | ExecutionException pending) {
@@ -121,7 +131,7 @@ public final class PeerAddresses {
         if (name.isKnown()) {
             var unused = lookup.done()
                     .copy()
-                    .orTimeout(lookup.restMs(PATIENCE_MS), TimeUnit.MILLISECONDS)
+                    .orTimeout(restMs(lookup), TimeUnit.MILLISECONDS)
                     .exceptionally(timeout -> {
                         onSlow.run();
                         return null;
@@ -143,21 +153,22 @@ public final class PeerAddresses {
         return name;
     }
 
-    private static long elapsedMs(long startNanos) {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+    private long elapsedMs(long startNanos) {
+        return TimeUnit.NANOSECONDS.toMillis(nowNanos.getAsLong() - startNanos);
     }
 
-    private record Lookup(long startNanos, CompletableFuture<@Nullable Void> done) {
-        long restMs(long limitMs) {
-            return Math.max(0, limitMs - elapsedMs(startNanos));
-        }
+    private long restMs(Lookup lookup) {
+        return Math.max(0, lookup.waitMs() - elapsedMs(lookup.startNanos()));
     }
+
+    private record Lookup(long startNanos, long waitMs, CompletableFuture<@Nullable Void> done) {}
 
     private final class Name {
         private final String host;
         private List<InetAddress> addresses = List.of();
         private @Nullable String failure;
         private @Nullable Lookup inFlight;
+        private long endedNanos;
 
         Name(String host) {
             this.host = host;
@@ -179,7 +190,8 @@ public final class PeerAddresses {
             if (inFlight != null) {
                 return inFlight;
             }
-            Lookup started = new Lookup(System.nanoTime(), new CompletableFuture<>());
+            long waitMs = isKnown() && elapsedMs(endedNanos) < RECENT_MS ? PATIENCE_MS : FIRST_WAIT_MS;
+            Lookup started = new Lookup(nowNanos.getAsLong(), waitMs, new CompletableFuture<>());
             try {
                 threads.execute(() -> run(started));
                 inFlight = started;
@@ -191,7 +203,7 @@ public final class PeerAddresses {
         }
 
         private void run(Lookup lookup) {
-            long startNanos = System.nanoTime();
+            long startNanos = nowNanos.getAsLong();
             try {
                 onFound(List.of(service.addresses(host)));
             } catch (UnknownHostException | RuntimeException failed) {
@@ -203,6 +215,7 @@ public final class PeerAddresses {
             } finally {
                 synchronized (this) {
                     inFlight = null;
+                    endedNanos = nowNanos.getAsLong();
                 }
                 lookup.done().complete(null);
             }

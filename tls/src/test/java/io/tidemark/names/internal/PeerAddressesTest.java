@@ -14,12 +14,15 @@ import io.tidemark.tls.NodeDialer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,14 +42,9 @@ class PeerAddressesTest {
     /** An address, or the message of a failure. */
     private volatile CompletableFuture<Object> answer = CompletableFuture.completedFuture(OLD);
 
-    private final PeerAddresses names = new PeerAddresses(host -> {
-        lookups.incrementAndGet();
-        Object result = answer.join();
-        if (result instanceof InetAddress address) {
-            return new InetAddress[] {address};
-        }
-        throw new UnknownHostException(host + ": " + result);
-    });
+    private final AtomicLong skippedNanos = new AtomicLong();
+
+    private final PeerAddresses names = new PeerAddresses(this::respond, () -> System.nanoTime() + skippedNanos.get());
     private final PeerAddresses system = PeerAddresses.replace(names);
 
     @AfterEach
@@ -85,6 +83,20 @@ class PeerAddressesTest {
         assertThatThrownBy(() -> names.resolve(HOST))
                 .isInstanceOf(UnknownHostException.class)
                 .hasMessageContaining("not known");
+    }
+
+    @Test
+    void aSlowNameServerDoesNotBringBackAnAddressOfLongAgo() throws Exception {
+        learn();
+
+        moveMuchLater(NEW);
+        assertThat(names.resolve(HOST)).containsExactly(NEW);
+
+        moveMuchLater(OLD);
+        CompletableFuture<List<InetSocketAddress>> first = new CompletableFuture<>();
+        URI peer = URI.create("//" + HOST + ":9092");
+        new AddressWatch(peer, Runnable::run, first::complete, first::completeExceptionally).refresh();
+        assertThat(first.join()).containsExactly(new InetSocketAddress(OLD, 9092));
     }
 
     @Test
@@ -133,6 +145,21 @@ class PeerAddressesTest {
             channel.shutdownNow();
             server.shutdownNow();
         }
+    }
+
+    private InetAddress[] respond(String host) throws UnknownHostException {
+        lookups.incrementAndGet();
+        Object result = answer.join();
+        if (result instanceof InetAddress address) {
+            return new InetAddress[] {address};
+        }
+        throw new UnknownHostException(host + ": " + result);
+    }
+
+    /** The name has not been used for an hour, and now leads to another address, after a slow lookup. */
+    private void moveMuchLater(InetAddress address) {
+        skippedNanos.addAndGet(TimeUnit.HOURS.toNanos(1));
+        answer = new CompletableFuture<>().completeOnTimeout(address, 250, TimeUnit.MILLISECONDS);
     }
 
     private void learn() {
