@@ -20,6 +20,6 @@ public interface NodeDialer {
 
     /** A builder whose transport security is set. */
     default NettyChannelBuilder channelTo(String host, int port) {
-        return secure(PeerChannels.resolving(host, NettyChannelBuilder.forAddress(host, port)));
+        return secure(PeerChannels.resolving(host, port, NettyChannelBuilder.forAddress(host, port)));
     }
 }

@@ -107,7 +107,7 @@ public final class Connections implements AutoCloseable {
 
     private static Function<NodeAddress, NettyChannelBuilder> builders(ChannelCredentials credentials) {
         return node -> PeerChannels.resolving(
-                node.host(), NettyChannelBuilder.forAddress(node.host(), node.port(), credentials));
+                node.host(), node.port(), NettyChannelBuilder.forAddress(node.host(), node.port(), credentials));
     }
 
     /** Plaintext connections of the client with this id. */

@@ -4,7 +4,6 @@ package io.tidemark.names.internal;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.NameResolver;
 import io.grpc.Status;
-import io.grpc.StatusOr;
 import io.grpc.netty.NettyChannelBuilder;
 import java.net.Proxy;
 import java.net.ProxySelector;
@@ -18,16 +17,16 @@ public final class PeerChannels extends NameResolver.Factory {
 
     /** Leaves gRPC's resolver in place for an IP address, and for a host that is reached through a proxy, which resolves it. */
     @SuppressWarnings("deprecation") // The alternative is the global registry, which belongs to the application.
-    public static NettyChannelBuilder resolving(String host, NettyChannelBuilder channel) {
-        return PeerAddresses.isLiteral(host) || isProxied(host)
+    public static NettyChannelBuilder resolving(String host, int port, NettyChannelBuilder channel) {
+        return PeerAddresses.isLiteral(host) || isProxied(host, port)
                 ? channel
                 : channel.nameResolverFactory(new PeerChannels());
     }
 
-    private static boolean isProxied(String host) {
+    private static boolean isProxied(String host, int port) {
         ProxySelector proxies = ProxySelector.getDefault();
         return proxies != null
-                && proxies.select(URI.create("https://" + host)).stream()
+                && proxies.select(URI.create("https://" + host + ":" + port)).stream()
                         .anyMatch(proxy -> proxy.type() != Proxy.Type.DIRECT);
     }
 
@@ -57,14 +56,15 @@ public final class PeerChannels extends NameResolver.Factory {
         }
 
         @Override
+        @SuppressWarnings("deprecation") // An application may pin a gRPC that lacks the replacement of setAddresses.
         public void start(Listener2 listener) {
             watch = new AddressWatch(
                     peer,
                     args.getSynchronizationContext(),
                     found -> listener.onResult(ResolutionResult.newBuilder()
-                            .setAddressesOrError(StatusOr.fromValue(found.stream()
+                            .setAddresses(found.stream()
                                     .map(EquivalentAddressGroup::new)
-                                    .toList()))
+                                    .toList())
                             .build()),
                     unknown -> listener.onError(Status.UNAVAILABLE
                             .withDescription("Unable to resolve host " + peer.getHost())
