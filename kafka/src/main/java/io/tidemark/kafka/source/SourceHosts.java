@@ -15,6 +15,8 @@ import org.apache.kafka.common.utils.Utils;
 
 /** Makes Kafka's client take the source's addresses from {@link PeerAddresses}. It resolves names on its only network thread. */
 final class SourceHosts implements HostResolver {
+    private static final int PORT_MAX = 65_535;
+
     @Override
     public InetAddress[] resolve(String host) throws UnknownHostException {
         List<InetAddress> found = PeerAddresses.ofProcess().resolve(host);
@@ -29,7 +31,7 @@ final class SourceHosts implements HostResolver {
         for (String server : servers) {
             String host = Utils.getHost(server);
             Integer port = Utils.getPort(server);
-            if (host != null && port != null) {
+            if (host != null && port != null && port <= PORT_MAX) {
                 named.add(InetSocketAddress.createUnresolved(host, port));
             }
         }
