@@ -14,13 +14,14 @@ COPY --from=distribution /unpacked/tidemark-* /opt/tidemark
 COPY packaging/container.properties /etc/tidemark/node.properties
 ENV PATH=/opt/tidemark:$PATH
 # Any user may fill a new volume, because some platforms assign arbitrary ids.
+# Only the node keeps its class archive. That of the commands would take the image beyond 200 MB.
 RUN groupadd --system --gid 999 tidemark \
     && useradd --system --uid 999 --gid 999 --home-dir /var/lib/tidemark --shell /usr/sbin/nologin tidemark \
     && install -d -m 1777 /var/lib/tidemark \
     && chmod 644 /etc/tidemark/node.properties \
     && rm -f /opt/tidemark/lib/netty-*-osx-*.jar /opt/tidemark/lib/netty-*-windows-*.jar \
     && tidemark archive-classes \
-    && rm -rf /tmp/*
+    && rm -rf /tmp/* /opt/tidemark/cds/*/client.jsa
 USER 999:999
 WORKDIR /var/lib/tidemark
 EXPOSE 9092 9093 9094
