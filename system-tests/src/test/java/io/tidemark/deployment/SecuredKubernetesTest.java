@@ -58,7 +58,7 @@ class SecuredKubernetesTest {
         }
     }
 
-    /** Each job exits with 0 only if it has passed, and the controller's metrics show that it was recorded. */
+    /** Each job exits with 0 only if it has passed, and the metrics of all three nodes show that it was recorded. */
     private static void runScheduledJobs(Sandbox sandbox) {
         for (String job : List.of("drill", "prune")) {
             sandbox.run("kubectl create job first-%1$s --from cronjob/tm-%1$s".formatted(job));
@@ -71,7 +71,7 @@ class SecuredKubernetesTest {
         // An age that counts from 1970 has ten digits, or an exponent.
         sandbox.await(
                 "metrics=$(for id in 0 1 2; do " + Release.get("$id", "/metrics") + "; done)\n"
-                        + "[ \"$(grep -cE '^tidemark_(restore_drill|prune)_age_seconds [0-9]{1,3}(\\.[0-9]+)?$' <<< \"$metrics\")\" = 2 ]");
+                        + "[ \"$(grep -cE '^tidemark_(restore_drill|prune)_age_seconds [0-9]{1,3}(\\.[0-9]+)?$' <<< \"$metrics\")\" = 6 ]");
     }
 
     private static void install(Release release) throws IOException {
