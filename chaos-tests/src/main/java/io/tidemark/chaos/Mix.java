@@ -50,6 +50,11 @@ record Mix(
         return new Mix(name, nemeses, isNamespaced, storage, extraBrokers, config);
     }
 
+    /** Gives the logs sealed segments, whose files some faults damage. */
+    Mix withShortSegments() {
+        return new Mix(name, nemeses, isNamespaced, storage, extraBrokers, Map.of("segment.ms", "2000"));
+    }
+
     /** The rows of the matrix. Those that need root come last. */
     static List<Mix> matrix() {
         return List.of(
@@ -76,7 +81,7 @@ record Mix(
                         "freeze",
                         "partition"),
                 Mix.of("restart", "rolling", "kill-any", "kill-controller"),
-                Mix.of("damage", "bit-flip", "truncated", "damaged", KILL),
+                Mix.of("damage", "bit-flip", "truncated", "damaged", KILL).withShortSegments(),
                 Mix.of("clock", "clock", KILL),
                 Mix.of("slow-disk", "slow-disk", KILL),
                 Mix.of("disk-error", "disk-error", KILL),

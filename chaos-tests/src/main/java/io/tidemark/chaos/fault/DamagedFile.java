@@ -37,7 +37,7 @@ final class DamagedFile implements Nemesis {
         int nodeId = field.minority().get(0);
         List<Path> files = killed(field, nodeId);
         for (int life = 1; files.isEmpty() && life < MOST_LIVES; life++) {
-            // A log that was not closed cleanly continues in another segment.
+            // No segment has been sealed yet, and the workload fills one meanwhile.
             field.cluster().start(nodeId);
             field.awaitWhole();
             files = killed(field, nodeId);
