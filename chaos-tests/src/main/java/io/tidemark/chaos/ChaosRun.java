@@ -376,7 +376,8 @@ final class ChaosRun {
                 wholeNanos,
                 !evidence.isEmpty(),
                 evidence,
-                injury.lostDisks()));
+                injury.lostDisks(),
+                injury.damagedPartitions()));
         return wholeNanos >= 0;
     }
 

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
 /** Kills a node, corrupts one file of the topic's logs on it, and restarts it. */
 final class DamagedFile implements Nemesis {
@@ -44,11 +45,15 @@ final class DamagedFile implements Nemesis {
         }
         Kill.Dead dead = new Kill.Dead(field, List.of(nodeId));
         if (files.isEmpty()) {
-            return new Damaged(dead, which.word() + " of node " + nodeId + ", of which there is none", "");
+            return new Damaged(dead, which.word() + " of node " + nodeId + ", of which there is none", "", Map.of());
         }
         Path file = files.get(field.random().nextInt(files.size()));
         FileDamage damage = damages.get(field.random().nextInt(damages.size()));
-        return new Damaged(dead, which.word() + " of node " + nodeId + ": " + file, damage.done(file, field.random()));
+        return new Damaged(
+                dead,
+                which.word() + " of node " + nodeId + ": " + file,
+                damage.done(file, field.random()),
+                Map.of(nodeId, LogFile.partitionOf(file, field.topic())));
     }
 
     private List<Path> killed(Battlefield field, int nodeId) throws IOException {
@@ -62,7 +67,8 @@ final class DamagedFile implements Nemesis {
     }
 
     /** A node that stays down until the fault is healed, and then starts on the changed files. */
-    private record Damaged(Kill.Dead dead, String targets, String evidence) implements Injury {
+    private record Damaged(Kill.Dead dead, String targets, String evidence, Map<Integer, Integer> damagedPartitions)
+            implements Injury {
         @Override
         public void heal() {
             dead.heal();

@@ -2,6 +2,7 @@
 package io.tidemark.chaos.fault;
 
 import java.io.IOException;
+import java.util.Map;
 
 /** An injected fault that can be healed. */
 public interface Injury {
@@ -17,5 +18,10 @@ public interface Injury {
     /** The number of disks that may have lost unflushed data. */
     default int lostDisks() {
         return 0;
+    }
+
+    /** By node id, the partition of the topic under load in whose log a file was corrupted. */
+    default Map<Integer, Integer> damagedPartitions() {
+        return Map.of();
     }
 }

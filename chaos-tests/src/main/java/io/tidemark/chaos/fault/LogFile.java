@@ -41,13 +41,19 @@ enum LogFile {
         }
     }
 
+    /** The partition of a file that {@link #of} has returned. */
+    static int partitionOf(Path file, String topic) {
+        String directory = file.getName(file.getNameCount() - 2).toString();
+        return Integer.parseInt(directory.substring(topic.length() + 1, directory.indexOf('.', topic.length())));
+    }
+
     /** Matches the full topic name, which may be a prefix of other topics' names. */
     private static boolean isOf(String topic, Path file) {
         return file.getName(0).toString().matches(Pattern.quote(topic) + "-\\d+\\..*");
     }
 
     private boolean isMeant(Path file, String topic, List<Path> all) {
-        boolean isHottest = file.getName(file.getNameCount() - 2).toString().startsWith(topic + "-0.");
+        boolean isHottest = partitionOf(file, topic) == 0;
         return switch (this) {
             case NEWEST_SEGMENT -> isHottest && isNewest(file, all);
             case OLDER_SEGMENT -> isSegment(file) && !isNewest(file, all);

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -54,5 +55,11 @@ class LogFileTest {
     void areFoundAmongAllOfATopic(LogFile kind, List<String> expected) throws IOException {
         assertThat(kind.of(topics, "t"))
                 .isEqualTo(expected.stream().map(topics::resolve).toList());
+    }
+
+    @Test
+    void belongToThePartitionThatTheirDirectoryNames() {
+        assertThat(LogFile.partitionOf(topics.resolve("a.b-1-12.c-3/1.cq4"), "a.b-1"))
+                .isEqualTo(12);
     }
 }

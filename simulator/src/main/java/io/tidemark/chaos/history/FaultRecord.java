@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.history;
 
+import java.util.Map;
+
 /**
  * A fault that was injected into the cluster.
  *
@@ -12,6 +14,7 @@ package io.tidemark.chaos.history;
  * @param isProven whether it was seen to take effect
  * @param evidence the evidence that it took effect
  * @param lostDisks number of disks that may have lost unflushed data
+ * @param damagedPartitions by node id, the partition of the topic under load in whose log it corrupted a file
  */
 public record FaultRecord(
         String fault,
@@ -21,4 +24,18 @@ public record FaultRecord(
         long wholeNanos,
         boolean isProven,
         String evidence,
-        int lostDisks) {}
+        int lostDisks,
+        Map<Integer, Integer> damagedPartitions) {
+    /** A fault that corrupted no log. */
+    public FaultRecord(
+            String fault,
+            String targets,
+            long startNanos,
+            long endNanos,
+            long wholeNanos,
+            boolean isProven,
+            String evidence,
+            int lostDisks) {
+        this(fault, targets, startNanos, endNanos, wholeNanos, isProven, evidence, lostDisks, Map.of());
+    }
+}

@@ -14,12 +14,24 @@ import java.util.function.BiPredicate;
 final class SamplePairs {
     private record Replica(int nodeId, long brokerEpoch, int partition) {}
 
+    /** Consecutive samples of a replica, with the time of the later one. */
+    record Pair(int nodeId, long timeNanos, PartitionSample before, PartitionSample after) {
+        String described(String what) {
+            return what + " on node " + nodeId + ": " + before + " then " + after;
+        }
+    }
+
     private SamplePairs() {}
 
     /** Describes each pair of consecutive samples for which {@code isBad} holds, given the earlier and the later one. */
     static List<String> where(RunRecord run, String what, BiPredicate<PartitionSample, PartitionSample> isBad) {
+        return matching(run, isBad).stream().map(pair -> pair.described(what)).toList();
+    }
+
+    /** The pairs for which {@code isBad} holds, in time order. */
+    static List<Pair> matching(RunRecord run, BiPredicate<PartitionSample, PartitionSample> isBad) {
         Map<Replica, PartitionSample> last = new HashMap<>();
-        List<String> found = new ArrayList<>();
+        List<Pair> found = new ArrayList<>();
         for (NodeSample sample : run.samples()) {
             forgetGone(sample, last);
             for (PartitionSample partition : sample.partitions()) {
@@ -29,7 +41,7 @@ final class SamplePairs {
                 Replica replica = new Replica(sample.nodeId(), sample.brokerEpoch(), partition.partition());
                 PartitionSample before = last.put(replica, partition);
                 if (before != null && sample.brokerEpoch() >= 0 && isBad.test(before, partition)) {
-                    found.add(what + " on node " + sample.nodeId() + ": " + before + " then " + partition);
+                    found.add(new Pair(sample.nodeId(), sample.timeNanos(), before, partition));
                 }
             }
         }

@@ -13,6 +13,7 @@ import io.tidemark.chaos.history.StoredBatch;
 import io.tidemark.chaos.history.StoredRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -91,6 +92,12 @@ final class Runs {
 
     Runs fault(long startNanos, long endNanos, long wholeNanos, int lostDisks) {
         faults.add(new FaultRecord("power-cut", "disks", startNanos, endNanos, wholeNanos, true, "gone", lostDisks));
+        return this;
+    }
+
+    Runs damaged(long timeNanos, int nodeId, int partition) {
+        faults.add(new FaultRecord(
+                "bit-flip", "a file", timeNanos, timeNanos, timeNanos, true, "flipped", 0, Map.of(nodeId, partition)));
         return this;
     }
 
