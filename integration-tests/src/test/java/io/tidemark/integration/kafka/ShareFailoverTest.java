@@ -169,7 +169,19 @@ class ShareFailoverTest {
                                     .errorCode()
                             == 0);
         }
-        return partitionOf(OffsetsTopic.NAME).leader().id();
+        // Any other leader could hand the partition back during the test.
+        int preferred = partitionOf(OffsetsTopic.NAME).replicas().get(0).id();
+        elect(OffsetsTopic.NAME, preferred);
+        return preferred;
+    }
+
+    private static void elect(String name, int preferred) {
+        Polling.await().ignoreExceptions().until(() -> {
+            admin.electLeaders(ElectionType.PREFERRED, Set.of(new TopicPartition(name, 0)))
+                    .partitions()
+                    .get();
+            return partitionOf(name).leader().id() == preferred;
+        });
     }
 
     /** KAFKA-20736 and KAFKA-20672. */
@@ -198,12 +210,7 @@ class ShareFailoverTest {
                             Map.of(partition, Optional.of(new NewPartitionReassignment(List.of(second, first)))))
                     .all()
                     .get();
-            Polling.await().ignoreExceptions().until(() -> {
-                admin.electLeaders(ElectionType.PREFERRED, Set.of(partition))
-                        .partitions()
-                        .get();
-                return partitionOf(topic).leader().id() == second;
-            });
+            elect(topic, second);
             var moved = old.receive();
             assertThat(Errors.forCode(moved.errorCode())).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
             assertThat(moved.currentLeader().leaderId()).isEqualTo(second);
