@@ -70,6 +70,11 @@ public record Battlefield(
         return leaderOf(0).map(PartitionSample::leader).orElseGet(this::anyNode);
     }
 
+    /** The leader of a random partition, or else any running node. */
+    int anyLeader() {
+        return leaderOf(random.nextInt(PARTITIONS)).map(PartitionSample::leader).orElseGet(this::anyNode);
+    }
+
     /** The active controller as the nodes report it, or else any running node. */
     int controller() {
         return fresh().stream()

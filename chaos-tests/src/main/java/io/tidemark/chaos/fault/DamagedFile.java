@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Kills a node, corrupts one file of the topic's logs on it, and restarts it. */
+/** Kills a node that leads a partition, corrupts one file of any of the topic's logs on it, and restarts it. */
 final class DamagedFile implements Nemesis {
     private static final int MOST_LIVES = 3;
 
@@ -35,7 +35,7 @@ final class DamagedFile implements Nemesis {
     public Injury strike(Battlefield field) throws IOException {
         // Only one copy may be lost at a time.
         field.awaitWhole();
-        int nodeId = field.minority().get(0);
+        int nodeId = field.anyLeader();
         List<Path> files = killed(field, nodeId);
         for (int life = 1; files.isEmpty() && life < MOST_LIVES; life++) {
             // No segment has been sealed yet, and the workload fills one meanwhile.
