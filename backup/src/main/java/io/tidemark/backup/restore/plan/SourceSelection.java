@@ -155,21 +155,8 @@ final class SourceSelection {
                             + cause(topic, checkedMs) + "; " + coverage(topic, checkedMs),
                     "Choose another time");
         }
-        reportFailback(topic, settings.name(), timeMs);
+        new Failbacks(catalog, timeMs).omission(topic, settings.name()).ifPresent(findings::omission);
         return new Source(topic.id(), settings, catalog.timelinesAt(topic, untilMs), untilMs);
-    }
-
-    private void reportFailback(TopicHistory topic, String name, long timeMs) {
-        for (TopicHistory.Version version : topic.versions()) {
-            Window unread = version.truncatedUnread();
-            if (unread != null && unread.contains(timeMs)) {
-                findings.omission("Topic " + name + " may lack records that it held at " + Times.format(timeMs)
-                        + ": a failback truncated it at " + Times.format(unread.lastMs())
-                        + ", before the backup had reached that time. The failback kept them in " + name
-                        + ".diverged.N.");
-                return;
-            }
-        }
     }
 
     /** Another topic, a gap or one stalled partition can hold the default time far behind the newest records. */
