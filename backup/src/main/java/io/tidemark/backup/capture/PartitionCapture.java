@@ -104,7 +104,7 @@ public final class PartitionCapture {
             case TRUNCATED, ROLLED_BACK ->
                 startNewHistory(
                         " was truncated below offset " + offset()
-                                + " in the cluster, by an unclean election or a start from older data.",
+                                + " in the cluster, by a failback, an unclean election or a start from older data.",
                         nowMs);
             case START_RECEDED ->
                 startNewHistory(

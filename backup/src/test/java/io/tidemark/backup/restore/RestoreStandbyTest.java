@@ -7,6 +7,7 @@ import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.restore.plan.RestorePlan;
 import io.tidemark.v1.TopicFence;
 import io.tidemark.v1.TopicState;
+import io.tidemark.wire.ReservedNames;
 import org.junit.jupiter.api.Test;
 
 /** A restore into a cluster that takes part in a mirror link. */
@@ -66,6 +67,14 @@ class RestoreStandbyTest {
 
         assertThat(plan(REPLACE).problems()).isEmpty();
         assertThat(plan(REPLACE).warnings()).singleElement().asString().contains("fenced", "west/dr");
+    }
+
+    @Test
+    void aDivergedTopicDoesNotMakeItsSiteLookFenced() {
+        addFenced("payments.diverged.1");
+        target.topic("payments.diverged.1").description().getStatusBuilder().setOwner(ReservedNames.DIVERGED_OWNER);
+
+        assertThat(plan(REPLACE).warnings()).isEmpty();
     }
 
     private void addMirrored(String name) {

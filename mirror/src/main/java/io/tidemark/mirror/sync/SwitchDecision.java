@@ -284,6 +284,7 @@ public final class SwitchDecision {
             String name = topic.name();
             if (!topic.isDeleted()
                     && topic.status().getOriginsCount() == 0
+                    && !topic.status().getOwner().equals(MirrorLinks.DIVERGED_OWNER)
                     && !ReservedNames.isInternalTopic(name)
                     && name.startsWith(prefix)
                     && filter.selectsTopic(link.getSourcePrefix() + name.substring(prefix.length()))) {

@@ -32,6 +32,7 @@ import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.ReverseMirrorRequest;
 import io.tidemark.v1.SwitchMirrorRequest;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
 import java.util.List;
 import java.util.Map;
@@ -88,6 +89,12 @@ class SwitchStepsTest {
     @Test
     void thePlanNamesLocalTopicsThatTheReversedLinkWouldCopy() {
         west.create("local", TopicStatus.getDefaultInstance());
+        west.create(
+                "kept.diverged.1",
+                TopicStatus.newBuilder()
+                        .setState(TopicState.TOPIC_STATE_READ_ONLY)
+                        .setOwner(MirrorLinks.DIVERGED_OWNER)
+                        .build());
 
         var decision = new SwitchDecision(
                 west.image,

@@ -8,6 +8,7 @@ import io.tidemark.backup.source.TopicIds;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicFence;
 import io.tidemark.v1.TopicState;
+import io.tidemark.wire.ReservedNames;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +73,9 @@ final class Placement {
                 .forEach(topic -> findings.warning("Topic " + topic.getName()
                         + " belongs to another unfinished restore. Delete it if that restore was abandoned."));
         if (options.scratchPrefix().isEmpty()) {
+            // A diverged topic keeps its fence after the writes have returned.
             target.topics().stream()
+                    .filter(topic -> !topic.getStatus().getOwner().equals(ReservedNames.DIVERGED_OWNER))
                     .flatMap(topic -> fenceOf(topic).stream())
                     .findFirst()
                     .ifPresent(link -> findings.caveat("Link " + link + " has fenced topics of this cluster. If the"
