@@ -4,6 +4,7 @@ package io.tidemark.backup.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.backup.restore.plan.RestoreOptions;
+import io.tidemark.backup.restore.plan.RestorePlan;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,9 +39,36 @@ class RestoreOutageTest {
         assertThat(omissions(outageMs))
                 .singleElement()
                 .asString()
-                .contains("Topic orders may have been written at another site", "that site's backup");
+                .contains("no record of orders between that time and a failback", "--allow-mirror");
         assertThat(omissions(activeMs)).isEmpty();
         assertThat(omissions(laterMs)).isEmpty();
+    }
+
+    @Test
+    void theOperatorCanAcceptIt() {
+        truncate();
+        source.backUp();
+
+        RestorePlan plan = plan(RestoreOptions.defaults().withTime(outageMs).with(RestoreOptions.Flag.ALLOW_MIRROR));
+
+        assertThat(plan.omissions()).isEmpty();
+        assertThat(plan.warnings()).anyMatch(line -> line.contains("a failback"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRecordInALaterTimelineShowsThatTheSiteStillTookWrites(boolean incremental) {
+        orders.truncate();
+        orders.write(0, 4);
+        source.backUp();
+        if (incremental) {
+            truncate();
+        } else {
+            orders.name = "orders.diverged.1";
+        }
+        source.backUp();
+
+        assertThat(omissions(outageMs)).isEmpty();
     }
 
     @Test
@@ -69,11 +97,10 @@ class RestoreOutageTest {
     }
 
     private List<String> omissions(long timeMs) {
-        return Restore.prepare(
-                        source.repository(),
-                        new TargetModel(),
-                        RestoreOptions.defaults().withTime(timeMs))
-                .plan()
-                .omissions();
+        return plan(RestoreOptions.defaults().withTime(timeMs)).omissions();
+    }
+
+    private RestorePlan plan(RestoreOptions options) {
+        return Restore.prepare(source.repository(), new TargetModel(), options).plan();
     }
 }

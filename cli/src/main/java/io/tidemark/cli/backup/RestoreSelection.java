@@ -37,7 +37,7 @@ public final class RestoreSelection {
 
     @Option(
             names = "--allow-mirror",
-            description = "Do not exit with 3 for a backup of a mirror, which may lack records that its source had.")
+            description = "Do not exit with 3 if another site may have had records that the backed-up cluster lacked.")
     private boolean allowsMirror;
 
     /** The defaults, changed by these options. */

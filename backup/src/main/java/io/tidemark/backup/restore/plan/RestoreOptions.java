@@ -37,7 +37,7 @@ public final class RestoreOptions {
         RELEASE_HOLD,
         /** Accepts that transactions may be restored in part. That is then a warning instead of an omission. */
         ALLOW_PARTIAL_TRANSACTIONS,
-        /** Accepts a backup of a mirror, which may lack records and group offsets that its source had. */
+        /** Accepts a backup of a mirror or a failed-over source, which may lack what the other site had. */
         ALLOW_MIRROR,
         /** Takes over the objects that a lost cluster left in the target's tiered storage, and copies only the later records. */
         FROM_TIER

@@ -115,6 +115,7 @@ final class SourceSelection {
         }
         unlisted.report(sources.keySet(), taken, findings);
         reportOmitted(sources.keySet(), taken, timeMs);
+        new Failbacks(catalog, findings, timeMs).reportOutage(sources.values());
         return List.copyOf(sources.values());
     }
 
@@ -155,7 +156,7 @@ final class SourceSelection {
                             + cause(topic, checkedMs) + "; " + coverage(topic, checkedMs),
                     "Choose another time");
         }
-        new Failbacks(catalog, timeMs).omission(topic, settings.name()).ifPresent(findings::omission);
+        new Failbacks(catalog, findings, timeMs).reportUnread(topic, settings.name());
         return new Source(topic.id(), settings, catalog.timelinesAt(topic, untilMs), untilMs);
     }
 
