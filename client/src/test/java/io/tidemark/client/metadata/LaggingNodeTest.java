@@ -15,6 +15,7 @@ import io.tidemark.v1.TopicDescription;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -132,17 +133,24 @@ class LaggingNodeTest {
 
     @Test
     void anOlderNodesTopicsGetTheIndexOfItsClusterDescription() {
-        CompletableFuture<DescribeTopicsResponse> received = new CompletableFuture<>();
         cluster.createTopic("orders", 1);
 
+        // A query has a short deadline, and the client repeats it too.
+        DescribeTopicsResponse response =
+                await().ignoreExceptionsInstanceOf(CompletionException.class).until(this::query, Objects::nonNull);
+
+        assertThat(response.getMetadataIndex()).isEqualTo(FakeCluster.METADATA_INDEX);
+    }
+
+    private DescribeTopicsResponse query() {
+        CompletableFuture<DescribeTopicsResponse> received = new CompletableFuture<>();
         new MetadataQueries(
                         connections,
                         (response, unused) -> received.complete(response),
                         (node, response) -> true,
                         (node, fault) -> received.completeExceptionally(new AssertionError(fault.message())))
                 .ask(metadata.nodes(), Set.of("orders"));
-
-        assertThat(received.join().getMetadataIndex()).isEqualTo(FakeCluster.METADATA_INDEX);
+        return received.join();
     }
 
     private void describe(long index, TopicDescription.Builder topic) {
