@@ -25,6 +25,7 @@ import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
+import io.tidemark.mirror.source.internal.UnlistedStates;
 import io.tidemark.text.internal.StreamsState;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.MirrorDescription;
@@ -284,7 +285,7 @@ public final class SwitchDecision {
             String name = topic.name();
             if (!topic.isDeleted()
                     && topic.status().getOriginsCount() == 0
-                    && !topic.status().getOwner().equals(MirrorLinks.DIVERGED_OWNER)
+                    && !UnlistedStates.contain(topic.status())
                     && !ReservedNames.isInternalTopic(name)
                     && name.startsWith(prefix)
                     && filter.selectsTopic(link.getSourcePrefix() + name.substring(prefix.length()))) {

@@ -20,6 +20,7 @@ import io.tidemark.mirror.source.SourceOffset;
 import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.mirror.source.internal.InspectedSource;
 import io.tidemark.mirror.source.internal.Inventory;
+import io.tidemark.mirror.source.internal.UnlistedStates;
 import io.tidemark.security.QuotaEntity;
 import io.tidemark.v1.Acl;
 import io.tidemark.v1.AuthorizationMode;
@@ -96,7 +97,7 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
                 ? switchedLinkOwners()
                 : List.of();
         return topics.stream()
-                .filter(topic -> !isInternal(topic.getName()) && !isUnlisted(topic.getStatus()))
+                .filter(topic -> !isInternal(topic.getName()) && !UnlistedStates.contain(topic.getStatus()))
                 .map(topic -> topic(topic, switched))
                 .sorted(Comparator.comparing(SourceTopic::name))
                 .toList();
@@ -119,15 +120,6 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
             }
         }
         return ReservedNames.isInternalTopic(topic);
-    }
-
-    private static boolean isUnlisted(TopicStatus status) {
-        return status.getState() == TopicState.TOPIC_STATE_RESTORING || isDiverged(status);
-    }
-
-    private static boolean isDiverged(TopicStatus status) {
-        return status.getState() == TopicState.TOPIC_STATE_READ_ONLY
-                && status.getOwner().equals(MirrorLinks.DIVERGED_OWNER);
     }
 
     /** The topics of these owners have been promoted, so they are originals even while read-only. */
@@ -308,7 +300,7 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
         }
         return new Inventory(
                 call(() -> admin.describeTopics(List.of())).stream()
-                        .filter(topic -> isUnlisted(topic.getStatus()))
+                        .filter(topic -> UnlistedStates.contain(topic.getStatus()))
                         .map(TopicDescription::getName)
                         .toList(),
                 Map.of(Inventory.GroupKind.CONFIGURED, groupConfigs().getHiddenGroupIdsList()),

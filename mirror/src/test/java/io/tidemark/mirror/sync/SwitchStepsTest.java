@@ -95,6 +95,12 @@ class SwitchStepsTest {
                         .setState(TopicState.TOPIC_STATE_READ_ONLY)
                         .setOwner(MirrorLinks.DIVERGED_OWNER)
                         .build());
+        west.create(
+                "half-restored",
+                TopicStatus.newBuilder()
+                        .setState(TopicState.TOPIC_STATE_RESTORING)
+                        .setOwner("restore")
+                        .build());
 
         var decision = new SwitchDecision(
                 west.image,
