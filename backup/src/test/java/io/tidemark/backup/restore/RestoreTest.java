@@ -290,6 +290,15 @@ class RestoreTest {
     }
 
     @Test
+    void emptyOffsetsOfATopicThatIsNotCompactedAreNotCalledCompacted() {
+        long firstMs = orders.write(0, 1);
+        orders.write(0, 2);
+        orders.compactFirstBatch();
+        source.backUp();
+        assertRefused(LATEST.withTime(firstMs), "were partly empty when the backup read them");
+    }
+
+    @Test
     void aCompactedTopicRefusesStatesThatNeverExisted() {
         orders.configs.put("cleanup.policy", "compact");
         long cleanedMs = orders.write(0, 1);

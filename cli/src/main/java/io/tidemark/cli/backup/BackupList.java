@@ -5,6 +5,7 @@ import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.Gap;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.Window;
+import io.tidemark.backup.catalog.internal.GapText;
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.cli.terminal.ExitCode;
@@ -75,7 +76,7 @@ final class BackupList implements Callable<Integer> {
             if (output.isJson()) {
                 session.terminal().json(listing);
             } else {
-                print(listing, session.terminal());
+                print(listing, catalog, session.terminal());
             }
             if (!missing.isEmpty()) {
                 session.terminal()
@@ -112,7 +113,7 @@ final class BackupList implements Callable<Integer> {
                 logs);
     }
 
-    private void print(Listing listing, Terminal terminal) {
+    private void print(Listing listing, Catalog catalog, Terminal terminal) {
         terminal.line("Cluster " + listing.clusterId() + ", commit " + listing.commit()
                 + (listing.encrypted() ? ", encrypted" : ", not encrypted"));
         if (listing.topics().isEmpty()) {
@@ -126,13 +127,16 @@ final class BackupList implements Callable<Integer> {
         }
         table.print(terminal);
         windows(listing.windows()).forEach(window -> terminal.line("Restorable together: " + window));
-        listing.topics().forEach(topic -> topic.timelines().forEach(log -> printDetails(topic, log, terminal)));
+        for (Topic topic : listing.topics()) {
+            TopicHistory history = catalog.topic(topic.topicId()).orElseThrow();
+            topic.timelines().forEach(log -> printDetails(history, log, terminal));
+        }
     }
 
-    private void printDetails(Topic topic, Log log, Terminal terminal) {
+    private void printDetails(TopicHistory topic, Log log, Terminal terminal) {
         String name = topic.name() + "-" + log.partition();
         if (output.isWide()) {
-            terminal.line("Timeline " + log.timeline() + ": " + name + " of topic " + topic.topicId() + ", "
+            terminal.line("Timeline " + log.timeline() + ": " + name + " of topic " + topic.id() + ", "
                     + (log.startOffset() == log.endOffset()
                             ? "empty"
                             : BackupText.offsets(log.startOffset(), log.endOffset())));
@@ -143,7 +147,7 @@ final class BackupList implements Callable<Integer> {
         }
         for (Gap gap : log.gaps()) {
             terminal.line("Gap: " + name + ", " + BackupText.offsets(gap.startOffset(), gap.endOffset()) + " were "
-                    + gap.fate());
+                    + GapText.fate(gap, topic));
         }
     }
 

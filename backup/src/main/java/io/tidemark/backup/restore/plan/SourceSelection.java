@@ -7,6 +7,7 @@ import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.catalog.Window;
+import io.tidemark.backup.catalog.internal.GapText;
 import io.tidemark.backup.restore.plan.RestoreOptions.Flag;
 import io.tidemark.client.transfer.BatchMark;
 import io.tidemark.text.Times;
@@ -276,7 +277,7 @@ final class SourceSelection {
             }
             for (Gap gap : timeline.gaps()) {
                 if (gap.affected().contains(timeMs)) {
-                    return describe(gap, "partition " + timeline.partition());
+                    return offsets(gap, "partition " + timeline.partition()) + GapText.fate(gap, topic);
                 }
             }
         }
@@ -284,8 +285,11 @@ final class SourceSelection {
     }
 
     static String describe(Gap gap, String partition) {
-        return "offsets " + gap.startOffset() + " to " + (gap.endOffset() - 1) + " of " + partition + " were "
-                + gap.fate();
+        return offsets(gap, partition) + gap.fate();
+    }
+
+    private static String offsets(Gap gap, String partition) {
+        return "offsets " + gap.startOffset() + " to " + (gap.endOffset() - 1) + " of " + partition + " were ";
     }
 
     /** The windows nearest to a time. */
