@@ -256,7 +256,9 @@ public final class Capture {
                 listed.mirror(),
                 listed.truncatedMs(),
                 listed.groupsHidden(),
-                listed.topicsHidden());
+                listed.topicsHidden(),
+                listed.failedOverMs(),
+                listed.awaitsFailback());
     }
 
     private void track(TopicHistory topic, long seenMs) {

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param truncatedMs when an incremental failback last truncated the topic, or null
  * @param groupsHidden true if ACLs kept the group offsets from the backup, and otherwise null
  * @param topicsHidden true if ACLs may have kept other topics from the backup, and otherwise null
+ * @param failedOverMs when another cluster last began to take the topic's writes in a failover, or null
+ * @param awaitsFailback true while that failover keeps the topic read-only under its name, and otherwise null
  */
 public record TopicSettings(
         String name,
@@ -29,7 +31,9 @@ public record TopicSettings(
         @Nullable Boolean mirror,
         @Nullable Long truncatedMs,
         @Nullable Boolean groupsHidden,
-        @Nullable Boolean topicsHidden) {
+        @Nullable Boolean topicsHidden,
+        @Nullable Long failedOverMs,
+        @Nullable Boolean awaitsFailback) {
     /** The internal topic of committed group offsets, which every backup includes. */
     public static final String GROUP_OFFSETS = ReservedNames.OFFSETS_TOPIC;
 
@@ -40,9 +44,10 @@ public record TopicSettings(
         mirror = Boolean.TRUE.equals(mirror) ? Boolean.TRUE : null;
         groupsHidden = Boolean.TRUE.equals(groupsHidden) ? Boolean.TRUE : null;
         topicsHidden = Boolean.TRUE.equals(topicsHidden) ? Boolean.TRUE : null;
+        awaitsFailback = Boolean.TRUE.equals(awaitsFailback) ? Boolean.TRUE : null;
     }
 
-    /** A topic as a backup sees it from which ACLs hide nothing. */
+    /** A topic that has not failed over, as a backup sees it from which ACLs hide nothing. */
     public TopicSettings(
             String name,
             int partitionCount,
@@ -61,6 +66,8 @@ public record TopicSettings(
                 readOnly,
                 mirror,
                 truncatedMs,
+                null,
+                null,
                 null,
                 null);
     }

@@ -67,7 +67,9 @@ final class HiddenTopics {
                         topic.mirror(),
                         topic.truncatedMs(),
                         hidesGroups && groupLogs == 0,
-                        othersHidden)));
+                        othersHidden,
+                        topic.failedOverMs(),
+                        topic.awaitsFailback())));
         return marked;
     }
 

@@ -22,8 +22,6 @@ import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ExportUsersResponse;
 import io.tidemark.v1.ListGroupConfigsResponse;
-import io.tidemark.v1.PartitionRecord;
-import io.tidemark.v1.PartitionTruncation;
 import io.tidemark.v1.Quota;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicLifetimes;
@@ -139,21 +137,7 @@ public final class ClusterSource implements BackupSource {
             if (topic.getPartitionsCount() > 0
                     && !isTransactionState(topic.getName())
                     && topic.getStatus().getState() != TopicState.TOPIC_STATE_RESTORING) {
-                PartitionRecord first = topic.getPartitions(0);
-                topics.put(
-                        TopicIds.of(topic.getTopicId()),
-                        new TopicSettings(
-                                topic.getName(),
-                                topic.getPartitionsCount(),
-                                first.getReplicasCount() - first.getRemovingCount(),
-                                topic.getConfigsMap(),
-                                inherited,
-                                topic.getStatus().getState() == TopicState.TOPIC_STATE_READ_ONLY,
-                                topic.getStatus().getState() == TopicState.TOPIC_STATE_MIRROR,
-                                topic.getStatus().getTruncationsList().stream()
-                                        .map(PartitionTruncation::getTimeMs)
-                                        .max(Long::compare)
-                                        .orElse(null)));
+                topics.put(TopicIds.of(topic.getTopicId()), ListedSettings.of(topic, inherited));
             }
         }
         return topics;

@@ -5,70 +5,85 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.restore.plan.RestorePlan;
+import io.tidemark.text.Times;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Restores of an old source to the times around a failover, once it has been failed back. */
+/** Restores of an old source to the times around a failover, of which it learns later. */
 class RestoreOutageTest {
     private final SourceModel source = new SourceModel(1);
     private final SourceModel.Topic orders = source.create("orders", 2);
-    private final long activeMs;
+    private final long failoverMs;
     private final long outageMs;
 
     RestoreOutageTest() {
         orders.write(1, 1);
         orders.write(0, 2);
-        activeMs = source.backUp();
-        orders.write(0, 3);
+        source.backUp();
+        failoverMs = source.nowMs();
         outageMs = source.backUp();
+    }
+
+    @Test
+    void everyTimeFromTheFailoverOnIsInexactUntilTheFailback() {
+        fence(failoverMs);
+        long fencedMs = source.backUp();
+
+        assertThat(omissions(failoverMs - 1)).isEmpty();
+        for (long timeMs : List.of(failoverMs, outageMs, fencedMs)) {
+            assertInexact(timeMs, failoverMs);
+        }
+    }
+
+    @Test
+    void aWriteThatTheOldSourceAcceptedOnItsReturnProvesNothing() {
+        orders.write(0, 3);
+        orders.write(1, 4);
+        fence(failoverMs);
+        source.backUp();
+
+        assertInexact(outageMs, failoverMs);
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void onlyATimeAfterTheLastAbandonedRecordIsInexact(boolean incremental) {
-        if (incremental) {
-            truncate();
-            orders.write(0, 4);
-        } else {
-            orders.name = "orders.diverged.1";
+    void aFailbackEndsTheDoubtWhetherOrNotABackupSawTheFence(boolean seen) {
+        fence(failoverMs);
+        if (seen) {
+            source.backUp();
         }
+        orders.awaitsFailback = false;
         long laterMs = source.backUp();
 
-        assertThat(omissions(outageMs))
-                .singleElement()
-                .asString()
-                .contains("no record of orders between that time and a failback", "--allow-mirror");
-        assertThat(omissions(activeMs)).isEmpty();
+        assertThat(omissions(failoverMs - 1)).isEmpty();
+        assertInexact(outageMs, failoverMs);
         assertThat(omissions(laterMs)).isEmpty();
     }
 
     @Test
+    void theTimesBetweenTwoFailoversAreExact() {
+        orders.failedOverMs = failoverMs;
+        long betweenMs = source.backUp();
+        long secondMs = source.nowMs();
+        fence(secondMs);
+        source.backUp();
+
+        assertInexact(outageMs, failoverMs);
+        assertThat(omissions(betweenMs)).isEmpty();
+        assertInexact(secondMs, secondMs);
+    }
+
+    @Test
     void theOperatorCanAcceptIt() {
-        truncate();
+        fence(failoverMs);
         source.backUp();
 
         RestorePlan plan = plan(RestoreOptions.defaults().withTime(outageMs).with(RestoreOptions.Flag.ALLOW_MIRROR));
 
         assertThat(plan.omissions()).isEmpty();
-        assertThat(plan.warnings()).anyMatch(line -> line.contains("a failback"));
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aRecordInALaterTimelineShowsThatTheSiteStillTookWrites(boolean incremental) {
-        orders.truncate();
-        orders.write(0, 4);
-        source.backUp();
-        if (incremental) {
-            truncate();
-        } else {
-            orders.name = "orders.diverged.1";
-        }
-        source.backUp();
-
-        assertThat(omissions(outageMs)).isEmpty();
+        assertThat(plan.warnings()).anyMatch(line -> line.contains("in a failover"));
     }
 
     @Test
@@ -80,20 +95,16 @@ class RestoreOutageTest {
         assertThat(omissions(outageMs)).isEmpty();
     }
 
-    @Test
-    void aResyncAfterASwitchoverLeavesEarlierTimesExact() {
-        orders.isMirror = true;
-        source.backUp();
-        orders.isMirror = false;
-        orders.name = "orders.diverged.1";
-        source.backUp();
-
-        assertThat(omissions(outageMs)).isEmpty();
+    private void fence(long sinceMs) {
+        orders.failedOverMs = sinceMs;
+        orders.awaitsFailback = true;
     }
 
-    private void truncate() {
-        orders.truncatedMs = source.nowMs();
-        orders.truncate();
+    private void assertInexact(long timeMs, long sinceMs) {
+        assertThat(omissions(timeMs))
+                .singleElement()
+                .asString()
+                .contains("writes of orders in a failover at " + Times.format(sinceMs), "--allow-mirror");
     }
 
     private List<String> omissions(long timeMs) {

@@ -89,6 +89,11 @@ final class SourceModel implements BackupSource {
         @Nullable
         Long truncatedMs;
 
+        @Nullable
+        Long failedOverMs;
+
+        boolean awaitsFailback;
+
         /** Appends one batch with awkward contents, and returns its arrival time. */
         long write(int partition, long... timestampsMs) {
             BatchBuilder batch = new BatchBuilder(random.nextInt(4) == 0 ? Compression.ZSTD : Compression.NONE);
@@ -281,7 +286,11 @@ final class SourceModel implements BackupSource {
                         topic.inherited,
                         null,
                         topic.isMirror,
-                        topic.truncatedMs)));
+                        topic.truncatedMs,
+                        null,
+                        null,
+                        topic.failedOverMs,
+                        topic.awaitsFailback)));
         settings.values().removeIf(topic -> isHidden(topic.name()));
         return settings;
     }

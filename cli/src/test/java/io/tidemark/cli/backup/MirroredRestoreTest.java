@@ -9,7 +9,9 @@ import io.tidemark.testkit.EmbeddedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -17,6 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backups, restores and drills of topics that a link copies from east to west. */
 @Timeout(180)
@@ -89,6 +93,34 @@ class MirroredRestoreTest {
                 .contains("is a mirror", "mirror resync");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", " --incremental"})
+    @Tag("full")
+    void aRestoreOfTheOldSourceToATimeAfterTheFailoverIsInexact(String failback) throws IOException {
+        String topic = "moved" + failback.length();
+        String backup = "backup run --repo DIR/repo --topic " + topic + ".*";
+        mirror(topic);
+        Instant before = Instant.now();
+        run(east, 0, backup);
+        run(west, 0, "mirror failover " + topic + " --yes");
+        Instant after = Instant.now();
+        await(east, "topic describe " + topic, "read-only");
+
+        run(east, 0, backup);
+        restoreCopy(topic, before, 0);
+        assertThat(restoreCopy(topic, after, 3)).contains("took over the writes of " + topic);
+
+        run(west, 0, "mirror failback " + topic + " --yes" + failback);
+        await(east, "consume " + topic + " --from earliest", "good");
+        run(east, 0, "mirror switchover " + topic + " --yes");
+        run(east, 0, backup);
+        Instant back = Instant.now();
+        run(east, 0, backup);
+        restoreCopy(topic, before, 0);
+        assertThat(restoreCopy(topic, after, 3)).contains("took over the writes of " + topic);
+        restoreCopy(topic, back, 0);
+    }
+
     @Test
     @Tag("full")
     void renamingOrDeletingAMirroredTopicNamesTheCopyThatStays() throws IOException {
@@ -106,6 +138,12 @@ class MirroredRestoreTest {
         assertThat(run(west, 3, "drill failover typo --partitions 1 --records 10")
                         .err())
                 .contains("copies no topic");
+    }
+
+    private String restoreCopy(String topic, Instant time, int exitCode) {
+        String selection = " --topic " + topic + " --rename " + topic + "=copy-" + UUID.randomUUID();
+        return run(east, exitCode, "backup restore --repo DIR/repo --yes --to-time " + time + selection)
+                .out();
     }
 
     private void mirror(String topic) throws IOException {

@@ -122,6 +122,9 @@ public final class FeatureLevel {
     /** Groups have configs. */
     public static final int GROUP_CONFIGS = 11;
 
+    /** A link and the fences of its source topics record when it failed over. */
+    public static final int FAILOVER_TIMES = 11;
+
     /** The highest level that this software supports. */
     public static final int LATEST = OWNED_NAMES;
 

@@ -120,6 +120,7 @@ public final class Fencing {
                 .setFence(TopicFence.newBuilder()
                         .setHolder(holder)
                         .setVersion(link.getVersion())
+                        .setFailedOverMs(link.getFailedOverMs())
                         .setActive(active));
     }
 }

@@ -23,6 +23,7 @@ import io.tidemark.v1.TopicStatus;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The links of the clusters west and north make a topic of east read-only, and their requests arrive in any order. */
@@ -99,6 +100,21 @@ class FencingTest {
         fence("west", MIRROR_PHASE_DRAINING, 1);
         unfence("west", 2);
         assertThat(east.topic("t").state(0)).isEqualTo(TOPIC_STATE_WRITABLE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 0", "11, 1234"})
+    void theSourceRecordsTheTimeOfAFailoverFromLevel11(int featureLevel, long recordedMs) {
+        east.setFeatureLevel(featureLevel);
+        MirrorLink link = MirrorLink.newBuilder()
+                .setSpec(MirrorSpec.newBuilder().setName("dr"))
+                .setPhase(MIRROR_PHASE_FAILING_OVER)
+                .setFailedOverMs(1234)
+                .build();
+
+        east.apply(new TopicStateCommands.Alter(new Fencing("west", link, featureLevel).fence(described())));
+
+        assertThat(east.topic("t").status().getFences(0).getFailedOverMs()).isEqualTo(recordedMs);
     }
 
     @Test

@@ -14,7 +14,6 @@ import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.control.ClusterController;
-import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.metadata.image.internal.OwnedNames;
@@ -224,16 +223,7 @@ class NameOwnershipTest {
 
     @Test
     void belowTheFeatureLevelOnlyAutomaticCreationIsRefused() {
-        ClusterImage image = west.image;
-        west.image = new ClusterImage(
-                image.index(),
-                image.clusterId(),
-                image.brokers(),
-                image.topics(),
-                image.topicIds(),
-                image.clusterConfigs(),
-                0,
-                FeatureLevel.OWNED_NAMES - 1);
+        west.setFeatureLevel(FeatureLevel.OWNED_NAMES - 1);
         west.linkTo(east, "");
         west.apply(Links.change(west.link())
                 .addKeepNames("orders")

@@ -116,7 +116,10 @@ final class SourceSelection {
         }
         unlisted.report(sources.keySet(), taken, findings);
         reportOmitted(sources.keySet(), taken, timeMs);
-        new Failbacks(catalog, findings, timeMs).reportOutage(sources.values());
+        Failovers failovers = new Failovers(findings, timeMs);
+        sources.forEach(
+                (name, source) -> failovers.add(catalog.topic(source.id()).orElseThrow(), name));
+        failovers.report();
         return List.copyOf(sources.values());
     }
 
@@ -157,7 +160,6 @@ final class SourceSelection {
                             + cause(topic, checkedMs) + "; " + coverage(topic, checkedMs),
                     "Choose another time");
         }
-        new Failbacks(catalog, findings, timeMs).reportUnread(topic, settings.name());
         return new Source(topic.id(), settings, catalog.timelinesAt(topic, untilMs), untilMs);
     }
 

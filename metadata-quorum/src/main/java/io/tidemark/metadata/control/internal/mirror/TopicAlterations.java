@@ -92,6 +92,9 @@ public final class TopicAlterations {
             return alteration;
         }
         TopicAlteration.Builder known = alteration.toBuilder().clearSourceForks();
+        if (known.hasFence()) {
+            known.getFenceBuilder().clearFailedOverMs();
+        }
         return cluster.before().featureLevel() >= FeatureLevel.FENCES_AND_TRUNCATIONS
                 ? known.build()
                 : known.clearFence().clearTruncateInEpochs().build();

@@ -52,6 +52,7 @@ final class TopicFences {
                 .addFencesBuilder()
                 .setHolder(wanted.getHolder())
                 .setActive(wanted.getActive())
+                .setFailedOverMs(wanted.getFailedOverMs())
                 .setVersion(Math.max(wanted.getVersion(), versionOf(before, wanted.getHolder())));
     }
 
