@@ -257,8 +257,8 @@ public final class Capture {
                 listed.truncatedMs(),
                 listed.groupsHidden(),
                 listed.topicsHidden(),
-                listed.failedOverMs(),
-                listed.awaitsFailback());
+                listed.failoversMs(),
+                listed.fencedSinceMs());
     }
 
     private void track(TopicHistory topic, long seenMs) {

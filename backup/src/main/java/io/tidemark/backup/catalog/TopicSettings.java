@@ -3,6 +3,7 @@ package io.tidemark.backup.catalog;
 
 import io.tidemark.wire.ReservedNames;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -18,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param truncatedMs when an incremental failback last truncated the topic, or null
  * @param groupsHidden true if ACLs kept the group offsets from the backup, and otherwise null
  * @param topicsHidden true if ACLs may have kept other topics from the backup, and otherwise null
- * @param failedOverMs when another cluster last began to take the topic's writes in a failover, or null
- * @param awaitsFailback true while that failover keeps the topic read-only under its name, and otherwise null
+ * @param failoversMs in order, when each link last took the topic's writes to its cluster in a failover; null if none has
+ * @param fencedSinceMs the first of those failovers that still keeps the topic read-only and has had no failback, or null
  */
 public record TopicSettings(
         String name,
@@ -32,8 +33,8 @@ public record TopicSettings(
         @Nullable Long truncatedMs,
         @Nullable Boolean groupsHidden,
         @Nullable Boolean topicsHidden,
-        @Nullable Long failedOverMs,
-        @Nullable Boolean awaitsFailback) {
+        @Nullable List<Long> failoversMs,
+        @Nullable Long fencedSinceMs) {
     /** The internal topic of committed group offsets, which every backup includes. */
     public static final String GROUP_OFFSETS = ReservedNames.OFFSETS_TOPIC;
 
@@ -44,7 +45,7 @@ public record TopicSettings(
         mirror = Boolean.TRUE.equals(mirror) ? Boolean.TRUE : null;
         groupsHidden = Boolean.TRUE.equals(groupsHidden) ? Boolean.TRUE : null;
         topicsHidden = Boolean.TRUE.equals(topicsHidden) ? Boolean.TRUE : null;
-        awaitsFailback = Boolean.TRUE.equals(awaitsFailback) ? Boolean.TRUE : null;
+        failoversMs = failoversMs == null || failoversMs.isEmpty() ? null : List.copyOf(failoversMs);
     }
 
     /** A topic that has not failed over, as a backup sees it from which ACLs hide nothing. */

@@ -12,6 +12,7 @@ import com.google.gson.stream.JsonWriter;
 import io.tidemark.backup.catalog.Chunk;
 import io.tidemark.backup.catalog.MissedTopic;
 import io.tidemark.backup.catalog.Timeline;
+import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.catalog.internal.MergedGaps;
 import java.io.BufferedWriter;
@@ -60,20 +61,29 @@ public final class DocumentCodec {
 
     private static int versionOf(Object document) {
         List<Timeline> timelines = List.of();
+        List<TopicHistory> topics = List.of();
         List<MissedTopic> missed = null;
         Index index = document instanceof Index own ? own : Index.EMPTY;
         if (document instanceof RepositoryState state) {
+            topics = state.topics();
             timelines = state.timelines();
             index = state.tail();
             missed = state.missed();
         } else if (document instanceof Commit commit && commit.change().append() != null) {
+            topics = commit.change().append().topics();
             timelines = commit.change().append().timelines();
             index = commit.change().append().index();
             missed = commit.change().append().missed();
         }
         boolean lacksTopics =
                 missed != null && missed.stream().anyMatch(each -> each.cause() == MissedTopic.Cause.DELETED);
-        if (lacksTopics || index.interludes() != null || timelines.stream().anyMatch(MergedGaps::existIn)) {
+        boolean hasFailovers = topics.stream()
+                .flatMap(topic -> topic.versions().stream())
+                .anyMatch(version -> version.settings().failoversMs() != null);
+        if (lacksTopics
+                || hasFailovers
+                || index.interludes() != null
+                || timelines.stream().anyMatch(MergedGaps::existIn)) {
             return Frame.INTERLUDES_VERSION;
         }
         return timelines.stream().anyMatch(Timeline::hasTransactions)

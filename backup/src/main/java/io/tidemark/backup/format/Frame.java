@@ -15,7 +15,7 @@ final class Frame {
     /** Adds what timelines record about transactions. An older release would drop that, and then tear them. */
     static final int TRANSACTIONS_VERSION = 2;
 
-    /** Adds merged gaps and their interludes. An older release would drop those, and with them restorable times. */
+    /** Adds merged gaps, their interludes, and failovers. An older release would drop those, and misjudge which times are exact. */
     static final int INTERLUDES_VERSION = 3;
 
     private static final int MAGIC = 0x544d424b; // "TMBK"

@@ -68,8 +68,8 @@ final class HiddenTopics {
                         topic.truncatedMs(),
                         hidesGroups && groupLogs == 0,
                         othersHidden,
-                        topic.failedOverMs(),
-                        topic.awaitsFailback())));
+                        topic.failoversMs(),
+                        topic.fencedSinceMs())));
         return marked;
     }
 

@@ -10,8 +10,8 @@ import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
 import io.tidemark.wire.ReservedNames;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** Derives what the catalog keeps of a topic from the cluster's description. */
 final class ListedSettings {
@@ -20,9 +20,10 @@ final class ListedSettings {
     static TopicSettings of(TopicDescription topic, Map<String, String> inheritedConfigs) {
         PartitionRecord first = topic.getPartitions(0);
         TopicStatus status = topic.getStatus();
-        Optional<TopicFence> failover = status.getFencesList().stream()
+        List<TopicFence> failovers = status.getFencesList().stream()
                 .filter(fence -> fence.getFailedOverMs() > 0)
-                .max(Comparator.comparingLong(TopicFence::getFailedOverMs));
+                .sorted(Comparator.comparingLong(TopicFence::getFailedOverMs))
+                .toList();
         // A topic that a failback has renamed keeps its fence.
         boolean isDiverged = status.getOwner().equals(ReservedNames.DIVERGED_OWNER);
         return new TopicSettings(
@@ -39,7 +40,11 @@ final class ListedSettings {
                         .orElse(null),
                 null,
                 null,
-                failover.map(TopicFence::getFailedOverMs).orElse(null),
-                failover.filter(TopicFence::getActive).isPresent() && !isDiverged);
+                failovers.stream().map(TopicFence::getFailedOverMs).toList(),
+                failovers.stream()
+                        .filter(fence -> fence.getActive() && !isDiverged)
+                        .map(TopicFence::getFailedOverMs)
+                        .findFirst()
+                        .orElse(null));
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.restore.plan.RestorePlan;
 import io.tidemark.text.Times;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,7 +55,7 @@ class RestoreOutageTest {
         if (seen) {
             source.backUp();
         }
-        orders.awaitsFailback = false;
+        orders.fencedSinceMs = null;
         long laterMs = source.backUp();
 
         assertThat(omissions(failoverMs - 1)).isEmpty();
@@ -64,7 +65,7 @@ class RestoreOutageTest {
 
     @Test
     void theTimesBetweenTwoFailoversAreExact() {
-        orders.failedOverMs = failoverMs;
+        orders.failoversMs.add(failoverMs);
         long betweenMs = source.backUp();
         long secondMs = source.nowMs();
         fence(secondMs);
@@ -73,6 +74,56 @@ class RestoreOutageTest {
         assertInexact(outageMs, failoverMs);
         assertThat(omissions(betweenMs)).isEmpty();
         assertInexact(secondMs, secondMs);
+    }
+
+    @Test
+    void theFailoverOfASecondStandbyDoesNotHideTheFirst() {
+        orders.failoversMs.addAll(List.of(failoverMs, source.nowMs()));
+        source.backUp();
+
+        assertInexact(outageMs, failoverMs);
+    }
+
+    @Test
+    void anEndedFailoverDoesNotReturnWhenTheClusterForgetsALaterOne() {
+        orders.failoversMs.addAll(List.of(failoverMs, source.nowMs()));
+        long healthyMs = source.backUp();
+        orders.failoversMs.remove(1);
+        source.backUp();
+
+        assertThat(omissions(healthyMs)).isEmpty();
+    }
+
+    @Test
+    void aListedFenceCountsAlthoughTheOtherClockIsAhead() {
+        long aheadMs = source.nowMs() + 60_000;
+        fence(aheadMs);
+
+        assertInexact(source.backUp(), aheadMs);
+    }
+
+    @Test
+    void aTimeBeforeTheFailoverRestoresTheOriginalAndNotTheCopyOfAFullFailback() {
+        SourceModel.Topic copy = source.create("orders", 2);
+        copy.write(0, 3);
+        long lostMs = orders.write(0, 4);
+        orders.failoversMs.add(source.nowMs());
+        orders.name = "orders.diverged.1";
+        source.backUp();
+
+        assertThat(plan(RestoreOptions.defaults().withTime(lostMs)).topics())
+                .filteredOn(topic -> topic.sourceName().equals("orders"))
+                .extracting(topic -> topic.sourceId())
+                .containsExactly(orders.id);
+    }
+
+    @Test
+    void release030RefusesARepositoryWhoseFailoversItWouldDrop() {
+        assertThat(highestFormatVersion()).isEqualTo(1);
+        fence(failoverMs);
+        source.backUp();
+
+        assertThat(highestFormatVersion()).isEqualTo(3);
     }
 
     @Test
@@ -96,8 +147,16 @@ class RestoreOutageTest {
     }
 
     private void fence(long sinceMs) {
-        orders.failedOverMs = sinceMs;
-        orders.awaitsFailback = true;
+        orders.failoversMs.add(sinceMs);
+        orders.fencedSinceMs = sinceMs;
+    }
+
+    private int highestFormatVersion() {
+        return source.store.list("commits/", null, 1000).entries().stream()
+                .mapToInt(object ->
+                        ByteBuffer.wrap(source.store.get(object.key())).getInt(4))
+                .max()
+                .orElseThrow();
     }
 
     private void assertInexact(long timeMs, long sinceMs) {

@@ -89,10 +89,10 @@ final class SourceModel implements BackupSource {
         @Nullable
         Long truncatedMs;
 
-        @Nullable
-        Long failedOverMs;
+        final List<Long> failoversMs = new ArrayList<>();
 
-        boolean awaitsFailback;
+        @Nullable
+        Long fencedSinceMs;
 
         /** Appends one batch with awkward contents, and returns its arrival time. */
         long write(int partition, long... timestampsMs) {
@@ -289,8 +289,8 @@ final class SourceModel implements BackupSource {
                         topic.truncatedMs,
                         null,
                         null,
-                        topic.failedOverMs,
-                        topic.awaitsFailback)));
+                        topic.failoversMs,
+                        topic.fencedSinceMs)));
         settings.values().removeIf(topic -> isHidden(topic.name()));
         return settings;
     }

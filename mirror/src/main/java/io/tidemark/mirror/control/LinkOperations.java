@@ -238,10 +238,8 @@ final class LinkOperations {
         if (change.getLink().getAborted() && !mirror.getLink().getAborted()) {
             change.getLinkBuilder().setAbortedMs(target.broker().clock().wallMs());
         }
-        if (next != mirror.getLink().getPhase()
-                && next == MIRROR_PHASE_FAILING_OVER
-                && image.featureLevel() >= FeatureLevel.FAILOVER_TIMES) {
-            change.getLinkBuilder().setFailedOverMs(target.broker().clock().wallMs());
+        if (next == MIRROR_PHASE_FAILING_OVER && change.getLink().getPromotedMs() == 0) {
+            change.getLinkBuilder().setPromotedMs(target.promotionTimeMs());
         }
         if (request.getExecute()) {
             boolean promotes = next == MIRROR_PHASE_FAILING_OVER && MirrorLinks.isFollowing(mirror.getLink());

@@ -205,6 +205,7 @@ final class LinkSession implements AutoCloseable {
                 link,
                 link.toBuilder()
                         .setPhase(MIRROR_PHASE_SWITCHING_OVER)
+                        .setPromotedMs(target.promotionTimeMs())
                         .setSourceFenced(controlled)
                         .setFenceVersion(controlled ? fenceVersion(link, switched) : 0)
                         .clearReadOnlyTopics());
@@ -279,6 +280,10 @@ final class LinkSession implements AutoCloseable {
         // The first listing is cheap, but may come from a node that is still loading its metadata.
         List<TopicDescription> listed = control().admin().describeTopics(List.of());
         if (!hasSecondWriter(link, listed) || !hasSecondWriter(link, control().topics(target.image(), link))) {
+            List<TopicDescription> undated = Fencing.undated(target.image().clusterId(), link, listed);
+            if (!undated.isEmpty() && !link.getOptions().getNoFence()) {
+                control().fence(target, link, undated);
+            }
             fenceNewTopics(link, listed);
             return;
         }

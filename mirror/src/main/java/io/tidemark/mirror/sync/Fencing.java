@@ -2,6 +2,9 @@
 package io.tidemark.mirror.sync;
 
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_DRAINING;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILED_OVER;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILING_BACK;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILING_OVER;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHING_OVER;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_UNSPECIFIED;
@@ -105,6 +108,24 @@ public final class Fencing {
                                 && fence.getVersion() >= link.getFenceVersion());
     }
 
+    /** The topics that still have the fence of a switchover which a failover has overtaken, and so lack its time. */
+    public static List<TopicDescription> undated(String clusterId, MirrorLink link, List<TopicDescription> topics) {
+        return topics.stream()
+                .filter(topic -> hasFailedOver(link) && link.getPromotedMs() > 0)
+                .filter(topic -> topic.getStatus().getFencesList().stream()
+                        .anyMatch(fence -> fence.getHolder().equals(holder(clusterId, link))
+                                && fence.getActive()
+                                && fence.getFailedOverMs() == 0
+                                && fence.getVersion() < link.getVersion()))
+                .toList();
+    }
+
+    private static boolean hasFailedOver(MirrorLink link) {
+        return link.getPhase() == MIRROR_PHASE_FAILING_OVER
+                || link.getPhase() == MIRROR_PHASE_FAILED_OVER
+                || link.getPhase() == MIRROR_PHASE_FAILING_BACK;
+    }
+
     private boolean lacksRecord(TopicStatus status, boolean active) {
         return recorded
                 && status.getFencesList().stream()
@@ -120,7 +141,7 @@ public final class Fencing {
                 .setFence(TopicFence.newBuilder()
                         .setHolder(holder)
                         .setVersion(link.getVersion())
-                        .setFailedOverMs(link.getFailedOverMs())
+                        .setFailedOverMs(hasFailedOver(link) ? link.getPromotedMs() : 0)
                         .setActive(active));
     }
 }

@@ -109,12 +109,36 @@ class FencingTest {
         MirrorLink link = MirrorLink.newBuilder()
                 .setSpec(MirrorSpec.newBuilder().setName("dr"))
                 .setPhase(MIRROR_PHASE_FAILING_OVER)
-                .setFailedOverMs(1234)
+                .setPromotedMs(1234)
                 .build();
 
         east.apply(new TopicStateCommands.Alter(new Fencing("west", link, featureLevel).fence(described())));
 
         assertThat(east.topic("t").status().getFences(0).getFailedOverMs()).isEqualTo(recordedMs);
+    }
+
+    @Test
+    void theFenceOfASwitchoverGetsATimeOnlyIfAFailoverOvertakesIt() {
+        MirrorLink switching = MirrorLink.newBuilder()
+                .setSpec(MirrorSpec.newBuilder().setName("dr"))
+                .setPhase(MirrorPhase.MIRROR_PHASE_SWITCHING_OVER)
+                .setPromotedMs(1234)
+                .setVersion(1)
+                .build();
+        MirrorLink failedOver = switching.toBuilder()
+                .setPhase(MirrorPhase.MIRROR_PHASE_FAILED_OVER)
+                .setVersion(2)
+                .build();
+        east.apply(
+                new TopicStateCommands.Alter(new Fencing("west", switching, FeatureLevel.LATEST).fence(described())));
+        assertThat(east.topic("t").status().getFences(0).getFailedOverMs()).isZero();
+        assertThat(Fencing.undated("west", switching, described())).isEmpty();
+
+        east.apply(new TopicStateCommands.Alter(new Fencing("west", failedOver, FeatureLevel.LATEST)
+                .fence(Fencing.undated("west", failedOver, described()))));
+
+        assertThat(east.topic("t").status().getFences(0).getFailedOverMs()).isEqualTo(1234);
+        assertThat(Fencing.undated("west", failedOver, described())).isEmpty();
     }
 
     @Test

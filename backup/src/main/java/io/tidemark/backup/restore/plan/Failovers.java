@@ -8,6 +8,7 @@ import io.tidemark.text.Times;
 import io.tidemark.text.internal.Names;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -37,7 +38,7 @@ final class Failovers {
             findings.doubt(
                     "Another cluster took over the writes of " + Names.brief(movedMs.keySet()) + " in a failover at "
                             + Times.format(Collections.min(movedMs.values()))
-                            + ". This restore lacks what that cluster accepted, and has what the failover lost."
+                            + ". Unless they had moved back, this restore lacks what that cluster accepted, and has what the failover lost."
                             + " Restore that cluster's backup, or choose an earlier time.",
                     Flag.ALLOW_MIRROR);
         }
@@ -60,13 +61,21 @@ final class Failovers {
     /** A failover counts from its own time until a listing shows its end. The backup may learn of it much later. */
     private Optional<Long> failoverInForce(TopicHistory topic) {
         TopicHistory.Version then = topic.versionAt(timeMs);
-        Long endedMs =
-                then.settings().awaitsFailback() == null ? then.settings().failedOverMs() : null;
+        Long fencedMs = then.settings().fencedSinceMs();
+        if (fencedMs != null) {
+            // The other cluster's clock may be ahead.
+            return Optional.of(fencedMs).filter(sinceMs -> Math.min(sinceMs, then.seenMs()) <= timeMs);
+        }
+        long endedMs = timesOf(then).stream().max(Long::compare).orElse(0L);
         return topic.versions().stream()
-                .dropWhile(version -> !version.equals(then))
-                .map(version -> version.settings().failedOverMs())
-                .filter(Objects::nonNull)
-                .filter(sinceMs -> sinceMs <= timeMs && !sinceMs.equals(endedMs))
-                .findFirst();
+                .filter(version -> version.seenMs() > then.seenMs())
+                .flatMap(version -> timesOf(version).stream())
+                .filter(sinceMs -> endedMs < sinceMs && sinceMs <= timeMs)
+                .min(Long::compare);
+    }
+
+    /** The failovers that a listing showed. */
+    static List<Long> timesOf(TopicHistory.Version version) {
+        return Objects.requireNonNullElse(version.settings().failoversMs(), List.of());
     }
 }

@@ -82,7 +82,11 @@ record NameHolders(BackupContents backup, RestoreOptions options, PlanFindings f
             }
             boolean deletedLater = holder.topic.versionAt(first.seenMs()).deleted()
                     && catalog.lastRestorableMs(holder.topic).orElse(-1) >= timeMs;
-            if (catalog.mayHaveExisted(newer, timeMs) && timeMs < first.seenMs() && !deletedLater) {
+            // The copy that a failback makes has records with arrival times from before it existed.
+            boolean failedOverLater = Failovers.timesOf(holder.topic.versionAt(first.seenMs())).stream()
+                    .anyMatch(sinceMs ->
+                            sinceMs > timeMs && !Failovers.timesOf(first).contains(sinceMs));
+            if (catalog.mayHaveExisted(newer, timeMs) && timeMs < first.seenMs() && !deletedLater && !failedOverLater) {
                 handovers.add(new Handover(holder.topic, newer, first));
             }
         }
