@@ -280,11 +280,8 @@ final class LinkSession implements AutoCloseable {
         // The first listing is cheap, but may come from a node that is still loading its metadata.
         List<TopicDescription> listed = control().admin().describeTopics(List.of());
         if (!hasSecondWriter(link, listed) || !hasSecondWriter(link, control().topics(target.image(), link))) {
-            List<TopicDescription> undated = Fencing.undated(target.image().clusterId(), link, listed);
-            if (!undated.isEmpty() && !link.getOptions().getNoFence()) {
-                control().fence(target, link, undated);
-            }
             fenceNewTopics(link, listed);
+            dateFences(link, listed);
             return;
         }
         LOG.warn(
@@ -328,6 +325,18 @@ final class LinkSession implements AutoCloseable {
             if (!hasReturnedWrites(current)) {
                 control().fence(target, link, current);
             }
+        }
+    }
+
+    private void dateFences(MirrorLink link, List<TopicDescription> listed) {
+        String clusterId = target.image().clusterId();
+        if (!link.getOptions().getNoFence()
+                && !Fencing.undated(clusterId, link, listed).isEmpty()) {
+            control()
+                    .fence(
+                            target,
+                            link,
+                            Fencing.undated(clusterId, link, switched(link).affected()));
         }
     }
 

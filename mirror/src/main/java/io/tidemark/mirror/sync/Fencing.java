@@ -116,6 +116,7 @@ public final class Fencing {
                         .anyMatch(fence -> fence.getHolder().equals(holder(clusterId, link))
                                 && fence.getActive()
                                 && fence.getFailedOverMs() == 0
+                                && fence.getVersion() >= link.getCreatedVersion()
                                 && fence.getVersion() < link.getVersion()))
                 .toList();
     }

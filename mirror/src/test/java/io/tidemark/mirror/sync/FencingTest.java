@@ -133,6 +133,8 @@ class FencingTest {
                 new TopicStateCommands.Alter(new Fencing("west", switching, FeatureLevel.LATEST).fence(described())));
         assertThat(east.topic("t").status().getFences(0).getFailedOverMs()).isZero();
         assertThat(Fencing.undated("west", switching, described())).isEmpty();
+        MirrorLink namesake = failedOver.toBuilder().setCreatedVersion(2).build();
+        assertThat(Fencing.undated("west", namesake, described())).isEmpty();
 
         east.apply(new TopicStateCommands.Alter(new Fencing("west", failedOver, FeatureLevel.LATEST)
                 .fence(Fencing.undated("west", failedOver, described()))));
