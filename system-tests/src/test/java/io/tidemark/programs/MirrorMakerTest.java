@@ -132,6 +132,10 @@ class MirrorMakerTest {
                 var record = new ProducerRecord<>(topic, i / RECORDS_PER_PARTITION, firstMs + i, "key-" + i, topic + i);
                 record.headers().add("origin", alias.getBytes(StandardCharsets.UTF_8));
                 sent.add(source.producer.send(record));
+                if (i % RECORDS_PER_PARTITION == 0) {
+                    // If Kafka refuses the first batch of a new partition and takes the second, the first never fits.
+                    sent.get(sent.size() - 1).get();
+                }
                 written.computeIfAbsent(topic, name -> new ArrayList<>())
                         .add(line(record.partition(), record.timestamp(), record.key(), record.value(), alias));
             }
