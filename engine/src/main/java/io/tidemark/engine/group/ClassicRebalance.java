@@ -7,6 +7,7 @@ import io.tidemark.engine.group.KafkaGroupRequest.Identity;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +81,7 @@ final class ClassicRebalance {
         }
         if (tryWrite(token, draft)) {
             if (known == null) {
-                pending.remove(groupId, memberId);
+                removePending(memberId);
                 round.onArrival(memberId, time.nowMs());
             }
             if (before.phase() == Phase.EMPTY) {
@@ -219,7 +220,7 @@ final class ClassicRebalance {
     GroupError leave(Identity member) {
         ClassicGroup classic = group().classic();
         if (pending.contains(groupId, member.memberId(), time.nowMs())) {
-            pending.remove(groupId, member.memberId());
+            removePending(member.memberId());
             if (classic.phase() != Phase.EMPTY) {
                 write(preparing());
             }
@@ -235,6 +236,13 @@ final class ClassicRebalance {
         return error;
     }
 
+    private void removePending(String memberId) {
+        if (pending.contains(groupId, memberId, time.nowMs())) {
+            round.onPendingAnswered();
+        }
+        pending.remove(groupId, memberId);
+    }
+
     /** Removes expired members, and starts the next generation if it is due. */
     void advance() {
         for (String memberId : round.expired(group().classic(), time.nowMs())) {
@@ -243,9 +251,10 @@ final class ClassicRebalance {
             remove(memberId);
         }
         ClassicGroup classic = group().classic();
+        BooleanSupplier hasPending = () -> pending.hasAny(groupId, time.nowMs());
+        round.followPending(hasPending, time.nowMs());
         round.updateDeadline(classic, time.nowMs());
-        if (classic.phase() != Phase.PREPARING
-                || !round.isJoined(classic, () -> pending.hasAny(groupId, time.nowMs()), time.nowMs())) {
+        if (classic.phase() != Phase.PREPARING || !round.isJoined(classic, hasPending, time.nowMs())) {
             return;
         }
         if (classic.members().isEmpty()) {

@@ -38,6 +38,9 @@ final class ClassicRound {
     private int delayMs;
     private boolean hasArrivalInPeriod;
 
+    /** Whether the initial delay has seen a pending member since the last one joined or left. */
+    private boolean hadPending;
+
     ClassicRound(ClassicGroup group, long nowMs) {
         group.members().keySet().forEach(memberId -> renewedMs.put(memberId, nowMs));
         if (group.phase() == ClassicState.Phase.COMPLETING) {
@@ -58,6 +61,24 @@ final class ClassicRound {
         deadlineMs = nowMs + periodMs;
         delayLimitMs = nowMs + rebalanceTimeoutMs;
         hasArrivalInPeriod = false;
+        hadPending = false;
+    }
+
+    /** Precedes the removal of a pending member that has not expired. */
+    void onPendingAnswered() {
+        hadPending = false;
+    }
+
+    /** As in Kafka, the initial delay ends when the last pending member expires. */
+    void followPending(BooleanSupplier hasPendingMembers, long nowMs) {
+        if (delayLimitMs != NO_DELAY) {
+            boolean hasPending = hasPendingMembers.getAsBoolean();
+            if (hadPending && !hasPending) {
+                deadlineMs = nowMs;
+                delayLimitMs = NO_DELAY;
+            }
+            hadPending = hasPending;
+        }
     }
 
     void onArrival(String memberId, long nowMs) {

@@ -43,13 +43,16 @@ final class MixedGroups {
                 : heartbeat(draft.group(), ((ClassicHeartbeat) request).caller());
     }
 
-    /** Renews the caller's session. A member that must rejoin has its rebalance timeout to do so. */
+    /** Renews the caller's session, unless its SyncGroup failed. A member that must rejoin has its rebalance timeout to do so. */
     static void renew(Sessions sessions, Group group, GroupRequest request, GroupReply reply, long nowMs) {
         if (reply instanceof GroupReply.Joined joined) {
             sessions.rejoined(group, joined.memberId(), nowMs);
         } else if (!(request instanceof Join)) {
             Identity caller = request instanceof Sync sync ? sync.caller() : ((ClassicHeartbeat) request).caller();
             if (reply.equals(Membership.failed(GroupError.REBALANCE_IN_PROGRESS))) {
+                if (request instanceof ClassicHeartbeat) {
+                    sessions.heard(group, caller.memberId(), nowMs);
+                }
                 sessions.awaitRejoin(group, caller.memberId(), nowMs);
             } else if (reply instanceof GroupReply.Synced) {
                 sessions.synced(group, caller.memberId(), nowMs);

@@ -82,9 +82,8 @@ final class Sessions {
         }
     }
 
-    /** A classic member has called, and the response requires it to rejoin. */
+    /** A response requires a classic member to rejoin. */
     void awaitRejoin(Group group, String memberId, long nowMs) {
-        heard(group, memberId, nowMs);
         Session session = sessions.get(new MemberKey(group.groupId(), memberId));
         Member member = group.members().get(memberId);
         if (session != null && member != null) {

@@ -20,6 +20,8 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whom a rebalance waits for, and for how long. */
 class WaitingMembersTest {
@@ -79,6 +81,23 @@ class WaitingMembersTest {
             rig.pass(100);
         }
         assertThat(((Joined) rig.await(first)).members()).hasSize(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theInitialDelayEndsWhenTheLastPendingMemberExpiresButNotWhenItJoins(boolean joins) {
+        rig = new CoordinatorRig(rig.budget, 2 * SESSION_MS);
+        String pending = offer();
+        var first = rig.submit(rig.join("", "", false, "range"));
+        if (joins) {
+            var unused = rig.submit(rig.join(pending, "", true, "range"));
+        }
+        rig.pass(SESSION_MS - 1);
+        rig.commitAll();
+        assertThat(first).isNotDone();
+        rig.pass(1);
+        rig.commitAll();
+        assertThat(first.isDone()).isEqualTo(!joins);
     }
 
     @Test
@@ -152,6 +171,20 @@ class WaitingMembersTest {
             keepAlive(1_000, classic);
         }
         assertThat(rig.group().members()).containsOnlyKeys("c");
+    }
+
+    @Test
+    void aRefusedSyncDoesNotRenewTheSessionInAConsumerGroup() {
+        rig.allowMigration();
+        rig.call(heartbeat(new Identity("c", "", 0), "none", new TreeSet<>()));
+        Joined classic = (Joined) rig.call(consumer("old", SUBSCRIPTION, REBALANCE_MS));
+        rig.pass(SESSION_MS - 1);
+        rig.call(heartbeat(new Identity("c", "", 0), "none", new TreeSet<>()));
+        rig.call(heartbeat(new Identity("d", "", 0), "none", new TreeSet<>()));
+        assertThat(rig.error(sync(classic))).isEqualTo(GroupError.REBALANCE_IN_PROGRESS);
+        rig.pass(2);
+        rig.commitAll();
+        assertThat(rig.group().members()).containsOnlyKeys("c", "d");
     }
 
     @Test
