@@ -109,7 +109,7 @@ class LiveDifferentialTest {
                         // A topic takes the name of one that was deleted before a restart.
                         "RECORDS:385297 RESTART:0 RECORDS:924401",
                         // A request has two errors, and Kafka's order decides which it gets.
-                        "CREDENTIALS:88455 GROUP_CONFIGS:285480")
+                        "CREDENTIALS:595644 CREDENTIALS:88455 GROUP_CONFIGS:285480")
                 .map(LiveDifferentialTest::parse)
                 .toList());
 

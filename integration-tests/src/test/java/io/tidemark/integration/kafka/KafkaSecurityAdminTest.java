@@ -101,6 +101,8 @@ class KafkaSecurityAdminTest {
     void setsAPasswordThatLogsInAndRemovesIt() throws Exception {
         var carol = password("carol", 4_096);
         fails(ADMIN.alterUserScramCredentials(List.of(carol, carol)).all(), Errors.DUPLICATE_RESOURCE);
+        var deletion = new UserScramCredentialDeletion("carol", ScramMechanism.SCRAM_SHA_512);
+        fails(ADMIN.alterUserScramCredentials(List.of(deletion, carol)).all(), Errors.RESOURCE_NOT_FOUND);
         fails(
                 ADMIN.alterUserScramCredentials(List.of(carol, password("weak", 1)))
                         .all(),
@@ -113,9 +115,7 @@ class KafkaSecurityAdminTest {
             assertThat(client.security().whoAmI().getPrincipal()).isEqualTo("User:carol");
         }
 
-        ADMIN.alterUserScramCredentials(List.of(new UserScramCredentialDeletion("carol", ScramMechanism.SCRAM_SHA_512)))
-                .all()
-                .get();
+        ADMIN.alterUserScramCredentials(List.of(deletion)).all().get();
         fails(ADMIN.describeUserScramCredentials(List.of("carol")).description("carol"), Errors.RESOURCE_NOT_FOUND);
     }
 

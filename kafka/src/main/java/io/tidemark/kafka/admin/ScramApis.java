@@ -75,13 +75,7 @@ final class ScramApis {
     }
 
     private CompletionStage<Result> submit(KafkaCall call, UserChange change) {
-        UserRecord user = calls.image().rows(SecurityTables.USERS).get(change.getName());
-        for (ScramMechanism removed : change.getRemoveList()) {
-            if (user == null
-                    || user.getVerifiersList().stream().noneMatch(verifier -> verifier.getMechanism() == removed)) {
-                throw Errors.RESOURCE_NOT_FOUND.exception("the user has no password for this mechanism");
-            }
-        }
+        change.getRemoveList().forEach(removed -> requirePassword(change.getName(), removed));
         return calls.requests()
                 .security()
                 .alterUsers(
@@ -91,7 +85,15 @@ final class ScramApis {
                         .replacing(Errors.INVALID_REQUEST, Errors.UNACCEPTABLE_CREDENTIAL));
     }
 
-    private static UserChange change(String user, AlterUserScramCredentialsRequestData request) {
+    private void requirePassword(String name, ScramMechanism mechanism) {
+        UserRecord user = calls.image().rows(SecurityTables.USERS).get(name);
+        if (user == null
+                || user.getVerifiersList().stream().noneMatch(verifier -> verifier.getMechanism() == mechanism)) {
+            throw Errors.RESOURCE_NOT_FOUND.exception("the user has no password for this mechanism");
+        }
+    }
+
+    private UserChange change(String user, AlterUserScramCredentialsRequestData request) {
         if (user.isEmpty()) {
             throw Errors.UNACCEPTABLE_CREDENTIAL.exception("the user name is empty");
         }
@@ -108,6 +110,7 @@ final class ScramApis {
                 .count();
         if (distinct < removed.size() + set.size()) {
             // Kafka validates a user's first change before it finds the second.
+            removed.stream().limit(1).forEach(first -> requirePassword(user, first));
             String problem = removed.isEmpty() ? ScramVerifiers.problem(set.get(0)) : null;
             throw problem == null
                     ? Errors.DUPLICATE_RESOURCE.exception("the request changes a credential more than once")
