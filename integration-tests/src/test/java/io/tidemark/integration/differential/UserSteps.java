@@ -109,12 +109,13 @@ final class UserSteps {
 
     /**
      * Kafka's ScramDelta.apply drops a mechanism's map when a deletion leaves it empty, and with it the users that the same delta
-     * adds later. A restart replays the whole log as one delta. A user that stays keeps the sequences from meeting that defect.
+     * adds later. A restart replays the whole log as one delta. A user that stays keeps the sequences from meeting that defect,
+     * if it comes first in the delta's hash map. This name has the hash code 0.
      */
     void addPermanentUser() {
         for (byte mechanism = 1; mechanism <= 2 && client.broker.appliesLate(); mechanism++) {
             client.ask(new AlterUserScramCredentialsRequestData()
-                    .setUpsertions(List.of(credential("permanent", mechanism))));
+                    .setUpsertions(List.of(credential("f5a5a608", mechanism))));
         }
         topics.awaitApplied();
     }
