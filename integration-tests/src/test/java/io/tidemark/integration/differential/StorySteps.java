@@ -9,11 +9,14 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Runs a {@link Story}, either at once or with pauses in which timers fire. */
 final class StorySteps {
-    /** A timed story acts at multiples of this. Its timeouts are chosen to end well between them. */
-    private static final int BEAT_MS = Integer.getInteger("differential.beatMs", 2_000);
+    /**
+     * A timed story acts at multiples of this. Its timeouts exceed a multiple by so little that they end between two beats even if
+     * each starts when the last has ended.
+     */
+    private static final int BEAT_MS = Integer.getInteger("differential.beatMs", 4_000);
 
     /** The requests of a beat must be done by then, or a timer that they started could meet a later beat. */
-    private static final int TOLERANCE_MS = BEAT_MS / 5;
+    private static final int TOLERANCE_MS = BEAT_MS / 10;
 
     private static final int BEATS = 9;
     private static final int ACTIONS = 40;
@@ -21,17 +24,17 @@ final class StorySteps {
     /** The settings that both systems need for timed stories. */
     static final Map<String, String> TIMED_SETTINGS = Map.of(
             "group.initial.rebalance.delay.ms",
-            String.valueOf(beats(1.25)),
+            String.valueOf(beats(1.11)),
             "group.min.session.timeout.ms",
             "1000",
             "group.consumer.session.timeout.ms",
-            String.valueOf(beats(3.35)),
+            String.valueOf(beats(3.18)),
             "group.consumer.heartbeat.interval.ms",
             "1000");
 
     private static final Timeouts LONG = new Timeouts(false, List.of(600_000), List.of(600_000));
     private static final Timeouts SHORT = new Timeouts(
-            true, List.of(beats(2.35), beats(3.35), 600_000), List.of(beats(1.25), beats(2.25), beats(5.25)));
+            true, List.of(beats(2.18), beats(3.18), 600_000), List.of(beats(1.11), beats(2.11), beats(5.11)));
 
     private final Client client;
     private final TopicSteps topics;
