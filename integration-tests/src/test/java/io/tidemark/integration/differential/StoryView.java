@@ -86,7 +86,9 @@ record StoryView(boolean isConsumerGroup, String state, List<String> members, Li
     boolean isAtRest(StoryView before, boolean hasInitialDelay) {
         boolean isPreparing = state.equals(PREPARING);
         boolean wasEmpty = before.members.isEmpty() && !before.state.equals(PREPARING);
-        boolean endsAtOnce = !hasInitialDelay && (wasEmpty || (members.isEmpty() && !before.state.equals(PREPARING)));
+        boolean isDeserted = members.isEmpty() && !before.state.equals(PREPARING);
+        // A rebalance that begins when the only member goes has no timeout, with or without an initial delay.
+        boolean endsAtOnce = hasInitialDelay ? isDeserted && before.members.size() == 1 : wasEmpty || isDeserted;
         return !(isPreparing && endsAtOnce)
                 && waiting.stream()
                                 .map(each -> each.substring(0, 2))
