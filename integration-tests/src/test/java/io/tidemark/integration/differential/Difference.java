@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Two responses to the same request that differ. */
 record Difference(Exchange kafka, Exchange tidemark) {
     private static final Pattern READ_ONLY = Pattern.compile(
-            "Fetch|OffsetFetch|OffsetForLeaderEpoch|Metadata|FindCoordinator|ApiVersions|InitProducerId|Heartbeat|ElectLeaders|List(?!PartitionReassignments).*|.*Describe.*");
+            "Fetch|OffsetFetch|OffsetForLeaderEpoch|Metadata|FindCoordinator|ApiVersions|Heartbeat|ElectLeaders|List(?!PartitionReassignments).*|.*Describe.*");
 
     /**
      * The outcome of a sequence.

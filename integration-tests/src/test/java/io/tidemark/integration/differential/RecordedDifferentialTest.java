@@ -32,6 +32,18 @@ class RecordedDifferentialTest {
     private static final String WEAKER = "Weaker than Kafka";
 
     @Test
+    void aSequenceEndsWhenOnlyOneBrokerHasStartedAProducer() {
+        Step step = Step.parse("TXN_INIT:1");
+        Exchange started = new Exchange(step, "InitProducerId v5", new TreeMap<>(Map.of("producerId", "assigned")));
+        Exchange fenced = started.with(new TreeMap<>(Map.of("errorCode", "PRODUCER_FENCED")));
+
+        Difference.Result result =
+                Difference.compare(Stream.of(step), any -> List.of(started), (any, expected) -> List.of(fenced));
+
+        assertThat(result.divergedAt()).isEqualTo(step);
+    }
+
+    @Test
     void tidemarkRespondsAsKafkaDidAndNoAllowedDifferenceHidesAFault() throws IOException {
         Recording recording = Recording.read();
         List<Difference.Result> results = new ArrayList<>();
