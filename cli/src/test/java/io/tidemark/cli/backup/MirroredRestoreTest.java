@@ -93,31 +93,31 @@ class MirroredRestoreTest {
                 .contains("is a mirror", "mirror resync");
     }
 
+    @Test
+    void aRestoreOfTheOldSourceToATimeAfterTheFailoverIsInexact() throws IOException {
+        Outage outage = failOver("moved");
+
+        backUp("moved");
+
+        assertOnlyLaterRestoresAreInexact("moved", outage);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", " --incremental"})
     @Tag("full")
-    void aRestoreOfTheOldSourceToATimeAfterTheFailoverIsInexact(String failback) throws IOException {
-        String topic = "moved" + failback.length();
-        String backup = "backup run --repo DIR/repo --topic " + topic + ".*";
-        mirror(topic);
-        Instant before = Instant.now();
-        run(east, 0, backup);
-        run(west, 0, "mirror failover " + topic + " --yes");
-        Instant after = Instant.now();
-        await(east, "topic describe " + topic, "read-only");
-
-        run(east, 0, backup);
-        restoreCopy(topic, before, 0);
-        assertThat(restoreCopy(topic, after, 3)).contains("took over the writes of " + topic);
+    void aRestoreToATimeBetweenTheFailoverAndTheFailbackStaysInexact(String failback) throws IOException {
+        String topic = "returned" + failback.length();
+        Outage outage = failOver(topic);
+        backUp(topic);
 
         run(west, 0, "mirror failback " + topic + " --yes" + failback);
         await(east, "consume " + topic + " --from earliest", "good");
         run(east, 0, "mirror switchover " + topic + " --yes");
-        run(east, 0, backup);
+        backUp(topic);
         Instant back = Instant.now();
-        run(east, 0, backup);
-        restoreCopy(topic, before, 0);
-        assertThat(restoreCopy(topic, after, 3)).contains("took over the writes of " + topic);
+        backUp(topic);
+
+        assertOnlyLaterRestoresAreInexact(topic, outage);
         restoreCopy(topic, back, 0);
     }
 
@@ -138,6 +138,27 @@ class MirroredRestoreTest {
         assertThat(run(west, 3, "drill failover typo --partitions 1 --records 10")
                         .err())
                 .contains("copies no topic");
+    }
+
+    private record Outage(Instant beforeFailover, Instant afterFailover) {}
+
+    private Outage failOver(String topic) throws IOException {
+        mirror(topic);
+        Instant before = Instant.now();
+        backUp(topic);
+        run(west, 0, "mirror failover " + topic + " --yes");
+        Instant after = Instant.now();
+        await(east, "topic describe " + topic, "read-only");
+        return new Outage(before, after);
+    }
+
+    private void backUp(String topic) {
+        run(east, 0, "backup run --repo DIR/repo --topic " + topic + ".*");
+    }
+
+    private void assertOnlyLaterRestoresAreInexact(String topic, Outage outage) {
+        restoreCopy(topic, outage.beforeFailover(), 0);
+        assertThat(restoreCopy(topic, outage.afterFailover(), 3)).contains("took over the writes of " + topic);
     }
 
     private String restoreCopy(String topic, Instant time, int exitCode) {
