@@ -3,6 +3,7 @@ package io.tidemark.integration.mirror;
 
 import static io.tidemark.integration.mirror.LinkSite.eventually;
 import static io.tidemark.v1.MirrorPartitionState.MIRROR_PARTITION_STATE_PAUSED;
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_SWITCHING_OVER;
 import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_DELETED;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_SWITCHOVER;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
@@ -205,6 +206,33 @@ class SwitchSafetyTest {
         west.mirrors.switchover("jobs");
         west.awaitRecords("jobs", "a", "b".repeat(10_000), "c".repeat(10_000), "d", "e");
         assertThat(describeAsOldClient("jobs").getErrorMessage()).isEmpty();
+    }
+
+    @Test
+    void aSourceThatWasDownLearnsWhenAFailoverEndedAStuckSwitchover() {
+        mirror("trips");
+        west.mirrors.throttle("trips", 1);
+        east.write("trips", "b".repeat(10_000));
+        east.write("trips", "c".repeat(10_000));
+        east.write("trips", "d");
+        west.start("trips", MIRROR_SWITCH_SWITCHOVER);
+        eventually(() -> assertThat(east.topic("trips").getStatus().getState()).isEqualTo(TOPIC_STATE_READ_ONLY));
+        // Takes the name that the reversed link needs.
+        east.mirrors.create(west.spec("other").setName("trips").build());
+        west.mirrors.throttle("trips", 0);
+        eventually(() ->
+                assertThat(west.mirrors.describe("trips").getLink().getPhase()).isEqualTo(MIRROR_PHASE_SWITCHING_OVER));
+        assertThat(east.topic("trips").getStatus().getFences(0).getFailedOverMs())
+                .isZero();
+
+        east.cluster.kill(1);
+        long promotedMs = west.mirrors.failover("trips").getLink().getPromotedMs();
+        east.startStoppedNodes();
+
+        eventually(() -> assertThat(east.topic("trips").getStatus().getFences(0).getFailedOverMs())
+                .isPositive()
+                .isEqualTo(promotedMs));
+        east.assertRefusesWrites("trips");
     }
 
     @Test

@@ -110,8 +110,10 @@ public final class Fencing {
 
     /** The topics that still have the fence of a switchover which a failover has overtaken, and so lack its time. */
     public static List<TopicDescription> undated(String clusterId, MirrorLink link, List<TopicDescription> topics) {
+        if (failedOverMs(link) == 0) {
+            return List.of();
+        }
         return topics.stream()
-                .filter(topic -> hasFailedOver(link) && link.getPromotedMs() > 0)
                 .filter(topic -> topic.getStatus().getFencesList().stream()
                         .anyMatch(fence -> fence.getHolder().equals(holder(clusterId, link))
                                 && fence.getActive()
@@ -121,10 +123,11 @@ public final class Fencing {
                 .toList();
     }
 
-    private static boolean hasFailedOver(MirrorLink link) {
-        return link.getPhase() == MIRROR_PHASE_FAILING_OVER
+    private static long failedOverMs(MirrorLink link) {
+        boolean hasFailedOver = link.getPhase() == MIRROR_PHASE_FAILING_OVER
                 || link.getPhase() == MIRROR_PHASE_FAILED_OVER
                 || link.getPhase() == MIRROR_PHASE_FAILING_BACK;
+        return hasFailedOver ? link.getPromotedMs() : 0;
     }
 
     private boolean lacksRecord(TopicStatus status, boolean active) {
@@ -142,7 +145,7 @@ public final class Fencing {
                 .setFence(TopicFence.newBuilder()
                         .setHolder(holder)
                         .setVersion(link.getVersion())
-                        .setFailedOverMs(hasFailedOver(link) ? link.getPromotedMs() : 0)
+                        .setFailedOverMs(failedOverMs(link))
                         .setActive(active));
     }
 }
