@@ -88,14 +88,15 @@ public final class TopicAlterations {
 
     /** Voters of an earlier release ignore these fields, and every voter must decide alike. */
     private TopicAlteration supported(TopicAlteration alteration) {
-        if (ForkHistory.isSupported(cluster)) {
-            return alteration;
+        int level = cluster.before().featureLevel();
+        TopicAlteration.Builder known = alteration.toBuilder();
+        if (!ForkHistory.isSupported(cluster)) {
+            known.clearSourceForks();
         }
-        TopicAlteration.Builder known = alteration.toBuilder().clearSourceForks();
-        if (known.hasFence()) {
+        if (level < FeatureLevel.FAILOVER_TIMES && known.hasFence()) {
             known.getFenceBuilder().clearFailedOverMs();
         }
-        return cluster.before().featureLevel() >= FeatureLevel.FENCES_AND_TRUNCATIONS
+        return level >= FeatureLevel.FENCES_AND_TRUNCATIONS
                 ? known.build()
                 : known.clearFence().clearTruncateInEpochs().build();
     }
