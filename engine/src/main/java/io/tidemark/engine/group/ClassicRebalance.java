@@ -219,8 +219,7 @@ final class ClassicRebalance {
     /** An administrator names a static member by its instance id alone. */
     GroupError leave(Identity member) {
         ClassicGroup classic = group().classic();
-        if (pending.contains(groupId, member.memberId(), time.nowMs())) {
-            removePending(member.memberId());
+        if (removePending(member.memberId())) {
             if (classic.phase() != Phase.EMPTY) {
                 write(preparing());
             }
@@ -236,11 +235,14 @@ final class ClassicRebalance {
         return error;
     }
 
-    private void removePending(String memberId) {
-        if (pending.contains(groupId, memberId, time.nowMs())) {
+    /** Returns whether the member was pending. */
+    private boolean removePending(String memberId) {
+        boolean wasPending = pending.contains(groupId, memberId, time.nowMs());
+        if (wasPending) {
             round.onPendingAnswered();
         }
         pending.remove(groupId, memberId);
+        return wasPending;
     }
 
     /** Removes expired members, and starts the next generation if it is due. */
