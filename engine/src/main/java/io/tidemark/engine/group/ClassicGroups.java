@@ -141,6 +141,7 @@ final class ClassicGroups {
         }
         String memberId = isFirstAttempt ? request.newMemberId() : request.memberId();
         if (!group.classic().members().containsKey(memberId) && group.memberCount() >= settings.maxMembers()) {
+            rebalance.removePending(memberId);
             return Membership.failed(GroupError.GROUP_MAX_SIZE_REACHED);
         }
         if (isFirstAttempt && request.confirmsMemberId() && !member.isStatic()) {

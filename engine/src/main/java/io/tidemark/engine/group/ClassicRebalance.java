@@ -236,7 +236,7 @@ final class ClassicRebalance {
     }
 
     /** Returns whether the member was pending. */
-    private boolean removePending(String memberId) {
+    boolean removePending(String memberId) {
         boolean wasPending = pending.contains(groupId, memberId, time.nowMs());
         if (wasPending) {
             round.onPendingAnswered();

@@ -22,7 +22,7 @@ final class CoordinatorRig {
     static final int BATCH_BYTES = 16_384;
 
     final GroupBudget budget;
-    private final GroupSettings settings;
+    final GroupSettings settings;
     private final Map<Long, CompletableFuture<GroupReply>> replies = new HashMap<>();
     private GroupTopics topics =
             new TestTopics().with("a", 6).with("wide", 2_000).build();

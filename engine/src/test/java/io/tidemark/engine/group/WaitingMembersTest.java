@@ -61,6 +61,23 @@ class WaitingMembersTest {
     }
 
     @Test
+    void aPendingMemberThatAFullGroupRefusesIsNotAwaited() {
+        Joined leader = stable("");
+        String pending = offer();
+        var rejoined = rig.submit(rig.join(leader.memberId(), "", true, "range"));
+        for (int i = 1; i < rig.settings.maxMembers(); i++) {
+            var unused = rig.submit(rig.join("", "", false, "range"));
+        }
+        rig.commitAll();
+        assertThat(rejoined).isNotDone();
+
+        assertThat(rig.error(rig.join(pending, "", true, "range"))).isEqualTo(GroupError.GROUP_MAX_SIZE_REACHED);
+
+        rig.commitAll();
+        assertThat(rejoined).isDone();
+    }
+
+    @Test
     void aGroupExistsFromItsFirstIdAndTheIdEndsWithIt() {
         String pending = offer();
         assertThat(rig.error(new GroupRequest.Delete("g"))).isEqualTo(GroupError.NONE);
