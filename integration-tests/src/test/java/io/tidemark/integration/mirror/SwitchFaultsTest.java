@@ -9,6 +9,7 @@ import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILBACK;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILOVER;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_SWITCHOVER;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.client.consumer.GroupConsumer;
 import io.tidemark.client.metadata.ClientConfig;
@@ -103,6 +104,15 @@ class SwitchFaultsTest {
         west.awaitRecords("carts", "a", "b", "c", "d");
         assertThat(east.topics("carts")).containsExactly("carts");
         assertThat(west.topics("carts")).containsExactly("carts");
+    }
+
+    @Test
+    void aResyncThatCannotAskTheSourceDoesNotReportThatNothingIsNeeded() {
+        mirror("rates");
+        west.mirrors.resync("rates");
+        east.cluster.kill(1);
+
+        assertThatThrownBy(() -> west.mirrors.resync("rates")).hasMessageContaining("only the source can tell");
     }
 
     @Test

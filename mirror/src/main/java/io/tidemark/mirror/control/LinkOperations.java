@@ -8,6 +8,7 @@ import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_DRAINING;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILING_BACK;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILING_OVER;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_MIRRORING;
+import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_RESYNC;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_SWITCHOVER;
 
 import io.tidemark.client.metadata.ClientConfig;
@@ -227,7 +228,9 @@ final class LinkOperations {
         }
         MirrorDescription mirror = settled(request);
         ClusterImage image = target.image();
-        SwitchDecision decision = new SwitchDecision(image, mirror, request);
+        SwitchDecision decision = request.getKind() == MIRROR_SWITCH_RESYNC && request.getTopicsCount() == 0
+                ? ResyncCheck.decide(target, image, mirror, request)
+                : new SwitchDecision(image, mirror, request);
         MirrorPlan.Builder plan = decision.plan().toBuilder();
         ChangeMirror.Builder change = decision.change().toBuilder();
         MirrorPhase next = change.getLink().getPhase();
