@@ -81,12 +81,16 @@ public final class Restore {
         if (options.has(Flag.FROM_TIER) && planned.problems().isEmpty()) {
             tier.plan(planned, contents.lastSelected());
         }
-        this.nextSteps = planned.problems().isEmpty() ? Standbys.steps(planned.pending(), target) : List.of();
+        List<String> problems = planned.problems();
+        if (problems.isEmpty() && options.scratchPrefix().isEmpty() && target instanceof ClusterTarget cluster) {
+            problems = FencedNames.problems(planned.pending(), cluster);
+        }
+        this.nextSteps = problems.isEmpty() ? Standbys.steps(planned.pending(), target) : List.of();
         this.plan = new RestorePlan(
                 planned.timeMs(),
                 planned.topics(),
                 planned.groups(),
-                planned.problems(),
+                problems,
                 Stream.of(planned.warnings(), tier.warnings(), nextSteps)
                         .flatMap(List::stream)
                         .toList(),

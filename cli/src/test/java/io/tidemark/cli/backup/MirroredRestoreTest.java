@@ -65,6 +65,36 @@ class MirroredRestoreTest {
     }
 
     @Test
+    void aResyncFindsARestoreThatThePausedLinkHasNotSeen() throws IOException {
+        mirror("quotes");
+        backUp("quotes");
+        produce("quotes", "bad");
+        await(west, "consume quotes --from earliest", "bad");
+        run(west, 0, "mirror pause quotes");
+        run(east, 0, "backup restore --repo DIR/repo --replace --yes");
+
+        run(west, 0, "mirror resync quotes --yes");
+        run(west, 0, "mirror resume quotes");
+
+        produce("quotes", "later");
+        await(west, "consume quotes --from earliest", "good\nlater\n");
+    }
+
+    @Test
+    void thePlanRefusesANewNameThatAFailoverHasFenced() throws IOException {
+        mirror("fares", "fares.*");
+        backUp("fares");
+        run(west, 0, "mirror failover fares --yes");
+        await(east, "topic describe fares", "read-only");
+
+        assertThat(run(east, 1, "backup restore --repo DIR/repo --rename fares=fares-copy --yes")
+                        .err())
+                .contains("A mirror link holds the name fares-copy");
+        assertThat(run(east, 0, "topic list").out()).doesNotContain("fares-copy");
+        run(east, 0, "backup restore --repo DIR/repo --rename fares=old-fares --yes");
+    }
+
+    @Test
     @Tag("full")
     void aBackupOfTheStandbyPassesOnlyWithConsent() throws IOException {
         mirror("payments");
@@ -168,12 +198,16 @@ class MirroredRestoreTest {
     }
 
     private void mirror(String topic) throws IOException {
+        mirror(topic, topic);
+    }
+
+    private void mirror(String topic, String filter) throws IOException {
         run(east, 0, "topic create " + topic + " --partitions 1");
         produce(topic, "good");
         run(
                 west,
                 0,
-                "mirror create " + topic + " --topic " + topic + " --sync-interval 50ms --source "
+                "mirror create " + topic + " --topic " + filter + " --sync-interval 50ms --source "
                         + east.bootstrapServers());
         await(east, "doctor " + topic, "survives the loss of this cluster");
     }

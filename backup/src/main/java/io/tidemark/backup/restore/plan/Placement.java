@@ -155,7 +155,7 @@ final class Placement {
             findings.problem(
                     "Topic " + name + " is fenced by link " + fenceOf(holder).orElseThrow()
                             + ", and replacing it would make two sites writable. Restore it on the active site, or pass "
-                            + rename + ".");
+                            + rename + " with a name that the link does not select.");
         } else if (!options.has(RestoreOptions.Flag.REPLACE)) {
             findings.problem("Topic " + name + " already exists. Pass " + rename
                     + " to restore beside it, or --replace to rename it aside.");
