@@ -18,16 +18,21 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -141,7 +146,12 @@ class OmissionsTest {
                             List.of(new AlterConfigOp(timeout, AlterConfigOp.OpType.SET))))
                     .all()
                     .get();
-            worker.subscribe(List.of("__heartbeat"));
+            finishJobs(broker, worker, "__heartbeat");
+            long startOffset = kafka.listShareGroupOffsets(Map.of("workers", new ListShareGroupOffsetsSpec()))
+                    .partitionsToOffsetInfo("workers")
+                    .get()
+                    .get(new TopicPartition("__heartbeat", 0))
+                    .startOffset();
             TARGET.mirrors.create(SOURCE.spec("kafka")
                     .setSource("kafka://" + broker.address())
                     .clearTopics()
@@ -149,8 +159,8 @@ class OmissionsTest {
                     .build());
 
             TARGET.awaitCommitted("beats", "__heartbeat", 0);
+            TARGET.awaitCommitted("workers", "__heartbeat", startOffset);
             eventually(() -> {
-                worker.poll(Duration.ofMillis(100));
                 assertThat(warnings("kafka", MIRROR_SWITCH_SWITCHOVER))
                         .contains("Share groups", "workers", "min.insync.replicas")
                         .doesNotContain("checked", "Users", "Quotas", "ACLs", "filter", "patient");
@@ -160,6 +170,21 @@ class OmissionsTest {
             });
             assertThat(TARGET.mirrors.describe("kafka").getTopicsList()).containsExactly("__heartbeat");
         }
+    }
+
+    /** Kafka stores a group's start offset only with the first acknowledgement. */
+    private static void finishJobs(KafkaBroker broker, KafkaShareConsumer<byte[], byte[]> worker, String topic) {
+        worker.subscribe(List.of(topic));
+        try (var producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", broker.address(), "acks", "1"),
+                new ByteArraySerializer(),
+                new ByteArraySerializer())) {
+            eventually(() -> {
+                var unused = producer.send(new ProducerRecord<>(topic, new byte[1]));
+                assertThat(worker.poll(Duration.ofMillis(100))).isNotEmpty();
+            });
+        }
+        assertThat(worker.commitSync().values()).isNotEmpty().allMatch(Optional::isEmpty);
     }
 
     private static String warnings(String link, MirrorSwitch kind) {
