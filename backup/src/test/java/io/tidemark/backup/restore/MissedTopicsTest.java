@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A restore holds or names every topic that existed at its time, whatever the backup's listings saw. */
 class MissedTopicsTest extends TransactionalSource {
@@ -93,11 +93,13 @@ class MissedTopicsTest extends TransactionalSource {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aDeletedTopicThatARollbackBroughtBackIsNamed(boolean isDeletedAgain) {
+    @CsvSource({"true, false", "true, true", "false, true"})
+    void aDeletedTopicThatARollbackBroughtBackIsNamed(boolean wasBackedUp, boolean isDeletedAgain) {
         SourceModel.Topic jobs = source.create("jobs", 1);
         source.shiftClock(60_000);
-        source.backUp();
+        if (wasBackedUp) {
+            source.backUp();
+        }
         TopicLifetimes saved = lifetimes.build();
         jobs.delete();
         source.backUp();

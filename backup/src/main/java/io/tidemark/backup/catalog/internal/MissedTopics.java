@@ -66,7 +66,7 @@ public final class MissedTopics {
             } else if (deletedMs > prunedMs) {
                 Cause cause = topic.getNamesList().stream().anyMatch(filter) ? Cause.DELETED : Cause.UNSELECTED;
                 // The last listing may have lagged behind a new topic, but not behind one that a rollback brought back.
-                long fromMs = catalog.topic(id).isPresent() ? firstMs : sinceMs(catalog);
+                long fromMs = hasEndedBefore(catalog, id, topic) ? firstMs : sinceMs(catalog);
                 Window times = new Window(Math.max(fromMs, topic.getCreatedMs()), deletedMs);
                 found.add(new MissedTopic(cause, id, topic.getNamesList(), times));
             }
@@ -122,6 +122,14 @@ public final class MissedTopics {
                 || catalog.missed().stream()
                         .anyMatch(missed ->
                                 id.equals(missed.id()) && missed.times().lastMs() == lastMs);
+    }
+
+    /** For a lifetime that the last listing lacked. A backup may have learnt of its end without ever reading the topic. */
+    private static boolean hasEndedBefore(Catalog catalog, UUID id, TopicLifetime lifetime) {
+        return catalog.topic(id).isPresent()
+                || catalog.missed().stream()
+                        .anyMatch(missed ->
+                                id.equals(missed.id()) && missed.times().lastMs() >= lifetime.getCreatedMs());
     }
 
     private static MissedTopic unknown(Cause cause, long firstMs, long lastMs) {
