@@ -16,6 +16,7 @@ import io.tidemark.metadata.image.RecoveryState;
 import io.tidemark.v1.ErrorCode;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -133,12 +134,18 @@ final class BrokerRegistration {
         boolean holdsPromise =
                 partition.isr().contains(command.brokerId()) || partition.elr().contains(command.brokerId());
         boolean recordsRack = partition.minRacks() > 1 && partition.replicas().contains(command.brokerId());
-        if (!holdsPromise && !recordsRack) {
+        boolean admitsLagging = admitsLaggingReplicas(partition);
+        if (!holdsPromise && !recordsRack && !admitsLagging) {
             return;
         }
         // The broker may be in another rack now, which counts once it has joined the ISR again.
         PartitionDraft draft = new PartitionDraft(partition);
         RackMinimum.locate(cluster, draft);
+        if (admitsLagging) {
+            draft.lastKnownElr = BrokerIds.where(
+                    draft.replicas,
+                    id -> !partition.isr().contains(id) && !partition.elr().contains(id) && cluster.broker(id) != null);
+        }
         if (!holdsPromise) {
             cluster.put(key, draft);
         } else {
@@ -154,6 +161,16 @@ final class BrokerRegistration {
                     self,
                     mayHaveLost(key) || lostPowerWhileRecovering(partition) ? self : List.of());
         }
+    }
+
+    /** Otherwise an empty disk could be elected in preference to a replica that lacks only the last records. */
+    private boolean admitsLaggingReplicas(PartitionImage partition) {
+        int self = command.brokerId();
+        return everythingUnclean
+                && cluster.before().featureLevel() >= FeatureLevel.LAGGING_CANDIDATES
+                && partition.isr().stream().allMatch(id -> id == self)
+                && Stream.of(partition.isr(), partition.elr(), partition.lastKnownElr())
+                        .anyMatch(candidates -> candidates.contains(self));
     }
 
     /** An uncleanly elected leader may not have fsynced its log before it confirms its recovery, even in a flushed topic. */

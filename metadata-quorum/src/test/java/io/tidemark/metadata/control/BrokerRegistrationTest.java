@@ -215,20 +215,8 @@ class BrokerRegistrationTest {
     @Test
     void anotherDirectoryHoldsNothingThatWasPromised() {
         TestCluster cluster = allFenced(2);
-        RegisterBroker own = cluster.registration(0);
 
-        cluster.ok(new RegisterBroker(
-                0,
-                own.incarnationId(),
-                own.endpoint(),
-                own.rack(),
-                new UUID(99, 99),
-                -1,
-                false,
-                List.of(),
-                own.replicaSecret(),
-                RegisterBroker.NOT_OBSERVED,
-                FeatureLevel.LATEST));
+        cluster.ok(cluster.blankRegistration(0));
 
         assertThat(cluster.p0().elr()).containsExactly(2);
         assertThat(cluster.p0().lastKnownElr()).containsExactly(0);

@@ -19,8 +19,11 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.RecoveryState;
 import io.tidemark.v1.ErrorCode;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Replicas that are lost while their brokers live, and partitions that lost all that surely hold their records. */
 class LostReplicasTest {
@@ -181,6 +184,43 @@ class LostReplicasTest {
             assertThat(cluster.ok(choice).partitions().get(0).error())
                     .isEqualTo(ErrorCode.ERROR_CODE_INVALID_UPDATE_VERSION);
             assertThat(cluster.p0()).isEqualTo(elected);
+        }
+
+        @ParameterizedTest
+        @CsvSource({"1, false", "2, false", "1, true", "2, true"})
+        void aReplicaThatLaggedIsPreferredToTheEmptyDisksOfThoseInSync(int inSync, boolean failedFirst) {
+            cluster.upgraded()
+                    .ok(new AlterConfigs(List.of(new ConfigChange(TOPIC, "min.insync.replicas", "" + inSync))));
+            Integer[] lost = IntStream.range(0, inSync).boxed().toArray(Integer[]::new);
+            cluster.alterIsr(lost);
+            for (int id = 0; failedFirst && id < inSync; id++) {
+                cluster.ok(new ReportFailedReplicas(cluster.life(id), List.of(FailedReplica.failed(P0))));
+            }
+            cluster.fence(lost);
+
+            for (int id : lost) {
+                cluster.ok(cluster.blankRegistration(id));
+                cluster.unfence(id);
+            }
+            report(0, -1, 0);
+            report(1, -1, 0);
+            assertThat(cluster.p0().hasLeader()).isFalse();
+            assertThat(elections(10)).isEmpty();
+            report(2, 0, 100);
+            elections(20).forEach(cluster::ok);
+
+            assertThat(cluster.p0().leader()).isEqualTo(2);
+        }
+
+        @Test
+        void anEligibleReplicaDoesNotWaitForThoseThatLagged() {
+            cluster.upgraded().alterIsr(0, 1);
+            cluster.fence(0, 1, 2);
+            cluster.ok(cluster.blankRegistration(0));
+
+            cluster.unfence(1);
+
+            assertThat(cluster.p0().leader()).isEqualTo(1);
         }
 
         /** All fall together and come back with whatever the disks kept. */

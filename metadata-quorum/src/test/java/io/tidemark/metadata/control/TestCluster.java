@@ -116,6 +116,22 @@ public final class TestCluster {
         return registration(brokerId, life(brokerId).brokerEpoch(), false, rackOf(brokerId), List.of());
     }
 
+    RegisterBroker blankRegistration(int brokerId) {
+        RegisterBroker own = registration(brokerId);
+        return new RegisterBroker(
+                brokerId,
+                own.incarnationId(),
+                own.endpoint(),
+                own.rack(),
+                new UUID(99, lives),
+                -1,
+                false,
+                List.of(),
+                own.replicaSecret(),
+                RegisterBroker.NOT_OBSERVED,
+                FeatureLevel.LATEST);
+    }
+
     RegisterBroker registration(
             int brokerId, long previousBrokerEpoch, boolean lossy, String rack, List<PartitionKey> unclean) {
         lives++;
