@@ -179,7 +179,9 @@ final class Switches {
 
         @Override
         String nextStep(MirrorDescription after) {
-            return "Copying continues in the background. Check it with 'tidemark mirror describe " + name + "'.";
+            return after.getLink().getPaused()
+                    ? "The mirror is paused, so nothing is copied until you run 'tidemark mirror resume " + name + "'."
+                    : "Copying continues in the background. Check it with 'tidemark mirror describe " + name + "'.";
         }
     }
 }

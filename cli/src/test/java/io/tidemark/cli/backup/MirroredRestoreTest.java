@@ -73,7 +73,7 @@ class MirroredRestoreTest {
         run(west, 0, "mirror pause quotes");
         run(east, 0, "backup restore --repo DIR/repo --replace --yes");
 
-        run(west, 0, "mirror resync quotes --yes");
+        assertThat(run(west, 0, "mirror resync quotes --yes").out()).contains("mirror resume quotes");
         run(west, 0, "mirror resume quotes");
 
         produce("quotes", "later");

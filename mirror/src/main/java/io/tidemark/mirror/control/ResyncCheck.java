@@ -4,6 +4,8 @@ package io.tidemark.mirror.control;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceException;
+import io.tidemark.mirror.source.SourceTopic;
+import io.tidemark.mirror.source.internal.InspectedSource;
 import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.SwitchDecision;
@@ -45,7 +47,13 @@ final class ResyncCheck {
         SourceSearch search = SourceSearch.run(target, link);
         Links.require(search.found(), "it does not respond");
         try (MirrorSource source = MirrorSource.open(search.address())) {
-            return TopicSync.of(image, link, source.topics()).problems();
+            if (source instanceof InspectedSource inspected) {
+                // A node that lags would list the topic that a restore has replaced.
+                inspected.catchUp();
+            }
+            List<SourceTopic> topics = source.topics();
+            Links.requireSource(link, source.clusterId());
+            return TopicSync.of(image, link, topics).problems();
         }
     }
 }
