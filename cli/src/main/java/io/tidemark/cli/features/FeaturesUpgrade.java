@@ -6,6 +6,7 @@ import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.metadata.image.FeatureLevel;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -48,6 +49,11 @@ final class FeaturesUpgrade implements Callable<Integer> {
         }
         try (Admin admin = session.clients().admin(cluster.clientConfig(Map.of()))) {
             int reached = admin.upgradeFeatures(level);
+            if (level == 0 && reached < FeatureLevel.LATEST) {
+                session.terminal()
+                        .warn("this release has level " + FeatureLevel.LATEST + ", but a registered broker or a voter"
+                                + " does not support it; upgrade or remove that node, and repeat the command");
+            }
             if (output.isJson()) {
                 session.terminal().json(Map.of("featureLevel", reached));
             } else {

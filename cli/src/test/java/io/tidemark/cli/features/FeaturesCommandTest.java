@@ -28,6 +28,13 @@ class FeaturesCommandTest {
     }
 
     @Test
+    void warnsIfANodeKeepsTheLevelBelowThatOfTheRelease() {
+        assertThat(CommandRun.of(cluster, "features", "upgrade").err()).contains("does not support it");
+        assertThat(CommandRun.of(cluster, "features", "upgrade", "--level", "2").err())
+                .isEmpty();
+    }
+
+    @Test
     void saysWhyALevelCannotBe() {
         assertThat(CommandRun.of(cluster, "features", "upgrade", "--level", "3").exitCode())
                 .isEqualTo(1);
