@@ -233,6 +233,7 @@ final class TierVerify implements Callable<Integer> {
                 report.intact()
                         ? "No object is missing" + (isQuick ? "." : " or corrupt.")
                         : "These offsets cannot be read from the store. Put the objects back, restore the topic from a backup, or"
-                                + " skip them with 'tidemark topic trim'. Check that no lifecycle rule deletes objects here.");
+                                + " delete them and all earlier records of the partition with 'tidemark topic trim --partition'."
+                                + " Check that no lifecycle rule deletes objects here.");
     }
 }
