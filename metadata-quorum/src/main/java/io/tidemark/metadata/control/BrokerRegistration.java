@@ -166,7 +166,8 @@ final class BrokerRegistration {
     /** Otherwise an empty disk could be elected in preference to a replica that lacks only the last records. */
     private boolean admitsLaggingReplicas(PartitionImage partition) {
         int self = command.brokerId();
-        return everythingUnclean
+        return previous != null
+                && !command.directoryId().equals(previous.directoryId())
                 && cluster.before().featureLevel() >= FeatureLevel.LAGGING_CANDIDATES
                 && partition.isr().stream().allMatch(id -> id == self)
                 && Stream.of(partition.isr(), partition.elr(), partition.lastKnownElr())

@@ -4,6 +4,7 @@ package io.tidemark.metadata.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.metadata.command.ClusterCommand.AllocateProducerIds;
+import io.tidemark.metadata.command.ClusterCommand.RegisterBroker;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.recovery.RecoveredImage;
@@ -47,6 +48,16 @@ class RecoveredImageTest {
 
         assertThat(recovered.offline()).isEmpty();
         assertThat(cluster.p0().lacksEligible()).isTrue();
+        assertThat(cluster.p0().lastKnownElr()).containsExactly(0, 1);
+    }
+
+    @Test
+    void theRestartOfASurvivorDoesNotMakeAPartitionWaitForTheLostNodes() {
+        RegisterBroker restart = cluster.upgraded().cleanRegistration(0);
+        cluster.image = RecoveredImage.of(cluster.image, List.of(2)).image();
+
+        cluster.ok(restart);
+
         assertThat(cluster.p0().lastKnownElr()).containsExactly(0, 1);
     }
 
