@@ -44,20 +44,22 @@ class DamagedLogTest {
             }
             quorum.awaitEqualImages(
                     QuorumNodeTest.submit(client, new AllocateProducerIds(1)).index());
-            quorum.stop(1);
+            // A leader hands over as it stops, and can leave the segment of the new term empty.
+            int voter = quorum.anyFollower();
+            quorum.stop(voter);
             Path intact = root.resolve("intact");
-            copy(quorum.directory(1), intact);
-            List<Path> segments = segments(quorum, 1);
+            copy(quorum.directory(voter), intact);
+            List<Path> segments = segments(quorum, voter);
             assertThat(segments).hasSizeGreaterThanOrEqualTo(3);
 
-            damaged(quorum, intact, "a flipped byte in a closed segment", () -> flip(segments.get(0), 60));
-            damaged(quorum, intact, "a flipped byte in the open segment", () -> flip(last(segments), 60));
-            damaged(quorum, intact, "a header that is none", () -> flip(last(segments), 1));
-            damaged(quorum, intact, "a segment that is missing", () -> Files.delete(segments.get(1)));
+            damaged(quorum, voter, intact, "a flipped byte in a closed segment", () -> flip(segments.get(0), 60));
+            damaged(quorum, voter, intact, "a flipped byte in the open segment", () -> flip(last(segments), 60));
+            damaged(quorum, voter, intact, "a header that is none", () -> flip(last(segments), 1));
+            damaged(quorum, voter, intact, "a segment that is missing", () -> Files.delete(segments.get(1)));
 
-            restore(quorum, 1, intact);
+            restore(quorum, voter, intact);
             tearNextEntry(last(segments));
-            quorum.start(1);
+            quorum.start(voter);
             long index =
                     QuorumNodeTest.submit(client, new AllocateProducerIds(1)).index();
             quorum.awaitEqualImages(index);
@@ -100,12 +102,13 @@ class DamagedLogTest {
         void make() throws IOException;
     }
 
-    private static void damaged(TestQuorum quorum, Path intact, String what, Damage damage) throws Exception {
-        restore(quorum, 1, intact);
+    private static void damaged(TestQuorum quorum, int voter, Path intact, String what, Damage damage)
+            throws Exception {
+        restore(quorum, voter, intact);
         damage.make();
         assertThatExceptionOfType(QuorumStartException.class)
                 .as(what)
-                .isThrownBy(() -> quorum.start(1))
+                .isThrownBy(() -> quorum.start(voter))
                 .withMessageContaining("tidemark quorum add")
                 .satisfies(thrown -> assertThat(thrown.getMessage()).doesNotContain("\n"));
     }
