@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -49,6 +50,7 @@ final class QuorumDivision {
 
     private static final long STEP_DOWN_MS = 1000;
     private static final long SILENCE_MS = 3000;
+    private static final long CLOSE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callIds = new AtomicLong();
@@ -412,10 +414,18 @@ final class QuorumDivision {
         }
     }
 
+    /** Returns once the division has released its files, or when the thread is interrupted. */
     void close() throws IOException {
         RaftServer server = attached;
+        DivisionInfo info = info();
         if (server != null) {
             server.close();
+        }
+        // Ratis does not wait for a division that is already closing itself, as that of a removed voter does.
+        while (info != null
+                && info.getLifeCycleState() == LifeCycle.State.CLOSING
+                && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(CLOSE_POLL_NANOS);
         }
     }
 

@@ -47,6 +47,7 @@ public final class QuorumNode implements AutoCloseable {
     private final VoterDiscovery discovery;
     private final ControllerService service;
     private final AtomicBoolean closing = new AtomicBoolean();
+    private final StopBarrier barrier = new StopBarrier();
     private volatile @Nullable QuorumFounding founding;
     private volatile @Nullable QuorumOrigin origin;
 
@@ -66,7 +67,7 @@ public final class QuorumNode implements AutoCloseable {
                 QuorumReserve.usableBytes(config.directory().path()),
                 config.fatalHandler());
         this.reentry = new VoterReentry(
-                config.directory().nodeId(), division, this::isRemoved, () -> reopen(events), events::onFatal);
+                config.directory().nodeId(), division, this::isRemoved, barrier, () -> reopen(events), events::onFatal);
         this.service = new ControllerService(controller, feed, config.voters(), config.dialer());
     }
 
@@ -130,12 +131,12 @@ public final class QuorumNode implements AutoCloseable {
     /** The node has served metadata of the old quorum, so it must restart. */
     private void onSuperseded(long generation, RaftEvents events) {
         try {
-            retire(generation);
+            barrier.run(() -> retire(generation));
             events.onFatal(
                     "the quorum was recovered without this node; restart it, then run `tidemark quorum add "
                             + config.self().grpc() + "`",
                     null);
-        } catch (IOException e) {
+        } catch (IOException | QuorumStartException e) {
             events.onFatal("the quorum was recovered without this node, and recording that failed", e);
         }
     }
@@ -149,8 +150,8 @@ public final class QuorumNode implements AutoCloseable {
                 () -> {
                     try (search) {
                         QuorumOrigin decided = search.await();
-                        if (decided != null && !closing.get()) {
-                            found(decided, events);
+                        if (decided != null) {
+                            barrier.run(() -> found(decided, events));
                         }
                     } catch (IOException | QuorumStartException | RuntimeException e) {
                         events.onFatal(
@@ -237,7 +238,7 @@ public final class QuorumNode implements AutoCloseable {
         discovery.close();
         leaderWatch.close();
         pathWatch.close();
-        reentry.close();
+        barrier.close();
         controller.close();
         service.close();
     }

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * to shut down. That notification arrives shortly after the close. Thread-safe; works on its own thread, since it must
  * not block a Ratis thread.
  */
-final class VoterReentry implements AutoCloseable {
+final class VoterReentry {
     private static final Logger LOG = LoggerFactory.getLogger(VoterReentry.class);
     private static final long WORD_MS = 2000;
     private static final long CLOSED_MS = 10_000;
@@ -28,26 +28,29 @@ final class VoterReentry implements AutoCloseable {
     private final int nodeId;
     private final BooleanSupplier removed;
     private final QuorumDivision division;
-    private final Opening opening;
+    private final StopBarrier barrier;
+    private final StopBarrier.Work opening;
     private final FatalHandler fatalHandler;
     private final AtomicBoolean running = new AtomicBoolean();
     private volatile boolean told;
-    private volatile boolean closed;
 
-    /** @param removed whether the node is missing from the last voter set that it knows */
+    /**
+     * @param removed whether the node is missing from the last voter set that it knows
+     * @param opening opens the node's division from disk
+     */
     VoterReentry(
-            int nodeId, QuorumDivision division, BooleanSupplier removed, Opening opening, FatalHandler fatalHandler) {
+            int nodeId,
+            QuorumDivision division,
+            BooleanSupplier removed,
+            StopBarrier barrier,
+            StopBarrier.Work opening,
+            FatalHandler fatalHandler) {
         this.nodeId = nodeId;
         this.division = division;
         this.removed = removed;
+        this.barrier = barrier;
         this.opening = opening;
         this.fatalHandler = fatalHandler;
-    }
-
-    /** Opens the node's division from disk. */
-    interface Opening {
-        /** Returns when it is open. */
-        void open() throws IOException, QuorumStartException;
     }
 
     /** The division was closed, and not by this node. Any thread; does not block. */
@@ -64,11 +67,6 @@ final class VoterReentry implements AutoCloseable {
         told = true;
     }
 
-    @Override
-    public void close() {
-        closed = true;
-    }
-
     private void run() {
         try {
             if (!await(WORD_MS, () -> told || removed.getAsBoolean())) {
@@ -82,21 +80,20 @@ final class VoterReentry implements AutoCloseable {
             }
             // Pause, so that a node that is repeatedly asked to leave does not spin.
             await(PAUSE_MS, () -> false);
-            if (closed) {
-                return;
-            }
-            division.close();
-            told = false;
-            // From here on it may be closed again.
-            running.set(false);
-            opening.open();
+            barrier.run(() -> {
+                division.close();
+                told = false;
+                // From here on it may be closed again.
+                running.set(false);
+                opening.run();
+            });
         } catch (IOException | QuorumStartException | RuntimeException e) {
             end("node " + nodeId + " was removed from the quorum and failed to reopen its Raft server", e);
         }
     }
 
     private void end(String reason, @Nullable Throwable cause) {
-        if (!closed) {
+        if (!barrier.isClosed()) {
             fatalHandler.onFatal(reason, cause);
         }
     }
@@ -104,7 +101,7 @@ final class VoterReentry implements AutoCloseable {
     /** Waits for the condition. Returns false on timeout, and true at once if the node is closed. */
     private boolean await(long limitMs, BooleanSupplier condition) {
         long start = System.nanoTime();
-        while (!closed && !condition.getAsBoolean()) {
+        while (!barrier.isClosed() && !condition.getAsBoolean()) {
             if (System.nanoTime() - start > TimeUnit.MILLISECONDS.toNanos(limitMs)) {
                 return false;
             }

@@ -5,12 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.metadata.command.ClusterCommand.AllocateProducerIds;
 import io.tidemark.metadata.remote.QuorumMember;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -62,6 +67,40 @@ class RemovedLeaderTest {
 
             Await.until("the node has stopped", stop::isDone);
             assertThat(quorum.fatal()).isEmpty();
+        }
+    }
+
+    @Test
+    void releasesItsDirectoryIfItIsStoppedWhileItReopens(@TempDir Path root) throws Exception {
+        try (TestQuorum quorum = TestQuorum.started(root)) {
+            Map<Integer, RaftLog> first = new HashMap<>();
+            for (int id : quorum.runningIds()) {
+                first.put(id, quorum.node(id).division().log());
+            }
+            int removed = removeLeader(quorum);
+            QuorumDivision division = quorum.node(removed).division();
+            Await.until("the voter reopens", () -> isReopening() || hasAnotherLog(division, first.get(removed)));
+
+            quorum.kill(removed);
+
+            assertThat(isReopening()).isFalse();
+            quorum.start(removed);
+            assertThat(quorum.fatal()).isEmpty();
+        }
+    }
+
+    private static boolean isReopening() {
+        return Thread.getAllStackTraces().values().stream()
+                .flatMap(Arrays::stream)
+                .anyMatch(frame -> frame.getClassName().equals(QuorumNode.class.getName())
+                        && frame.getMethodName().equals("reopen"));
+    }
+
+    private static boolean hasAnotherLog(QuorumDivision division, RaftLog first) {
+        try {
+            return !division.log().equals(first);
+        } catch (IOException | IllegalStateException starting) {
+            return false;
         }
     }
 
