@@ -38,6 +38,7 @@ final class BrokerRegistration {
     private final @Nullable BrokerImage previous;
     private final boolean everythingUnclean;
     private final boolean unverified;
+    private final boolean diskReplaced;
     private final TreeSet<PartitionKey> uncleanPartitions;
 
     private BrokerRegistration(ClusterDraft cluster, RegisterBroker command) {
@@ -47,6 +48,9 @@ final class BrokerRegistration {
         this.unverified =
                 command.previousBrokerEpoch() < 0 && cluster.before().featureLevel() >= FeatureLevel.METADATA_TABLES;
         this.everythingUnclean = previous == null || isForeignDirectory(previous, command);
+        this.diskReplaced = previous != null
+                && !command.directoryId().equals(previous.directoryId())
+                && cluster.before().featureLevel() >= FeatureLevel.LAGGING_CANDIDATES;
         this.uncleanPartitions = new TreeSet<>(command.uncleanPartitions());
     }
 
@@ -166,10 +170,7 @@ final class BrokerRegistration {
     /** Otherwise an empty disk could be elected in preference to a replica that lacks only the last records. */
     private boolean admitsLaggingReplicas(PartitionImage partition) {
         int self = command.brokerId();
-        return previous != null
-                && !command.directoryId().equals(previous.directoryId())
-                && cluster.before().featureLevel() >= FeatureLevel.LAGGING_CANDIDATES
-                && partition.isr().stream().allMatch(id -> id == self)
+        return diskReplaced
                 && Stream.of(partition.isr(), partition.elr(), partition.lastKnownElr())
                         .anyMatch(candidates -> candidates.contains(self));
     }

@@ -213,6 +213,30 @@ class LostReplicasTest {
         }
 
         @Test
+        void aReplicaThatLaggedIsPreferredToANewDiskWhoseLeaderWasLostLater() {
+            cluster.upgraded().alterIsr(0, 1);
+            cluster.fence(1);
+            cluster.ok(cluster.blankRegistration(1));
+            cluster.unfence(1);
+            cluster.fence(0);
+
+            cluster.ok(new UnregisterBroker(cluster.life(0)));
+            report(1, 0, 10);
+            report(2, 0, 100);
+            elections(10).forEach(cluster::ok);
+
+            assertThat(cluster.p0().leader()).isEqualTo(2);
+        }
+
+        @Test
+        void aNewDiskMakesNoCandidatesWhileEnoughReplicasAreInSync() {
+            cluster.upgraded().fence(2);
+            cluster.ok(cluster.blankRegistration(2));
+
+            assertThat(cluster.p0().lastKnownElr()).isEmpty();
+        }
+
+        @Test
         void anEligibleReplicaDoesNotWaitForThoseThatLagged() {
             cluster.upgraded().alterIsr(0, 1);
             cluster.fence(0, 1, 2);
