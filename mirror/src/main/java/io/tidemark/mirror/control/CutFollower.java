@@ -219,8 +219,7 @@ final class CutFollower implements AutoCloseable {
                             "the group offsets of earlier times are no longer known; the cut moves once all partitions have caught up"));
             return;
         }
-        TopicSync sync = TopicSync.of(target.image(), link, source.topics());
-        Links.requireSource(link, source.clusterId());
+        TopicSync sync = TopicSync.of(target.image(), link, SourceListing.known(source, link));
         if (!Cuts.coversSource(mirror, sync)) {
             holds.addAll(CutHolds.ofUncopied(sync));
             return;

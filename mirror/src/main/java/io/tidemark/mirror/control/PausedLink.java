@@ -63,8 +63,7 @@ final class PausedLink implements Runnable {
     private void keepNames(SourceSearch search) {
         try (MirrorSource source = MirrorSource.open(search.address())) {
             do {
-                List<SourceTopic> topics = source.topics();
-                Links.requireSource(link, source.clusterId());
+                List<SourceTopic> topics = SourceListing.known(source, link);
                 KeptNames.changes(target.image(), link, topics).forEach(target::submit);
             } while (awaitTurn());
         }

@@ -4,8 +4,6 @@ package io.tidemark.mirror.control;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceException;
-import io.tidemark.mirror.source.SourceTopic;
-import io.tidemark.mirror.source.internal.InspectedSource;
 import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.SwitchDecision;
@@ -47,13 +45,8 @@ final class ResyncCheck {
         SourceSearch search = SourceSearch.run(target, link);
         Links.require(search.found(), "it does not respond");
         try (MirrorSource source = MirrorSource.open(search.address())) {
-            if (source instanceof InspectedSource inspected) {
-                // A node that lags would list the topic that a restore has replaced.
-                inspected.catchUp();
-            }
-            List<SourceTopic> topics = source.topics();
-            Links.requireSource(link, source.clusterId());
-            return TopicSync.of(image, link, topics).problems();
+            // A node that lags would list the topic that a restore has replaced.
+            return TopicSync.of(image, link, SourceListing.latest(source, link)).problems();
         }
     }
 }

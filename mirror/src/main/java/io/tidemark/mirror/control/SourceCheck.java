@@ -48,7 +48,6 @@ final class SourceCheck {
         SourceAddress address = SourceSearch.run(target, link).address();
         try (MirrorSource source = MirrorSource.open(address)) {
             if (!Links.controlsSource(link)) {
-                Links.requireSource(link, source.clusterId());
                 requireMirrored(source);
                 return link;
             }
@@ -94,7 +93,7 @@ final class SourceCheck {
 
     /** The link's report may be older than the source's newest topics, and than its newest omissions. */
     private void requireMirrored(MirrorSource source) {
-        TopicSync sync = TopicSync.of(image, link, source.topics());
+        TopicSync sync = TopicSync.of(image, link, SourceListing.latest(source, link));
         SwitchoverCheck.require(SwitchoverCheck.ofProblems(sync.problems()));
         OmissionSurvey.now(image, link, source, sync)
                 .forEach(omission -> plan.addWarnings(omission.getSubject() + ": " + omission.getMessage()));

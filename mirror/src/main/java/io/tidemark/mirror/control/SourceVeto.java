@@ -13,7 +13,6 @@ import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.OwnedNames;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceTopic;
-import io.tidemark.mirror.sync.Links;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorReport;
 import java.util.HashMap;
@@ -130,8 +129,7 @@ final class SourceVeto implements AutoCloseable {
             SourceSearch search = SourceSearch.run(target, link);
             if (search.found()) {
                 try (MirrorSource source = MirrorSource.open(search.address())) {
-                    List<SourceTopic> topics = source.topics();
-                    Links.requireSource(link, source.clusterId());
+                    List<SourceTopic> topics = SourceListing.known(source, link);
                     names.complete(KeptNames.of(target.image().clusterId(), link, topics));
                 }
             }

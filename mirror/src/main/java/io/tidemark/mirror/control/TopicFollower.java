@@ -71,12 +71,11 @@ final class TopicFollower {
         if (!dropped.isEmpty()) {
             target.submit(Links.change(link).addAllTopics(dropped));
         }
-        List<SourceTopic> topics = list(link);
+        List<SourceTopic> topics = SourceListing.known(source, link);
         TopicSync sync = TopicSync.of(target.image(), link, topics);
-        if (!confirmedLosses.containsAll(losses(sync)) && source instanceof InspectedSource inspected) {
+        if (!confirmedLosses.containsAll(losses(sync))) {
             // A node that lags must not make a topic look deleted or recreated.
-            inspected.catchUp();
-            topics = list(link);
+            topics = SourceListing.latest(source, link);
             sync = TopicSync.of(target.image(), link, topics);
         }
         confirmedLosses = losses(sync);
@@ -164,12 +163,6 @@ final class TopicFollower {
             deletedMs = target.broker().clock().wallMs();
         }
         return problem.toBuilder().setDeletedMs(deletedMs).build();
-    }
-
-    private List<SourceTopic> list(MirrorLink link) {
-        List<SourceTopic> topics = source.topics();
-        Links.requireSource(link, source.clusterId());
-        return topics;
     }
 
     private static Set<MirrorProblem> losses(TopicSync sync) {
