@@ -125,7 +125,7 @@ public final class FeatureLevel {
     /** A link and the fences of its source topics record when it failed over. */
     public static final int FAILOVER_TIMES = 11;
 
-    /** When a candidate of an offline partition loses its disk, the replicas that were out of sync become candidates too. */
+    /** When a candidate of a partition below its minimum ISR loses its disk, the replicas that were out of sync become candidates too. */
     public static final int LAGGING_CANDIDATES = 11;
 
     /** The highest level that this software supports. */

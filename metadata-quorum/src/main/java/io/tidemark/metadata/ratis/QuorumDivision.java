@@ -417,15 +417,28 @@ final class QuorumDivision {
     /** Returns once the division has released its files, or when the thread is interrupted. */
     void close() throws IOException {
         RaftServer server = attached;
-        DivisionInfo info = info();
         if (server != null) {
             server.close();
+            awaitReleased();
         }
-        // Ratis does not wait for a division that is already closing itself, as that of a removed voter does.
-        while (info != null
-                && info.getLifeCycleState() == LifeCycle.State.CLOSING
-                && !Thread.currentThread().isInterrupted()) {
-            LockSupport.parkNanos(CLOSE_POLL_NANOS);
+    }
+
+    /** Ratis waits neither for a division that is closing itself, as that of a removed voter does, nor for an election. */
+    private void awaitReleased() {
+        try {
+            RaftServer.Division division = division();
+            while (division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSING) {
+                if (Thread.currentThread().isInterrupted()) {
+                    return;
+                }
+                LockSupport.parkNanos(CLOSE_POLL_NANOS);
+            }
+            // An election stores its vote under this monitor.
+            synchronized (division) {
+                LOG.trace("The Raft division has released its files");
+            }
+        } catch (IOException | IllegalStateException e) {
+            LOG.trace("The Raft division is not available", e);
         }
     }
 

@@ -90,7 +90,7 @@ public final class QuorumNode implements AutoCloseable {
             node.pathWatch.start();
             node.begin(events);
             return node;
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | QuorumStartException | RuntimeException e) {
             events.onClosing();
             if (node != null) {
                 node.abandon();
@@ -348,6 +348,8 @@ public final class QuorumNode implements AutoCloseable {
         if (!closing.compareAndSet(false, true)) {
             return;
         }
+        // An interrupt would skip the waits for the files to be released.
+        boolean wasInterrupted = Thread.interrupted();
         CloseWatchdog watchdog = new CloseWatchdog(
                 CLOSE_MAX_MS, hang -> config.fatalHandler().onFatal("timed out closing the quorum node", hang));
         try {
@@ -360,6 +362,9 @@ public final class QuorumNode implements AutoCloseable {
             LOG.warn("quorum node {} did not close cleanly", config.directory().nodeId(), e);
         } finally {
             watchdog.onClosed();
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
         LOG.info("quorum node {} stopped", config.directory().nodeId());
     }

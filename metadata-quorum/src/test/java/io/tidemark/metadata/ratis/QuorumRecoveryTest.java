@@ -186,6 +186,22 @@ class QuorumRecoveryTest {
             assertThatExceptionOfType(QuorumStartException.class)
                     .isThrownBy(() -> quorum.start(1))
                     .withMessageContaining("is missing the file");
+            Await.until("the refused node has no thread left", () -> Thread.getAllStackTraces().keySet().stream()
+                    .noneMatch(thread -> thread.getName().equals("controller-1")));
+        }
+    }
+
+    @Test
+    void anInterruptedThreadStopsAVoterCompletely(@TempDir Path root) throws Exception {
+        try (TestQuorum quorum = new TestQuorum(root, 1)) {
+            quorum.startAll();
+            QuorumDivision division = quorum.node(1).division();
+
+            Thread.currentThread().interrupt();
+            quorum.kill(1);
+
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(division.isClosed()).isTrue();
         }
     }
 
