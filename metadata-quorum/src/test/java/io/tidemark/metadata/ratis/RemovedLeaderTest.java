@@ -7,10 +7,9 @@ import io.tidemark.metadata.command.ClusterCommand.AllocateProducerIds;
 import io.tidemark.metadata.remote.QuorumMember;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
@@ -73,13 +72,13 @@ class RemovedLeaderTest {
     @Test
     void releasesItsDirectoryIfItIsStoppedWhileItReopens(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root)) {
-            Map<Integer, RaftLog> first = new HashMap<>();
+            List<RaftLog> first = new ArrayList<>();
             for (int id : quorum.runningIds()) {
-                first.put(id, quorum.node(id).division().log());
+                first.add(quorum.node(id).division().log());
             }
             int removed = removeLeader(quorum);
             QuorumDivision division = quorum.node(removed).division();
-            Await.until("the voter reopens", () -> isReopening() || hasAnotherLog(division, first.get(removed)));
+            Await.until("the voter reopens", () -> isReopening() || hasAnotherLog(division, first));
 
             quorum.kill(removed);
 
@@ -96,9 +95,9 @@ class RemovedLeaderTest {
                         && frame.getMethodName().equals("reopen"));
     }
 
-    private static boolean hasAnotherLog(QuorumDivision division, RaftLog first) {
+    private static boolean hasAnotherLog(QuorumDivision division, List<RaftLog> first) {
         try {
-            return !division.log().equals(first);
+            return !first.contains(division.log());
         } catch (IOException | IllegalStateException starting) {
             return false;
         }
