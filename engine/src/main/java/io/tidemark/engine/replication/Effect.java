@@ -46,8 +46,17 @@ public sealed interface Effect {
         }
     }
 
-    /** Truncate the log to {@code endOffset}; the host responds with {@code onTruncated} or {@code onLogFailed}. */
-    record TruncateLog(long endOffset, int leaderEpoch) implements Effect {
+    /**
+     * Truncate the log to {@code endOffset}; the host responds with {@code onTruncated} or {@code onLogFailed}.
+     *
+     * @param lostMarkers where an unclean election has taken back markers. If compaction has used one, the host empties the log.
+     */
+    record TruncateLog(long endOffset, int leaderEpoch, List<MarkerRuns.Run> lostMarkers) implements Effect {
+        /** Without lost markers. */
+        public TruncateLog(long endOffset, int leaderEpoch) {
+            this(endOffset, leaderEpoch, List.of());
+        }
+
         @Override
         public void dispatch(EffectHandler handler) {
             handler.truncateLog(this);

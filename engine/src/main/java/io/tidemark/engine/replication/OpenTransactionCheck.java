@@ -22,13 +22,25 @@ final class OpenTransactionCheck {
         this.log = log;
     }
 
-    /** Must precede the first fetch from a new log end. A replica that may be elected keeps its log. */
+    /** Must precede the first fetch from a new log end. */
     void requireIfNeeded(PartitionAssignment assignment, boolean afterUncleanElection) {
         isRequired = afterUncleanElection
-                && log.lastEpoch().orElse(-1) < assignment.lastUncleanLeaderEpoch()
-                && !assignment.isr().contains(brokerId)
-                && !assignment.elr().contains(brokerId)
+                && mayDropLog(assignment)
                 && !log.transactions().open().isEmpty();
+    }
+
+    /** The markers of the transactions that a truncation may reopen, if the new leader can end those differently. */
+    List<MarkerRuns.Run> lostMarkers(long cut, PartitionAssignment assignment, boolean afterUncleanElection) {
+        return afterUncleanElection && mayDropLog(assignment)
+                ? log.transactions().markers().all().spanning(cut)
+                : List.of();
+    }
+
+    /** A replica that may be elected keeps its log. */
+    private boolean mayDropLog(PartitionAssignment assignment) {
+        return log.lastEpoch().orElse(-1) < assignment.lastUncleanLeaderEpoch()
+                && !assignment.isr().contains(brokerId)
+                && !assignment.elr().contains(brokerId);
     }
 
     boolean isRequired() {
@@ -62,7 +74,7 @@ final class OpenTransactionCheck {
         if (cut == 0) {
             log.restart(0, null, out);
         } else {
-            log.truncate(cut, assignment.leaderEpoch(), true, out);
+            log.truncate(new Effect.TruncateLog(cut, assignment.leaderEpoch()), true, out);
         }
         return false;
     }

@@ -215,7 +215,8 @@ final class PartitionFollower {
             log.restart(cut, null, out);
         } else {
             isDiverging = true;
-            log.truncate(cut, assignment.leaderEpoch(), mayLoseCommitted(), out);
+            List<MarkerRuns.Run> lostMarkers = openTransactions.lostMarkers(cut, assignment, mayLoseCommitted());
+            log.truncate(new Effect.TruncateLog(cut, assignment.leaderEpoch(), lostMarkers), mayLoseCommitted(), out);
         }
     }
 

@@ -231,12 +231,12 @@ final class ReplicaLog {
         out.emit(new Effect.AppendEpoch(leaderEpoch));
     }
 
-    /** @param afterUncleanElection whether a placeholder that spans the offset may take committed offsets with it */
-    void truncate(long endOffset, int leaderEpoch, boolean afterUncleanElection, Effects out) {
+    /** @param afterUncleanElection whether compaction may make the truncation take committed offsets with it */
+    void truncate(Effect.TruncateLog cut, boolean afterUncleanElection, Effects out) {
         truncating = true;
-        mayLoseCommitted = afterUncleanElection || endOffset < highWatermark.offset();
-        lowerHighWatermark(endOffset, out);
-        out.emit(new Effect.TruncateLog(endOffset, leaderEpoch));
+        mayLoseCommitted = afterUncleanElection || cut.endOffset() < highWatermark.offset();
+        lowerHighWatermark(cut.endOffset(), out);
+        out.emit(cut);
     }
 
     /**
@@ -255,7 +255,7 @@ final class ReplicaLog {
         if (voided.offset() < logStartOffset) {
             restart(voided.offset(), null, out);
         } else {
-            truncate(voided.offset(), assignment.leaderEpoch(), true, out);
+            truncate(new Effect.TruncateLog(voided.offset(), assignment.leaderEpoch()), true, out);
         }
         return true;
     }

@@ -196,7 +196,7 @@ final class HostLog {
     @Nullable
     ReplicaInput truncate(Effect.TruncateLog effect) {
         return cut(() -> {
-            long endOffset = log.truncateTo(truncationPoint(effect.endOffset()), effect.leaderEpoch());
+            long endOffset = log.truncateTo(truncationPoint(effect), effect.leaderEpoch());
             reads.onCut(endOffset);
             ProducerStates producers = LogRecovery.producersOf(log, folds.get());
             return truncated(log.logStartOffset(), endOffset, producers);
@@ -204,11 +204,14 @@ final class HostLog {
     }
 
     /**
-     * An unclean election can take back records that have replaced older values in this log. The leader still has those
-     * values, so the whole log is copied again.
+     * An unclean election can take back records that have replaced older values in this log, or markers whose outcome compaction
+     * has applied. The leader has the records as they were, so the whole log is copied again.
      */
-    private long truncationPoint(long endOffset) {
-        return endOffset < log.compactedEndOffset() ? Math.min(endOffset, log.logStartOffset()) : endOffset;
+    private long truncationPoint(Effect.TruncateLog effect) throws IOException {
+        long endOffset = effect.endOffset();
+        boolean wasUsed =
+                endOffset < log.compactedEndOffset() || AppliedMarkers.existFrom(endOffset, effect.lostMarkers(), log);
+        return wasUsed ? Math.min(endOffset, log.logStartOffset()) : endOffset;
     }
 
     @Nullable

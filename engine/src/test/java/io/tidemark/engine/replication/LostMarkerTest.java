@@ -126,6 +126,29 @@ class LostMarkerTest {
         assertThat(follower.replyResetLog(1, 6)).contains(new Effect.RestartLog(0, null));
     }
 
+    @Test
+    void aTruncationNamesTheMarkersThatAnUncleanElectionTookBack() {
+        assertThat(lostMarkers(following(), 6)).containsExactly(6L);
+
+        assertThat(lostMarkers(following().elr(1), 6)).as("eligible").isEmpty();
+        assertThat(lostMarkers(following(), 5)).as("with its records").isEmpty();
+    }
+
+    /** The follower has a transaction with its record at offset 5 and its marker at offset 6. */
+    private static List<Long> lostMarkers(ReplicaFixture.AssignmentBuilder assignment, long cut) {
+        ProducerStates producers = open(5);
+        ByteBuffer marker = new TransactionMarker(PRODUCER, (short) 0, NUMBER, true, 9_000).toBatch(5);
+        producers.replay(Batches.at(marker, 6, 1), 5_000);
+        ReplicaFixture follower = replica(7, producers);
+        follower.assign(assignment);
+        return follower.replyDiverging(1, 3, 1, cut).stream()
+                .flatMap(effect -> effect instanceof Effect.TruncateLog truncation
+                        ? truncation.lostMarkers().stream()
+                        : Stream.empty())
+                .map(MarkerRuns.Run::lastMarkerOffset)
+                .toList();
+    }
+
     /** From its own log start it would pass for in sync without the leader's earlier records. */
     @Test
     void aFollowerThatWouldKeepNothingStartsAtTheLeadersLogStart() {
