@@ -18,6 +18,7 @@ final class LocalEnd {
     private long offset = -1;
     private int passed;
     private boolean reading;
+    private boolean mayEndInSkip;
 
     /** With {@code needsRecords}, the source has no arrival times, so that an empty batch is no evidence. */
     LocalEnd(SourceFollower follower, boolean needsRecords) {
@@ -25,8 +26,9 @@ final class LocalEnd {
         this.needsRecords = needsRecords;
     }
 
-    /** Starts the search in a log that ends at the offset. */
-    void find(long endOffset, MirrorPartitionRecordOrBuilder row) {
+    /** Starts the search in a log that ends at the offset. A range that the copy has skipped has no source epoch. */
+    void find(long endOffset, boolean hasSourceEpoch, MirrorPartitionRecordOrBuilder row) {
+        mayEndInSkip = !hasSourceEpoch;
         // Retention may have emptied the log. The row still bounds the arrival times of a copy that had caught up.
         boolean bounded = endOffset > 0
                 && row.getEndOffset() == endOffset
@@ -75,6 +77,8 @@ final class LocalEnd {
 
     private void finish(@Nullable BatchMark last) {
         offset = -1;
-        follower.resumeAfter(last);
+        // The copy never saw the batches that it skipped, so it knows no bound on their arrival times.
+        boolean isSkip = mayEndInSkip && last != null && last.content() == BatchMark.Content.NONE;
+        follower.resumeAfter(isSkip ? null : last);
     }
 }

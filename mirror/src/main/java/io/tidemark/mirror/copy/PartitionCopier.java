@@ -380,7 +380,8 @@ final class PartitionCopier {
         boolean wasPositioned = queue.isPositioned();
         queue.onResponse(response);
         if (queue.isPositioned() && !wasPositioned) {
-            localEnd.find(queue.endOffset(), checkpoint.row());
+            long endOffset = queue.endOffset();
+            localEnd.find(endOffset, divergence.lastEpoch(task, endOffset) != Checkpoint.NO_EPOCH, checkpoint.row());
         }
         switch (response.getError()) {
             case ERROR_CODE_UNSPECIFIED -> onCommitted(request);
