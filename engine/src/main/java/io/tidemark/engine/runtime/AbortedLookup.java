@@ -23,6 +23,7 @@ final class AbortedLookup implements AbortedBatches {
     private Outcomes window = Outcomes.NONE;
     private long fromOffset;
     private long endOffset;
+    private boolean hasFlushed;
 
     AbortedLookup(PartitionLog log, MarkerIndex index, MirrorCuts.Visibility visibility) {
         this.visibility = visibility;
@@ -42,6 +43,11 @@ final class AbortedLookup implements AbortedBatches {
         if (offset < log.logStartOffset()) {
             // Deleted already, and its marker may be too.
             return CommitTimes.NONE;
+        }
+        if (!hasFlushed) {
+            // The rewritten segments are durable, so the markers that decide them must be too.
+            log.flush();
+            hasFlushed = true;
         }
         if (offset < fromOffset || offset >= endOffset) {
             try (LogSlice slice = log.readVerified(offset, WINDOW_BYTES, Long.MAX_VALUE)) {

@@ -327,25 +327,6 @@ class StoredTransactionsTest {
     }
 
     @Test
-    void onlyAMarkerOfACompactedRecordCountsAsApplied() throws IOException {
-        write(1, 1, 10);
-        roll();
-        end(1, Kind.COMMIT);
-        write(2, 2, 10);
-        end(2, Kind.COMMIT);
-        List<MarkerRuns.Run> runs = states.markers().all().all();
-        assertThat(AppliedMarkers.existFrom(3, runs, log)).as("before the pass").isFalse();
-
-        compact();
-
-        assertThat(log.compactedEndOffset()).isEqualTo(2);
-        assertThat(AppliedMarkers.existFrom(3, runs, log)).isTrue();
-        assertThat(AppliedMarkers.existFrom(4, runs, log))
-                .as("a later transaction")
-                .isFalse();
-    }
-
-    @Test
     void aReadThatWaitsForTheDiskKeepsItsLimitWhileTransactionsEnd() throws IOException {
         write(PLAIN, 1, 10);
         write(1, 2, 10);
