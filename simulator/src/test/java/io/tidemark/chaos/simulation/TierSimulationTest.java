@@ -32,4 +32,18 @@ class TierSimulationTest {
 
         assertThat(passed).as("%s", report).isTrue();
     }
+
+    @Tag("full")
+    @Test
+    void aLeaderTakesOverAnUploadOfRecordsThatItsDiskLacks() {
+        assertThat(TierSimulation.run(192182007, false, true, false).violation())
+                .isNull();
+    }
+
+    @Tag("full")
+    @Test
+    void aPowerLossTakesNoMarkerThatCompactionHasApplied() {
+        assertThat(TierSimulation.run(192182500, false, true, false).violation())
+                .isNull();
+    }
 }

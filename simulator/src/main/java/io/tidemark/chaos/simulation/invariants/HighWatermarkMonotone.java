@@ -17,6 +17,8 @@ final class HighWatermarkMonotone implements Invariant {
     /** Each replica's log before its step. */
     private final Map<Integer, Map<PartitionKey, Tail>> tails = new HashMap<>();
 
+    private final Map<Integer, Map<PartitionKey, Row>> rows = new HashMap<>();
+
     /**
      * @param lastEpoch the leader epoch of the last record
      * @param openOffset where the oldest open transaction begins; -1 without one
@@ -37,6 +39,24 @@ final class HighWatermarkMonotone implements Invariant {
         }
     }
 
+    /** What a replica knows of its tier: where the row ends, and up to where disks may begin above that. */
+    record Row(long endOffset, long looseEndOffset) {
+        static Row of(ReplicaStep step) {
+            boolean isTiered = step.stage().quorum().image().rows(Tiers.TABLE).containsKey(step.key());
+            TierStatus tier = isTiered ? step.host().snapshot(0).tier() : null;
+            return tier == null || tier.getRow().getClosed()
+                    ? new Row(0, 0)
+                    : new Row(
+                            tier.getRow().getContent().getEndOffset(),
+                            tier.getRow().getLooseEndOffset());
+        }
+
+        /** Whether a leader has just committed its predecessor's upload of records that it had deleted before the row opened. */
+        boolean hasReached(long localStartOffset, Row before) {
+            return before.endOffset < localStartOffset && localStartOffset <= Math.min(endOffset, looseEndOffset);
+        }
+    }
+
     @Override
     public String name() {
         return "I4 I12 I14 nothing below the high watermark is taken back";
@@ -47,6 +67,9 @@ final class HighWatermarkMonotone implements Invariant {
         ReplicaState now = step.now();
         Tail tail =
                 tails.computeIfAbsent(step.broker(), unused -> new HashMap<>()).put(step.key(), Tail.of(step));
+        Row row = Row.of(step);
+        Row rowBefore =
+                rows.computeIfAbsent(step.broker(), unused -> new HashMap<>()).put(step.key(), row);
         if (now.role() == ReplicaState.Role.OFFLINE) {
             return null;
         }
@@ -57,8 +80,9 @@ final class HighWatermarkMonotone implements Invariant {
         if (before == null || tail == null || before.role() == ReplicaState.Role.OFFLINE) {
             return null;
         }
+        boolean tookOver = rowBefore != null && row.hasReached(before.logStartOffset(), rowBefore);
         boolean fell = now.highWatermark() < before.highWatermark()
-                || (now.logStartOffset() < before.logStartOffset() && !hasLearnedOfTier(step, before));
+                || (now.logStartOffset() < before.logStartOffset() && !hasLearnedOfTier(step, before, tookOver));
         if (fell && mayHaveMissedTombstones(step, before)) {
             step.stage().world().reached("follower copies again after missed tombstones");
             return null;
@@ -89,11 +113,12 @@ final class HighWatermarkMonotone implements Invariant {
     }
 
     /**
-     * A follower's log can be reset before its image shows the tier below it, and a leader can recover a row that its quorum had
-     * lost. The start then falls no lower than that of the row, which {@link TierModel} checks.
+     * A follower's log can be reset before its image shows the tier below it, and a leader can take over an upload or recover a row
+     * that its quorum had lost. The start then falls no lower than that of the row, which {@link TierModel} checks.
      */
-    private static boolean hasLearnedOfTier(ReplicaStep step, ReplicaState before) {
+    private static boolean hasLearnedOfTier(ReplicaStep step, ReplicaState before, boolean tookOver) {
         return (before.role() != ReplicaState.Role.LEADER
+                        || tookOver
                         || step.stage().oracle().isBeyondBudget(step.key()))
                 && step.stage().quorum().image().rows(Tiers.TABLE).containsKey(step.key())
                 && before.logStartOffset() <= step.log().logStartOffset()
