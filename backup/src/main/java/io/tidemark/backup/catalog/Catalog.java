@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.catalog;
 
+import io.tidemark.backup.catalog.internal.MissedTopics;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -189,8 +190,9 @@ public final class Catalog {
         if (one.notBeforeMs() > other.notBeforeMs()) {
             return holderOfName(other, one, timeMs);
         }
-        // A restored topic has old arrival times, so only a later first record proves that it existed.
-        boolean replaced = lifetime(other).get(0).firstMs() > other.notBeforeMs();
+        // A copy has old arrival times, so only a later first record suggests that it existed.
+        boolean replaced = lifetime(other).get(0).firstMs() > other.notBeforeMs()
+                && !MissedTopics.wasCreatedAfter(this, other, timeMs);
         return replaced && !contains(windows(one), timeMs) ? other : one;
     }
 

@@ -4,6 +4,7 @@ package io.tidemark.backup.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.model.ModelLog;
 import io.tidemark.backup.model.ModelSource;
 import io.tidemark.backup.repository.Repository;
@@ -13,7 +14,9 @@ import io.tidemark.backup.restore.plan.RestorePlan;
 import io.tidemark.backup.run.BackupListener;
 import io.tidemark.backup.run.BackupOptions;
 import io.tidemark.backup.store.MemoryStore;
+import io.tidemark.v1.TopicLifetimes;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -83,6 +86,30 @@ class RestoreHistoryTest {
                 .asString()
                 .contains("do not show when", "uses the older");
         assertThat(target.views()).isEqualTo(Map.of("orders", old.view()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLaterCopyDoesNotStandInForATopicThatWasDeletedBeforeItsBackup(boolean wasEmpty) {
+        source.lifetimes = TopicLifetimes.newBuilder();
+        if (!wasEmpty) {
+            old.write(0, 1);
+        }
+        source.backUp();
+        source.shiftClock(10_000);
+        old.write(0, 2);
+        List<ArrivedBatch> copied = List.copyOf(old.logs.get(0).batches);
+        long timeMs = old.write(0, 3);
+        old.delete();
+        SourceModel.Log copy = source.create("orders", 1).logs.get(0);
+        copy.batches.addAll(copied);
+        copy.end = copied.size();
+        source.backUp();
+
+        RestorePlan plan = Restore.prepare(source.repository(), target, ORDERS.withTime(timeMs))
+                .plan();
+
+        assertThat(plan.problems()).anyMatch(text -> text.startsWith("Topic orders is incomplete"));
     }
 
     @Test

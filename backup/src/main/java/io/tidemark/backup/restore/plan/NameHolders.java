@@ -6,6 +6,7 @@ import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.catalog.Window;
+import io.tidemark.backup.catalog.internal.MissedTopics;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.text.Times;
 import java.util.ArrayList;
@@ -47,7 +48,10 @@ record NameHolders(BackupContents backup, RestoreOptions options, PlanFindings f
         Set<UUID> written = writtenDuring(periods);
         for (Handover each : handovers) {
             String name = each.first.settings().name();
-            boolean moved = written.contains(each.newer.id()) && !written.contains(each.older.id());
+            boolean hasWrites = written.contains(each.newer.id());
+            // The records of a later copy prove nothing. Nor does its creation, which another clock has dated.
+            boolean isDoubtful = hasWrites && MissedTopics.wasCreatedAfter(backup.catalog(), each.newer, timeMs);
+            boolean moved = hasWrites && !isDoubtful && !written.contains(each.older.id());
             if (moved) {
                 holders.put(name, new Holder(each.newer, each.first.settings()));
                 TopicHistory.Version aside = each.older.versionAt(each.first.seenMs());
@@ -55,7 +59,7 @@ record NameHolders(BackupContents backup, RestoreOptions options, PlanFindings f
                     holders.putIfAbsent(aside.settings().name(), new Holder(each.older, aside.settings()));
                 }
             }
-            boolean isProven = written.contains(each.newer.id()) != written.contains(each.older.id());
+            boolean isProven = !isDoubtful && hasWrites != written.contains(each.older.id());
             Consumer<String> report = isProven ? findings::warning : findings::omission;
             report.accept("Topic " + name + " was replaced between " + Times.format(each.newer.notBeforeMs()) + " and "
                     + Times.format(each.first.seenMs())
