@@ -12,41 +12,52 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Finds markers above the compacted range whose outcome a pass has applied to records inside it. */
+/** Finds markers whose outcome compaction has applied to earlier records. */
 final class AppliedMarkers {
     private static final int SCAN_BYTES = 1 << 20;
 
     private AppliedMarkers() {}
 
-    /** Whether the runs have such a marker at or above the offset. */
+    /** Whether the runs have such a marker at or above the offset. A corrupt marker counts. */
     static boolean existFrom(long offset, List<MarkerRuns.Run> runs, PartitionLog log) throws IOException {
-        long compactedEndOffset = log.compactedEndOffset();
-        for (MarkerRuns.Run run : runs) {
-            long next = Math.max(offset, run.firstMarkerOffset());
-            while (run.firstOffset() < compactedEndOffset && next <= run.lastMarkerOffset()) {
-                try (LogSlice part = log.read(next, SCAN_BYTES, Long.MAX_VALUE)) {
-                    if (MappedReads.get(() -> endsEarlierTransaction(part, compactedEndOffset))) {
-                        return true;
-                    }
-                    next = part.sizeBytes() == 0 ? Long.MAX_VALUE : part.endOffset();
-                }
-            }
-        }
-        return false;
-    }
-
-    /** Whether the batches end a transaction that began below the offset. A corrupt marker may have. */
-    private static boolean endsEarlierTransaction(LogSlice part, long offset) {
         try {
-            for (ByteBuffer batch : part.buffers()) {
-                ClosedTransaction closed = RecordBatch.isControl(batch) ? ClosedTransaction.of(batch) : null;
-                if (closed != null && closed.hasRecords() && closed.firstOffset() < offset) {
-                    return true;
+            for (MarkerRuns.Run run : runs) {
+                long next = Math.max(offset, run.firstMarkerOffset());
+                while (next <= Math.min(run.lastMarkerOffset(), log.logEndOffset() - 1)) {
+                    try (LogSlice part = log.read(next, SCAN_BYTES, Long.MAX_VALUE)) {
+                        if (MappedReads.get(() -> hasApplied(part, offset, log))) {
+                            return true;
+                        }
+                        next = part.sizeBytes() == 0 ? Long.MAX_VALUE : part.endOffset();
+                    }
                 }
             }
             return false;
         } catch (CorruptBatchException corrupt) {
             return true;
+        }
+    }
+
+    private static boolean hasApplied(LogSlice part, long offset, PartitionLog log) throws IOException {
+        for (ByteBuffer batch : part.buffers()) {
+            ClosedTransaction closed = RecordBatch.isControl(batch) ? ClosedTransaction.of(batch) : null;
+            if (closed != null
+                    && closed.hasRecords()
+                    && closed.firstOffset() < offset
+                    && isCompacted(closed.firstOffset(), log)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** A pass that did not finish has left the compacted end where it was, so the transaction's first batch is read too. */
+    private static boolean isCompacted(long firstOffset, PartitionLog log) throws IOException {
+        if (firstOffset < Math.max(log.compactedEndOffset(), log.logStartOffset())) {
+            return firstOffset < log.compactedEndOffset();
+        }
+        try (LogSlice first = log.read(firstOffset, 1, Long.MAX_VALUE)) {
+            return !first.buffers().stream().allMatch(RecordBatch::isTransactional);
         }
     }
 }

@@ -6,6 +6,7 @@ import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.log.DiskFullException;
 import io.tidemark.engine.log.EpochStart;
 import io.tidemark.engine.log.LogConfig;
+import io.tidemark.engine.log.LogFailedException;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.RetentionPolicy;
 import io.tidemark.engine.replication.Effect;
@@ -350,6 +351,8 @@ final class HostLog {
                     }
                 } catch (DamagedLogException found) {
                     faults.damaged(found);
+                } catch (LogFailedException failed) {
+                    faults.tell(failed);
                 } catch (IOException failed) {
                     LOG.warn("Failed to compact {}: {}", key, failed.getMessage());
                 } catch (RuntimeException fault) {

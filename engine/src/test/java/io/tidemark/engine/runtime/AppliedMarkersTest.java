@@ -3,8 +3,10 @@ package io.tidemark.engine.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.engine.log.AbortedBatches;
 import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.LogConfig;
+import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.LogStore;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.chronicle.ChronicleLogStore;
@@ -17,6 +19,7 @@ import io.tidemark.record.Compression;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.TransactionMarker;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A transaction begins in the sealed segment and ends at offset 2, in the active one. Another has offsets 3 and 4. */
 class AppliedMarkersTest {
+    private static final CompactionPolicy POLICY = new CompactionPolicy(1_000, 0, 1 << 20, Long.MAX_VALUE);
+
     private final long nowMs = System.currentTimeMillis();
     private final ProducerStates states = new ProducerStates();
     private final LogStore store;
@@ -61,6 +66,46 @@ class AppliedMarkersTest {
     }
 
     @Test
+    void aPassThatDidNotFinishCountsToo() throws IOException {
+        compact();
+        PartitionLog unfinished = (PartitionLog) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {PartitionLog.class},
+                (proxy, method, arguments) ->
+                        method.getName().equals("compactedEndOffset") ? 0L : method.invoke(log, arguments));
+
+        assertThat(AppliedMarkers.existFrom(2, states.markers().all().all(), unfinished))
+                .isTrue();
+    }
+
+    @Test
+    void aRepeatedTruncationFindsNothingInTheEmptiedLog() throws IOException {
+        compact();
+        log.truncateTo(0, 1);
+
+        assertThat(AppliedMarkers.existFrom(2, states.markers().all().all(), log))
+                .isFalse();
+    }
+
+    @Test
+    void aTruncationDuringThePassDiscardsItsResult() throws IOException {
+        AbortedLookup outcomes = new AbortedLookup(log, states.markers(), MirrorCuts.Visibility.ALL);
+        AbortedBatches cutting = batch -> {
+            boolean isAborted = outcomes.contains(batch);
+            if (log.logEndOffset() > 2) {
+                log.truncateTo(2, 1);
+            }
+            return isAborted;
+        };
+
+        log.compact(POLICY.dropping(cutting), nowMs, 5);
+
+        try (LogSlice kept = log.read(0, 1, Long.MAX_VALUE)) {
+            assertThat(kept.buffers()).isNotEmpty().allMatch(RecordBatch::isTransactional);
+        }
+    }
+
+    @Test
     void aPassFsyncsTheMarkersThatItApplies() throws IOException {
         assertThat(log.flushedEndOffset()).isLessThanOrEqualTo(2);
 
@@ -90,7 +135,7 @@ class AppliedMarkersTest {
 
     private void compact() throws IOException {
         AbortedLookup outcomes = new AbortedLookup(log, states.markers(), MirrorCuts.Visibility.ALL);
-        log.compact(new CompactionPolicy(1_000, 0, 1 << 20, Long.MAX_VALUE).dropping(outcomes), nowMs, 5);
+        log.compact(POLICY.dropping(outcomes), nowMs, 5);
         assertThat(log.compactedEndOffset()).isEqualTo(1);
     }
 }

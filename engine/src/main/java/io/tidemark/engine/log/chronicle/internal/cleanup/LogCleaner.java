@@ -96,7 +96,7 @@ public final class LogCleaner {
         List<SegmentSpan> left = sealed;
         while (!left.isEmpty() && left.get(0).baseOffset() < compactor.mappedEndOffset()) {
             List<SegmentSpan> group = new ArrayList<>();
-            Pass pass = new Pass(compactor, pace, policy);
+            Pass pass = new Pass(compactor, pace, policy, view.cuts());
             long[] sizes = place.parts().volume().isNearlyFull()
                     ? cleanSparingly(left.get(0), group, pass)
                     : clean(left, group, segmentBytes, pass);
@@ -191,7 +191,7 @@ public final class LogCleaner {
         }
     }
 
-    private record Pass(Compactor compactor, Pace pace, CompactionPolicy policy) {}
+    private record Pass(Compactor compactor, Pace pace, CompactionPolicy policy, long cuts) {}
 
     /** As {@link #clean}, with the least space: it copies only a segment that changes, and deletes the original at once. */
     private long[] cleanSparingly(SegmentSpan span, List<SegmentSpan> group, Pass pass) throws IOException {
@@ -240,7 +240,7 @@ public final class LogCleaner {
                 folds.save(cleaned, cleaned.snapshot(), folded);
             }
             writeMarkAfterMarkersOf(group);
-            placed = replace(group, cleaned);
+            placed = replace(group, cleaned, pass);
             return placed ? new long[] {bytesBefore, cleaned.batchBytes()} : new long[0];
         } finally {
             if (!placed) {
@@ -323,13 +323,14 @@ public final class LogCleaner {
         }
     }
 
-    private boolean replace(List<SegmentSpan> group, Segment cleaned) {
+    /** A truncation during the pass may have removed the records and markers by which it has filtered the group. */
+    private boolean replace(List<SegmentSpan> group, Segment cleaned, Pass pass) {
         List<Segment> old = group.stream().map(SegmentSpan::segment).toList();
         state.structure().lock();
         try {
             LogView view = state.view();
             int at = view.indexOf(old.get(0));
-            if (state.isClosed() || at < 0 || !holds(view, at, group)) {
+            if (state.isClosed() || view.cuts() != pass.cuts() || at < 0 || !holds(view, at, group)) {
                 return false;
             }
             List<SegmentSpan> spans = new ArrayList<>(view.spans().subList(0, at));
