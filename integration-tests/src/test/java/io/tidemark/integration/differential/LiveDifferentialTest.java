@@ -109,7 +109,10 @@ class LiveDifferentialTest {
                         // A topic takes the name of one that was deleted before a restart.
                         "RECORDS:385297 RESTART:0 RECORDS:924401",
                         // A request has two errors, and Kafka's order decides which it gets.
-                        "CREDENTIALS:595644 CREDENTIALS:88455 GROUP_CONFIGS:285480")
+                        "CREDENTIALS:595644 CREDENTIALS:88455 GROUP_CONFIGS:285480",
+                        "TXN_INIT:71862 TXN_OFFSETS:273646 TXN_END:515516 TXN_OFFSETS:501319",
+                        // No record has a timestamp, and those of the first batch are below -1.
+                        "RECORDS:29685")
                 .map(LiveDifferentialTest::parse)
                 .toList());
 

@@ -178,19 +178,24 @@ final class RecordSteps {
                 && !(configs.containsKey("compression.type") && configs.containsKey("max.decompressed.message.bytes"));
         String topic = topics.addAndAwait("records", 1, client.tag(configs.toString(), configs));
         int sequence = 0;
+        List<Long> largestTimes = new ArrayList<>();
         for (int i = 0; i < BATCHES; i++) {
             RawBatch batch = batch(dice, configs.getOrDefault("compression.type", "producer"));
             boolean isIdempotent = dice.oneIn(3);
             if (store(
-                            topic,
-                            isIdempotent
-                                    ? batch.from(ProduceSteps.FIRST_PRODUCER_ID, Short.MAX_VALUE - 1, sequence)
-                                    : batch)
-                    && isIdempotent) {
-                sequence += batch.records.size();
+                    topic,
+                    isIdempotent ? batch.from(ProduceSteps.FIRST_PRODUCER_ID, Short.MAX_VALUE - 1, sequence) : batch)) {
+                sequence += isIdempotent ? batch.records.size() : 0;
+                largestTimes.add(batch.records.stream()
+                        .mapToLong(record -> record.timestamp)
+                        .max()
+                        .orElseThrow());
             }
         }
-        for (int i = 0; i < 4 && allowsLookups; i++) {
+        // If no record has a timestamp, Kafka looks for one of -1 in the first batch only.
+        boolean findsLargest =
+                largestTimes.isEmpty() || largestTimes.get(0) >= -1 || Collections.max(largestTimes) != -1;
+        for (int i = findsLargest ? 0 : 1; i < 4 && allowsLookups; i++) {
             long time = i == 0 ? ListOffsetsRequest.MAX_TIMESTAMP : Math.max(0, timestamp(dice));
             DataSteps.listOffsets(client, DataSteps.offsetRequest(topic, 0, time), (short) 7);
         }

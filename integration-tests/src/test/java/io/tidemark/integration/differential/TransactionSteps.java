@@ -142,8 +142,8 @@ final class TransactionSteps {
     }
 
     /** Only Kafka lets a request under another id join an open transaction. */
-    private String writingId(Dice dice, Producer producer) {
-        return dice.isOdd() && !state(producer).equals("Ongoing")
+    private String writingId(Dice dice, Producer producer, boolean mayBeUnknown) {
+        return dice.isOdd() && !state(producer).equals("Ongoing") && mayBeUnknown
                 ? client.tag("unknown-id", client.names.of("missing"))
                 : producer.name;
     }
@@ -318,7 +318,7 @@ final class TransactionSteps {
         this.<ProduceResponseData>call(
                 DataSteps.produceRequest(client, topic, batches)
                         .setAcks(dice.mostly(-1, 1).shortValue())
-                        .setTransactionalId(dice.isOdd() ? null : writingId(dice, producer)),
+                        .setTransactionalId(dice.isOdd() ? null : writingId(dice, producer, true)),
                 version(ApiKeys.PRODUCE, dice, producer.isVersion2, 12),
                 response -> response.responses().forEach(results -> results.partitionResponses().stream()
                         .filter(result -> result.errorCode() == 0)
@@ -345,8 +345,10 @@ final class TransactionSteps {
         }
         int version = version(ApiKeys.TXN_OFFSET_COMMIT, dice, producer.isVersion2, 5);
         Epoch sent = epoch(dice, producer);
+        // With an old epoch and an unknown id, Kafka reports the epoch and Tidemark the id.
+        boolean isOld = sent.equals(producer.previous) && !sent.equals(producer.current);
         TxnOffsetCommitRequestData request = new TxnOffsetCommitRequestData()
-                .setTransactionalId(writingId(dice, producer))
+                .setTransactionalId(writingId(dice, producer, !isOld))
                 .setProducerId(sent.id)
                 .setProducerEpoch((short) sent.epoch)
                 .setGroupId(group);
