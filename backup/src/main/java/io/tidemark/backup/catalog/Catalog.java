@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.catalog;
 
-import io.tidemark.backup.catalog.internal.MissedTopics;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -107,6 +106,17 @@ public final class Catalog {
         return contains(lifetime(topic), timeMs);
     }
 
+    /** Whether the cluster has recorded a later creation. A restored or mirrored topic has records that are older than itself. */
+    public boolean wasCreatedAfter(TopicHistory topic, long timeMs) {
+        long createdMs = missed().stream()
+                .filter(entry -> topic.id().equals(entry.id()) && !entry.names().isEmpty())
+                .mapToLong(entry -> entry.times().firstMs())
+                .filter(firstMs -> firstMs <= topic.versions().get(0).seenMs())
+                .min()
+                .orElse(Long.MIN_VALUE);
+        return createdMs > timeMs;
+    }
+
     /**
      * The timeline of each partition at a time, by partition number. This includes added partitions that already had
      * records, so the list can be longer than the partition count of the version last seen. A new copy of a partition
@@ -191,8 +201,7 @@ public final class Catalog {
             return holderOfName(other, one, timeMs);
         }
         // A copy has old arrival times, so only a later first record suggests that it existed.
-        boolean replaced = lifetime(other).get(0).firstMs() > other.notBeforeMs()
-                && !MissedTopics.wasCreatedAfter(this, other, timeMs);
+        boolean replaced = lifetime(other).get(0).firstMs() > other.notBeforeMs() && !wasCreatedAfter(other, timeMs);
         return replaced && !contains(windows(one), timeMs) ? other : one;
     }
 

@@ -84,18 +84,6 @@ public final class MissedTopics {
         return found;
     }
 
-    /** Whether the cluster has recorded a later creation. A restored or mirrored topic has records that are older than itself. */
-    public static boolean wasCreatedAfter(Catalog catalog, TopicHistory topic, long timeMs) {
-        return catalog.missed().stream()
-                        .filter(missed -> topic.id().equals(missed.id())
-                                && !missed.names().isEmpty())
-                        .mapToLong(missed -> missed.times().firstMs())
-                        .filter(firstMs -> firstMs <= topic.versions().get(0).seenMs())
-                        .min()
-                        .orElse(Long.MIN_VALUE)
-                > timeMs;
-    }
-
     /** Appends entries. Beyond the limit, the oldest of a cause become a few entries without a name. */
     public static List<MissedTopic> plus(List<MissedTopic> earlier, List<MissedTopic> later) {
         List<MissedTopic> kept = new ArrayList<>();

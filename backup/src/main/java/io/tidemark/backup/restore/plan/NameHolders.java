@@ -6,7 +6,6 @@ import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.catalog.Window;
-import io.tidemark.backup.catalog.internal.MissedTopics;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.text.Times;
 import java.util.ArrayList;
@@ -50,7 +49,7 @@ record NameHolders(BackupContents backup, RestoreOptions options, PlanFindings f
             String name = each.first.settings().name();
             boolean hasWrites = written.contains(each.newer.id());
             // The records of a later copy prove nothing. Nor does its creation, which another clock has dated.
-            boolean isDoubtful = hasWrites && MissedTopics.wasCreatedAfter(backup.catalog(), each.newer, timeMs);
+            boolean isDoubtful = hasWrites && backup.catalog().wasCreatedAfter(each.newer, timeMs);
             boolean moved = hasWrites && !isDoubtful && !written.contains(each.older.id());
             if (moved) {
                 holders.put(name, new Holder(each.newer, each.first.settings()));
