@@ -68,11 +68,23 @@ final class LeaderReads {
             return true;
         }
         boolean diverges = end.leaderEpoch() < lastEpoch || end.endOffset() < fetch.fetchOffset();
-        if (diverges) {
+        if (diverges && isFinal(lastEpoch, end)) {
             out.emit(new Effect.AnswerDiverging(
                     fetch.replyToken(), leadership.leaderEpoch, end.leaderEpoch(), end.endOffset()));
+        } else if (diverges) {
+            leadership.reject(fetch.replyToken(), ReplicaError.OFFSET_NOT_AVAILABLE, false, out);
         }
         return diverges;
+    }
+
+    /**
+     * Whether no cleanly elected successor can hold more of an epoch than this log. A replica that has never fetched from this
+     * leader may have a longer tail of it, and commits that tail if it leads next.
+     */
+    private boolean isFinal(int epoch, EpochHistory.End end) {
+        return end.endOffset() < log.highWatermark()
+                || epoch < leadership.assignment().lastUncleanLeaderEpoch()
+                || leadership.isConfirmedBy(progress -> true);
     }
 
     private void proposeFloor(long nowMs, Effects out) {

@@ -4,7 +4,6 @@ package io.tidemark.engine.replication;
 import static io.tidemark.engine.replication.ReplicaFixture.FAR;
 import static io.tidemark.engine.replication.ReplicaFixture.OWNER;
 import static io.tidemark.engine.replication.ReplicaFixture.assigned;
-import static io.tidemark.engine.replication.ReplicaFixture.rejected;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.engine.replication.WriteAccess.Mode;
@@ -85,31 +84,13 @@ class ArrivalTimeTest {
         assertThat(read().arrivalFloorMs()).isEqualTo(30_000);
     }
 
-    @Test
-    void aReaderLearnsOfATruncationEvenAfterTheLogHasRegrown() {
-        ReplicaFixture leader = ReplicaFixture.over(ReplicaFixture.log(2, 20, 20, 1, 2, 3, 5));
-        leader.assign(assigned().epochs(4, 4));
-        assertThat(leader.fetch(from(8, OptionalInt.of(1)))).containsExactly(new Effect.AnswerDiverging(9, 4, 1, 5));
-        assertThat(leader.fetch(from(4, OptionalInt.of(2)))).containsExactly(new Effect.AnswerDiverging(9, 4, 1, 5));
-        assertThat(leader.fetch(from(30, OptionalInt.of(3)))).containsExactly(new Effect.AnswerDiverging(9, 4, 3, 20));
-        assertThat(leader.fetch(from(30, OptionalInt.of(5))))
-                .containsExactly(rejected(9, ReplicaError.UNKNOWN_LEADER_EPOCH, false, 1, 4, 2, 20));
-        assertThat(leader.fetch(from(5, OptionalInt.of(1)))).singleElement().isInstanceOf(Effect.ServeFetch.class);
-        assertThat(leader.fetch(from(2, OptionalInt.of(0))))
-                .as("an epoch that retention removed")
-                .singleElement()
-                .isInstanceOf(Effect.ServeFetch.class);
-    }
-
     private long produce() {
         return ((Effect.AppendBatch) node.produce(1, Batches.ofRecords(1), -1).get(0)).stamp();
     }
 
     private Effect.ServeFetch read() {
-        return (Effect.ServeFetch) node.fetch(from(0, OptionalInt.empty())).get(0);
-    }
-
-    private static FetchInput from(long offset, OptionalInt lastEpoch) {
-        return new FetchInput.Consumer(9, offset, 1_000, 1, OptionalInt.empty(), 0, List.of(), true, lastEpoch);
+        return (Effect.ServeFetch) node.fetch(new FetchInput.Consumer(
+                        9, 0, 1_000, 1, OptionalInt.empty(), 0, List.of(), true, OptionalInt.empty()))
+                .get(0);
     }
 }

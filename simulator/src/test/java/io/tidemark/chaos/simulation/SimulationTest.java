@@ -68,7 +68,8 @@ class SimulationTest {
         "1749961028, a reader skips to a log start that a deposed leader never reached",
         "1749961803, a read outlasts its leader's epoch and an unclean election",
         "1749961994, a read completes after its leader became a follower",
-        "1749965403, a reader learns of a new leader from an out-of-range response"
+        "1749965403, a reader learns of a new leader from an out-of-range response",
+        "1968850955, a reader returns to a deposed leader whose successor has more of the reader's epoch"
     })
     void aRareLegalHistoryIsAccepted(long seed, String history) {
         List<String> output = new ArrayList<>();
