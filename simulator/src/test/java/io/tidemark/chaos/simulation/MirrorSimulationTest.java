@@ -88,13 +88,11 @@ class MirrorSimulationTest {
     }
 
     @Test
-    @Tag("full")
     void aRestartedCopierDoesNotCompareASkippedRangeWithALeaderThatStillHasIt() {
         assertThat(MirrorSimulation.run(1105162758, false, true).violation()).isNull();
     }
 
     @Test
-    @Tag("full")
     void aSourceReplicaThatCompactedByALostMarkerAgreesWithItsLeader() {
         assertThat(MirrorSimulation.run(1105162448, false, true).violation()).isNull();
     }
