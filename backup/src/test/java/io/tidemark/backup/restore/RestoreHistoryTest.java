@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which history a restore follows when the backup has several for one name. */
@@ -89,9 +90,10 @@ class RestoreHistoryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aLaterCopyDoesNotStandInForATopicThatWasDeletedBeforeItsBackup(boolean wasEmpty) {
-        source.lifetimes = TopicLifetimes.newBuilder();
+    @CsvSource({"false, 0", "true, 0", "false, 1000"})
+    void aLaterCopyDoesNotStandInForATopicThatWasDeletedBeforeItsBackup(boolean wasEmpty, long controllerAheadMs) {
+        TopicLifetimes.Builder lifetimes = TopicLifetimes.newBuilder();
+        source.lifetimes = lifetimes;
         if (!wasEmpty) {
             old.write(0, 1);
         }
@@ -104,6 +106,7 @@ class RestoreHistoryTest {
         SourceModel.Log copy = source.create("orders", 1).logs.get(0);
         copy.batches.addAll(copied);
         copy.end = copied.size();
+        lifetimes.getTopicsBuilder(0).setCreatedMs(lifetimes.getTopics(0).getCreatedMs() + controllerAheadMs);
         source.backUp();
 
         RestorePlan plan = Restore.prepare(source.repository(), target, ORDERS.withTime(timeMs))

@@ -61,7 +61,9 @@ public final class MissedTopics {
                     found.add(new MissedTopic(Cause.NEW, id, List.of(), new Window(deletedMs, deletedMs)));
                 }
             } else if (listed.contains(id)) {
-                Window times = new Window(Math.max(firstMs, topic.getCreatedMs()), deletedMs == 0 ? seenMs : deletedMs);
+                // The controller's clock may be ahead.
+                long createdMs = deletedMs == 0 ? Math.min(topic.getCreatedMs(), seenMs) : topic.getCreatedMs();
+                Window times = new Window(Math.max(firstMs, createdMs), deletedMs == 0 ? seenMs : deletedMs);
                 found.add(new MissedTopic(Cause.NEW, id, topic.getNamesList(), times));
             } else if (deletedMs > prunedMs) {
                 Cause cause = topic.getNamesList().stream().anyMatch(filter) ? Cause.DELETED : Cause.UNSELECTED;
