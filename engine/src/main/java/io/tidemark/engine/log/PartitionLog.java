@@ -186,6 +186,11 @@ public interface PartitionLog extends Closeable {
         return 0;
     }
 
+    /** Like {@link #compactedEndOffset}, but also counts a pass that is still running or did not finish. */
+    default long compactingEndOffset() {
+        return compactedEndOffset();
+    }
+
     /**
      * Seals the last segment if it has reached its age or size limit or lies entirely below the log start, so that
      * compaction and retention also reach a log without writes. Owner thread.

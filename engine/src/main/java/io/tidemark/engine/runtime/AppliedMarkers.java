@@ -51,10 +51,11 @@ final class AppliedMarkers {
         return false;
     }
 
-    /** A pass that did not finish has left the compacted end where it was, so the transaction's first batch is read too. */
+    /** The records may also have been copied from a leader that had compacted them, so the transaction's first batch is read too. */
     private static boolean isCompacted(long firstOffset, PartitionLog log) throws IOException {
-        if (firstOffset < Math.max(log.compactedEndOffset(), log.logStartOffset())) {
-            return firstOffset < log.compactedEndOffset();
+        long compactingEndOffset = log.compactingEndOffset();
+        if (firstOffset < Math.max(compactingEndOffset, log.logStartOffset())) {
+            return firstOffset < compactingEndOffset;
         }
         try (LogSlice first = log.read(firstOffset, 1, Long.MAX_VALUE)) {
             return !first.buffers().stream().allMatch(RecordBatch::isTransactional);

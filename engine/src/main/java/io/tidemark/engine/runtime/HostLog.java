@@ -211,7 +211,7 @@ final class HostLog {
     private long truncationPoint(Effect.TruncateLog effect) throws IOException {
         long endOffset = effect.endOffset();
         boolean wasUsed =
-                endOffset < log.compactedEndOffset() || AppliedMarkers.existFrom(endOffset, effect.lostMarkers(), log);
+                endOffset < log.compactingEndOffset() || AppliedMarkers.existFrom(endOffset, effect.lostMarkers(), log);
         return wasUsed ? Math.min(endOffset, log.logStartOffset()) : endOffset;
     }
 

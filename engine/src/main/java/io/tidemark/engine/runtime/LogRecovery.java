@@ -27,7 +27,7 @@ final class LogRecovery {
                 log.logEndOffset(),
                 log.flushedEndOffset(),
                 // Only committed records are compacted.
-                Math.max(highWatermarkHint, log.compactedEndOffset()),
+                Math.max(highWatermarkHint, log.compactingEndOffset()),
                 epochs,
                 producersOf(log, fold));
     }

@@ -66,15 +66,15 @@ class AppliedMarkersTest {
     }
 
     @Test
-    void aPassThatDidNotFinishCountsToo() throws IOException {
+    void recordsThatArrivedCompactedCountToo() throws IOException {
         compact();
-        PartitionLog unfinished = (PartitionLog) Proxy.newProxyInstance(
+        PartitionLog copy = (PartitionLog) Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {PartitionLog.class},
                 (proxy, method, arguments) ->
-                        method.getName().equals("compactedEndOffset") ? 0L : method.invoke(log, arguments));
+                        method.getName().equals("compactingEndOffset") ? 0L : method.invoke(log, arguments));
 
-        assertThat(AppliedMarkers.existFrom(2, states.markers().all().all(), unfinished))
+        assertThat(AppliedMarkers.existFrom(2, states.markers().all().all(), copy))
                 .isTrue();
     }
 

@@ -61,6 +61,7 @@ class HostLogTest {
     private boolean isFull;
     private boolean isDamaged;
     private boolean defersEpochs;
+    private long compactingEndOffset;
     private int rests;
     private int reads;
     private @Nullable HostLog log;
@@ -136,6 +137,9 @@ class HostLogTest {
                     if (method.getName().equals("prefersDeferredEpoch")) {
                         return defersEpochs;
                     }
+                    if (method.getName().equals("compactingEndOffset")) {
+                        return compactingEndOffset;
+                    }
                     if (isFull && List.of("truncateTo", "appendEpoch").contains(method.getName())) {
                         throw new DiskFullException("full");
                     }
@@ -188,6 +192,16 @@ class HostLogTest {
             loaded.append(new Effect.AppendBatch(count, count + 1, count, megabyte.build(count, 0)));
         }
         return count;
+    }
+
+    @Test
+    void aCutEmptiesTheLogOnlyIfItTakesARecordThatAnUnfinishedPassHasRead() {
+        compactingEndOffset = 2;
+        log().truncate(new Effect.TruncateLog(2, 0));
+        assertThat(log().port().logEndOffset()).isEqualTo(2);
+
+        log().truncate(new Effect.TruncateLog(1, 0));
+        assertThat(log().port().logEndOffset()).isZero();
     }
 
     @Test

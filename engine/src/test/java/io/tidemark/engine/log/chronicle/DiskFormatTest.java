@@ -51,7 +51,7 @@ class DiskFormatTest {
             TreeMap<Integer, Manifest.Entry> entries = new TreeMap<>();
             entries.put(2, new Manifest.Entry(20, 0));
             entries.put(3, new Manifest.Entry(55, generation));
-            new Manifest(IDENTITY, "orders", entries, generation * 40L).save(file);
+            new Manifest(IDENTITY, "orders", entries, generation * 40L, generation * 40L).save(file);
             return HexFormat.of().formatHex(Files.readAllBytes(file));
         } finally {
             Files.delete(file);

@@ -91,6 +91,7 @@ public final class LogCleaner {
                 : replay.beforeCompacting(view, sealed.get(sealed.size() - 1).endOffset());
         Compactor compactor = new Compactor(policy, dirtyOffset, upperOffset, nowMs, producers);
         map(sealed, compactor, pace);
+        state.cleaning(compactor.mappedEndOffset(), view.cuts());
         long bytesBefore = 0;
         long bytesAfter = 0;
         List<SegmentSpan> left = sealed;

@@ -272,6 +272,11 @@ public final class ChronicleLog implements PartitionLog {
     }
 
     @Override
+    public long compactingEndOffset() {
+        return state.cleaningEndOffset();
+    }
+
+    @Override
     public void rollIfDue() throws IOException {
         if (appender.isLastTrimmed()) {
             change(() -> place.space().reclaim(appender::roll));

@@ -34,6 +34,7 @@ public final class LogState {
     private final ReentrantLock structure = new ReentrantLock();
     private volatile long flushedEndOffset;
     private volatile long cleanedEndOffset;
+    private volatile long cleaningEndOffset;
     private volatile @Nullable Throwable failure;
     private volatile boolean closed;
     private volatile boolean rollNext;
@@ -52,6 +53,7 @@ public final class LogState {
         this.view = scanned.view();
         this.flushedEndOffset = scanned.flushedEndOffset();
         this.cleanedEndOffset = scanned.cleanedEndOffset();
+        this.cleaningEndOffset = scanned.cleaningEndOffset();
         this.damaged = scanned.damaged();
         this.faultsRemain = !scanned.faults().isEmpty();
     }
@@ -132,6 +134,7 @@ public final class LogState {
         view = next;
         flushedEndOffset = Math.min(flushedEndOffset, next.logEndOffset());
         cleanedEndOffset = Math.min(cleanedEndOffset, next.logEndOffset());
+        cleaningEndOffset = Math.min(cleaningEndOffset, next.logEndOffset());
     }
 
     /**
@@ -145,6 +148,18 @@ public final class LogState {
     /** The end of the compacted range. */
     public long cleanedEndOffset() {
         return cleanedEndOffset;
+    }
+
+    /** The end of the records by which any pass, finished or not, may have removed older ones. */
+    public long cleaningEndOffset() {
+        return cleaningEndOffset;
+    }
+
+    /** Called before a pass replaces its first segment. Does nothing if the log was truncated meanwhile. */
+    public synchronized void cleaning(long endOffset, long cutsBefore) {
+        if (view.cuts() == cutsBefore) {
+            cleaningEndOffset = Math.max(cleaningEndOffset, endOffset);
+        }
     }
 
     /** Advances the compacted end offset, unless the log was truncated meanwhile. */

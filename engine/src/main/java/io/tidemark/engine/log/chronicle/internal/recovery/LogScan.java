@@ -50,6 +50,7 @@ public final class LogScan {
     private long logStartOffset;
     private long promisedOffset;
     private long cleanedEndOffset;
+    private long cleaningEndOffset;
     private boolean hole;
     private boolean tailInDoubt;
     private boolean tailIsCompleted;
@@ -74,7 +75,7 @@ public final class LogScan {
         return new LogScan(
                         files,
                         identity,
-                        manifest == null && mayBeTorn ? new Manifest(identity, "", new TreeMap<>(), 0) : manifest,
+                        manifest == null && mayBeTorn ? new Manifest(identity, "", new TreeMap<>(), 0, 0) : manifest,
                         mark == null && mayBeTorn ? FIRST_MARK : mark,
                         trusting && mark != null && !mark.damaged())
                 .run();
@@ -92,6 +93,7 @@ public final class LogScan {
         this.mark = mark;
         this.checkpoints = trusting ? new SegmentCheckpoint(files, identity) : null;
         this.cleanedEndOffset = manifest == null ? 0 : manifest.cleanedEndOffset();
+        this.cleaningEndOffset = manifest == null ? 0 : manifest.cleaningEndOffset();
         this.logStartOffset = mark == null ? NOT_KNOWN : mark.logStartOffset();
         this.lastNumber = mark == null ? -1 : mark.segmentNumber();
         this.promisedOffset = mark == null ? 0 : mark.flushedEndOffset();
@@ -270,6 +272,9 @@ public final class LogScan {
         if (segment.generation() == 0) {
             cleanedEndOffset = Math.min(cleanedEndOffset, marker.endOffset());
         }
+        if (manifest != null && !manifest.entries().containsKey(segment.number())) {
+            cleaningEndOffset = Math.min(cleaningEndOffset, marker.endOffset());
+        }
         if (mark != null && segment.number() > mark.segmentNumber()) {
             promisedOffset = Math.min(promisedOffset, marker.endOffset());
             logStartOffset = marker.restart() ? marker.endOffset() : Math.min(logStartOffset, marker.endOffset());
@@ -299,6 +304,7 @@ public final class LogScan {
                 lastNumber,
                 Math.min(promisedOffset, logEndOffset),
                 Math.min(cleanedEndOffset, logEndOffset),
+                Math.min(Math.max(cleanedEndOffset, cleaningEndOffset), logEndOffset),
                 asClosed,
                 spans.isEmpty() ? lastNumber < 0 : tailIsCompleted,
                 isDamaged(asClosed),

@@ -15,6 +15,7 @@ import java.util.List;
  * @param lastNumber largest segment number seen; -1 for none
  * @param flushedEndOffset end of the fsynced records
  * @param cleanedEndOffset end of what was compacted
+ * @param cleaningEndOffset the same, including a pass that did not finish
  * @param asClosed whether the log is exactly as it was closed
  * @param betweenAppends whether no append has left a trace after the last record
  * @param damaged whether it is corrupt or has lost fsynced records
@@ -26,6 +27,7 @@ public record ScannedLog(
         int lastNumber,
         long flushedEndOffset,
         long cleanedEndOffset,
+        long cleaningEndOffset,
         boolean asClosed,
         boolean betweenAppends,
         boolean damaged,
@@ -38,6 +40,7 @@ public record ScannedLog(
                 new LogView(0, 0, List.of(), 0),
                 new EpochList(),
                 -1,
+                0,
                 0,
                 0,
                 false,

@@ -20,9 +20,15 @@ import org.jspecify.annotations.Nullable;
  * @param topic the topic's name
  * @param entries base offset and generation by segment number
  * @param cleanedEndOffset end of what was compacted
+ * @param cleaningEndOffset how far an unfinished pass has read. Stored only if that is further, at the end of the file, where
+ *     releases before 0.4.0 ignore it.
  */
 public record Manifest(
-        LogIdentity identity, String topic, NavigableMap<Integer, Entry> entries, long cleanedEndOffset) {
+        LogIdentity identity,
+        String topic,
+        NavigableMap<Integer, Entry> entries,
+        long cleanedEndOffset,
+        long cleaningEndOffset) {
     private static final int MAGIC = 0x544d4d31;
     private static final int MAGIC_CLEANED = 0x544d4d32;
     private static final int FIXED_BYTES = 48;
@@ -35,8 +41,9 @@ public record Manifest(
      */
     public record Entry(long baseOffset, int generation) {}
 
-    public static Manifest of(LogIdentity identity, String topic, LogView view, long cleanedEndOffset) {
-        return new Manifest(identity, topic, entries(view), cleanedEndOffset);
+    public static Manifest of(
+            LogIdentity identity, String topic, LogView view, long cleanedEndOffset, long cleaningEndOffset) {
+        return new Manifest(identity, topic, entries(view), cleanedEndOffset, cleaningEndOffset);
     }
 
     public static NavigableMap<Integer, Entry> entries(LogView view) {
@@ -50,7 +57,8 @@ public record Manifest(
 
     /** The manifest after recovery. It still lists superseded segments, which cannot safely be deleted yet. */
     public static Manifest of(LogIdentity identity, String topic, ScannedLog scanned) {
-        Manifest manifest = of(identity, topic, scanned.view(), scanned.cleanedEndOffset());
+        Manifest manifest =
+                of(identity, topic, scanned.view(), scanned.cleanedEndOffset(), scanned.cleaningEndOffset());
         for (Segment segment : scanned.leftovers().superseded()) {
             manifest.entries().put(segment.number(), new Entry(segment.baseOffset(), segment.generation()));
         }
@@ -93,6 +101,9 @@ public record Manifest(
         if (cleaned) {
             out.putLong(cleanedEndOffset);
         }
+        if (cleaned && cleaningEndOffset > cleanedEndOffset) {
+            out.putLong(cleaningEndOffset);
+        }
         return out.flip();
     }
 
@@ -118,6 +129,9 @@ public record Manifest(
             long baseOffset = in.getLong();
             entries.put(number, new Entry(baseOffset, cleaned ? in.getInt() : 0));
         }
-        return new Manifest(identity, new String(name, StandardCharsets.UTF_8), entries, cleaned ? in.getLong() : 0);
+        long cleanedEndOffset = cleaned ? in.getLong() : 0;
+        long cleaningEndOffset = in.hasRemaining() ? in.getLong() : 0;
+        return new Manifest(
+                identity, new String(name, StandardCharsets.UTF_8), entries, cleanedEndOffset, cleaningEndOffset);
     }
 }
