@@ -86,6 +86,19 @@ class UnfinishedCompactionTest {
                 .isEqualTo(files.log().compactingEndOffset());
     }
 
+    @Test
+    void aTruncationBeforeAPassDoesNotLowerItsEndAtTheNextStart() throws IOException {
+        files.log().truncateTo(120, 0);
+        write(130);
+        files.log().compact(POLICY, 5000, 250);
+        long readEndOffset = files.log().compactingEndOffset();
+        assertThat(readEndOffset).isGreaterThan(200);
+
+        files.reopenClean();
+
+        assertThat(files.log().compactingEndOffset()).isEqualTo(readEndOffset);
+    }
+
     private void write(int count) throws IOException {
         for (int i = 0; i < count; i++) {
             long offset = files.log().logEndOffset();

@@ -169,6 +169,14 @@ public final class LogState {
         }
     }
 
+    /** What a manifest records. */
+    public record Listing(LogView view, long cleanedEndOffset, long cleaningEndOffset) {}
+
+    /** No truncation falls between the three values, so the offsets cover the view's compacted segments and no later records. */
+    public synchronized Listing listing() {
+        return new Listing(view, cleanedEndOffset, cleaningEndOffset);
+    }
+
     /** Raises the log start, writing the mark before publishing the view. */
     public synchronized void raiseStart(LogView next) throws IOException {
         writeMark(next, 0, false);

@@ -304,7 +304,7 @@ public final class LogScan {
                 lastNumber,
                 Math.min(promisedOffset, logEndOffset),
                 Math.min(cleanedEndOffset, logEndOffset),
-                Math.min(Math.max(cleanedEndOffset, cleaningEndOffset), logEndOffset),
+                Math.min(cleaningEndOffset, logEndOffset),
                 asClosed,
                 spans.isEmpty() ? lastNumber < 0 : tailIsCompleted,
                 isDamaged(asClosed),

@@ -130,7 +130,7 @@ public record Manifest(
             entries.put(number, new Entry(baseOffset, cleaned ? in.getInt() : 0));
         }
         long cleanedEndOffset = cleaned ? in.getLong() : 0;
-        long cleaningEndOffset = in.hasRemaining() ? in.getLong() : 0;
+        long cleaningEndOffset = in.hasRemaining() ? in.getLong() : cleanedEndOffset;
         return new Manifest(
                 identity, new String(name, StandardCharsets.UTF_8), entries, cleanedEndOffset, cleaningEndOffset);
     }

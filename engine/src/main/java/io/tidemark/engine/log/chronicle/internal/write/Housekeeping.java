@@ -256,11 +256,9 @@ public final class Housekeeping {
 
     /** The markers that replace dropped segments must be on disk before the manifest no longer lists those. */
     private void saveManifest() throws IOException {
-        // Read in this order, so that the compacted end offset never exceeds what the view holds, and the end of an
-        // unfinished pass covers the segments that it has replaced in the view.
-        long cleanedEndOffset = state.cleanedEndOffset();
-        LogView view = state.view();
-        long cleaningEndOffset = state.cleaningEndOffset();
+        LogState.Listing now = state.listing();
+        LogView view = now.view();
+        long cleanedEndOffset = now.cleanedEndOffset();
         listedBaseOffset = view.baseOffset();
         NavigableMap<Integer, Manifest.Entry> entries = Manifest.entries(view);
         if (entries.equals(listed) && cleanedEndOffset == listedCleanedEndOffset) {
@@ -271,7 +269,7 @@ public final class Housekeeping {
             force(last.segment());
         }
         state.forceMark();
-        Manifest.of(place.identity(), place.topic(), view, cleanedEndOffset, cleaningEndOffset)
+        Manifest.of(place.identity(), place.topic(), view, cleanedEndOffset, now.cleaningEndOffset())
                 .save(place.files().manifest());
         listed = entries;
         listedCleanedEndOffset = cleanedEndOffset;
