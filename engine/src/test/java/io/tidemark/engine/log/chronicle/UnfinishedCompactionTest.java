@@ -13,8 +13,12 @@ import io.tidemark.record.RecordBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,6 +75,32 @@ class UnfinishedCompactionTest {
         assertThat(files.log().compactingEndOffset()).isEqualTo(50);
 
         files.reopenAfterCrash();
+
+        assertThat(files.log().logEndOffset()).isEqualTo(60);
+        assertThat(files.log().compactingEndOffset()).isEqualTo(50);
+    }
+
+    @Test
+    void aTruncationCountsBeforeTheManifestRecordsIt() throws IOException {
+        files.reopenClean();
+        Map<Path, byte[]> before = new HashMap<>();
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(files.files().directory())) {
+            for (Path file : all) {
+                before.put(file, Files.readAllBytes(file));
+            }
+        }
+        files.log().truncateTo(50, 0);
+        write(10);
+        files.crash();
+        // Undo the housekeeping, which saves the manifest and then deletes the truncated segments.
+        Files.delete(files.files().manifest());
+        for (Map.Entry<Path, byte[]> file : before.entrySet()) {
+            if (Files.notExists(file.getKey())) {
+                Files.write(file.getKey(), file.getValue());
+            }
+        }
+
+        files.recover();
 
         assertThat(files.log().logEndOffset()).isEqualTo(60);
         assertThat(files.log().compactingEndOffset()).isEqualTo(50);
