@@ -17,6 +17,7 @@ import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.transport.connection.ConnectionShares;
 import io.tidemark.engine.transport.connection.Progress;
 import io.tidemark.engine.transport.connection.ReadTurn;
+import io.tidemark.engine.transport.connection.internal.WorkTurn;
 import io.tidemark.kafka.KafkaProtocol;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.KafkaCall;
@@ -24,9 +25,11 @@ import io.tidemark.metadata.image.BrokerListeners;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -82,6 +85,10 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     private final ProducePause pause;
     private final Map<Class<?>, KafkaCall.ConnectionState> states = new HashMap<>();
     private final AtomicBoolean advancePlanned = new AtomicBoolean();
+
+    /** Tasks that build responses, which must be encoded in the same turn. Each belongs to a request in flight. */
+    private final Queue<Runnable> awaitingTurn = new ArrayDeque<>();
+
     private final Progress receiving = new Progress();
     private final Progress sending = new Progress();
 
@@ -115,8 +122,8 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
         this.channel = channel;
         this.apis = apis;
         this.quotas = quotas;
-        this.requestPause = new RequestPause(quotas, channel.eventLoop(), this::advance);
-        this.pause = new ProducePause(channel.eventLoop(), this::advance);
+        this.requestPause = new RequestPause(quotas, channel.eventLoop(), this::advanceInTurn);
+        this.pause = new ProducePause(channel.eventLoop(), this::advanceInTurn);
         this.memory = memory;
         this.produceFrameBytes = produceFrameBytes;
         this.peer = channel.remoteAddress() instanceof InetSocketAddress address
@@ -136,6 +143,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             frames.close();
             responses.close();
             states.values().forEach(KafkaCall.ConnectionState::close);
+            runAwaitingTurn();
         });
         channel.config().setRecvByteBufAllocator(frames.readSizes()).setAutoRead(!isInputShutdown());
         if (isInputShutdown()) {
@@ -172,6 +180,9 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             suspended = turn == ReadTurn.SUSPENDED;
             delayed = true;
             updateReading();
+        } else if (event instanceof WorkTurn) {
+            runAwaitingTurn();
+            advance();
         }
     }
 
@@ -191,7 +202,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
             try {
                 channel.eventLoop().execute(() -> {
                     advancePlanned.set(false);
-                    advance();
+                    advanceInTurn();
                 });
             } catch (RejectedExecutionException stopping) {
                 LOG.debug("The thread of {} has stopped", peer, stopping);
@@ -201,9 +212,24 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
 
     void runAndAdvance(Runnable task) {
         channel.eventLoop().execute(() -> {
-            task.run();
-            advance();
+            if (closed) {
+                task.run();
+            } else {
+                awaitingTurn.add(task);
+                advanceInTurn();
+            }
         });
+    }
+
+    private void runAwaitingTurn() {
+        while (!awaitingTurn.isEmpty()) {
+            awaitingTurn.remove().run();
+        }
+    }
+
+    /** Sending responses and starting buffered requests count toward the user's share of the thread, as reading does. */
+    private void advanceInTurn() {
+        channel.pipeline().fireUserEventTriggered(WorkTurn.INSTANCE);
     }
 
     void closeLater() {
@@ -383,7 +409,7 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
 
     private void check() {
         if (awaitedBytes > 0) {
-            advance();
+            advanceInTurn();
         }
         boolean receiveContended = frames.isContended() && !delayed;
         delayed = suspended;

@@ -10,6 +10,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.DefaultChannelId;
@@ -291,6 +292,24 @@ class KafkaConnectionTest {
         assertThat(channel.config().isAutoRead()).isTrue();
         send(channel, Arrays.copyOfRange(large, 200, large.length));
         assertThat(started).hasSize(1);
+    }
+
+    @Test
+    void aResponseIsBuiltAndSentInItsUsersTurn() {
+        EmbeddedChannel channel = send(connect(), frame(1, 9, METADATA));
+        List<Runnable> turns = new ArrayList<>();
+        channel.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+                turns.add(() -> ctx.fireUserEventTriggered(event));
+            }
+        });
+        started.get(0).call().responseExecutor().execute(started.get(0)::respond);
+        assertThat(answered(channel)).isEmpty();
+        assertThat(started.get(0).response()).isNotDone();
+
+        turns.get(0).run();
+        assertThat(answered(channel)).containsExactly(1);
     }
 
     @Test

@@ -228,7 +228,7 @@ final class ConnectionGuard extends ChannelDuplexHandler {
     /** gRPC flushes after a service has consumed queued requests. */
     @Override
     public void flush(ChannelHandlerContext ctx) {
-        ctx.flush();
+        ReadMeter.flush(ctx);
         if (allowance != null && !allowance.hasEnded() && unsentBytes() > LoginAllowance.BYTES_MAX) {
             ctx.close();
         }

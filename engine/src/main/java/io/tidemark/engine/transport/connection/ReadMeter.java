@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.concurrent.EventExecutor;
+import io.tidemark.engine.transport.connection.internal.WorkTurn;
 import io.tidemark.security.FairShare;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -12,12 +13,17 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** Charges a connection's reads, including decryption, to its thread's {@link ReadRounds}, and fires the {@link ReadTurn} events. */
+/**
+ * Charges a connection's reads, flushes and {@link WorkTurn}s, including their TLS, to its thread's {@link ReadRounds}, and fires
+ * the {@link ReadTurn} events.
+ */
 final class ReadMeter extends ChannelInboundHandlerAdapter {
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
     private static final ThreadLocal<ReadRounds> ROUNDS = ThreadLocal.withInitial(() -> new ReadRounds(threadNanos()));
 
     private boolean suspended;
+    private boolean workWaits;
+    private boolean measuring;
 
     /** Meters the connection from now on, if its user has a share. */
     static void install(Channel connection) {
@@ -27,11 +33,55 @@ final class ReadMeter extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /** Flushes from a handler above TLS. gRPC decides when it sends, so its user pays by waiting with the next requests. */
+    static void flush(ChannelHandlerContext above) {
+        ChannelHandlerContext ctx = above.pipeline().context(ReadMeter.class);
+        if (ctx == null) {
+            above.flush();
+        } else {
+            ((ReadMeter) ctx.handler()).measure(ctx, above::flush);
+        }
+    }
+
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object bytes) {
+        measure(ctx, () -> ctx.fireChannelRead(bytes));
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof WorkTurn) {
+            workOrWait(ctx);
+        } else {
+            ctx.fireUserEventTriggered(event);
+        }
+    }
+
+    /** Checks first, because a read is limited to a buffer, whereas this work can encrypt megabytes on each of many connections. */
+    private void workOrWait(ChannelHandlerContext ctx) {
+        charge(ctx, 0);
+        workWaits = suspended;
+        if (!suspended) {
+            measure(ctx, () -> ctx.fireUserEventTriggered(WorkTurn.INSTANCE));
+        }
+    }
+
+    private void measure(ChannelHandlerContext ctx, Runnable work) {
+        if (measuring) {
+            work.run();
+            return;
+        }
         long startNanos = threadNanos();
-        ctx.fireChannelRead(bytes);
-        long readNanos = threadNanos() - startNanos;
+        measuring = true;
+        try {
+            work.run();
+        } finally {
+            measuring = false;
+        }
+        charge(ctx, threadNanos() - startNanos);
+    }
+
+    private void charge(ChannelHandlerContext ctx, long readNanos) {
         String user = ConnectionShares.userOf(ctx.channel());
         if (user.equals(FairShare.EXEMPT)) {
             return;
@@ -51,6 +101,9 @@ final class ReadMeter extends ChannelInboundHandlerAdapter {
         suspended = false;
         if (ctx.channel().isActive()) {
             ctx.fireUserEventTriggered(ReadTurn.RESUMED);
+            if (workWaits) {
+                workOrWait(ctx);
+            }
         }
     }
 

@@ -6,13 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.request.AuditLog;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.security.acl.AclAuthorizer;
+import io.tidemark.engine.transport.connection.internal.WorkTurn;
 import io.tidemark.v1.AuthorizationMode;
 import io.tidemark.wire.ConnectionKind;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayList;
@@ -111,6 +115,63 @@ class ConnectionSharesTest {
         }
 
         assertThat(events).isEmpty();
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void workBeyondAUsersTurnWaitsBehindOtherUsersAndThenRunsOnce() {
+        List<Channel> greedy = connect("greedy", 10);
+        Channel tenant = connect("tenant", 1).get(0);
+        List<Channel> worked = new ArrayList<>();
+        greedy.forEach(connection -> onWork(connection, worked));
+        onWork(tenant, worked);
+
+        greedy.forEach(connection -> connection.pipeline().fireUserEventTriggered(WorkTurn.INSTANCE));
+        greedy.get(1).pipeline().fireUserEventTriggered(WorkTurn.INSTANCE);
+        tenant.pipeline().fireUserEventTriggered(WorkTurn.INSTANCE);
+        assertThat(worked).containsExactly(greedy.get(0), tenant);
+
+        while (!worked.containsAll(greedy)) {
+            greedy.forEach(connection -> ((EmbeddedChannel) connection).runPendingTasks());
+        }
+        assertThat(worked).doesNotHaveDuplicates();
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void aConnectionWhoseFlushUsesUpTheTurnStopsReading() {
+        Channel connection = connect("greedy", 1).get(0);
+        connection.pipeline().addLast(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void flush(ChannelHandlerContext ctx) {
+                useUpTheTurn();
+            }
+        });
+        List<Object> events = turnsOf(connection);
+
+        ReadMeter.flush(connection.pipeline().lastContext());
+
+        assertThat(events).containsExactly(ReadTurn.SUSPENDED);
+    }
+
+    private static void useUpTheTurn() {
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        long endNanos = threads.getCurrentThreadCpuTime() + ReadRounds.FEW_ALLOWANCE_NANOS;
+        while (threads.getCurrentThreadCpuTime() <= endNanos) {
+            Thread.onSpinWait();
+        }
+    }
+
+    private static void onWork(Channel connection, List<Channel> worked) {
+        connection.pipeline().addLast(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+                if (event instanceof WorkTurn) {
+                    worked.add(connection);
+                    useUpTheTurn();
+                }
+            }
+        });
     }
 
     /** Records a connection's events. Each message is the number of nanoseconds for which its read parks the thread. */

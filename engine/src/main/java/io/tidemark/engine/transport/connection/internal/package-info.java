@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Handlers of a node's gRPC connections. Not a public API. */
+/** Handlers and events of a node's connections. Not a public API. */
 @NullMarked
 package io.tidemark.engine.transport.connection.internal;
 
