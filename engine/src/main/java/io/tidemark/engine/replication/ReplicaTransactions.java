@@ -10,7 +10,7 @@ import java.util.Map;
 /** The transactions in one replica's log, on a leader or a follower. Owned by the replica's thread. */
 public final class ReplicaTransactions {
     private final ReplicaLog log;
-    /** In order of their markers. Recovered markers are not listed: they count at once, because an outcome is final. */
+    /** In order of their markers. Recovered markers are not listed: they count at once, except for compaction. */
     private final Deque<Closing> closing = new ArrayDeque<>();
 
     /** The numbers of the open transactions that were granted to this replica. They outrank markers that were skipped. */
@@ -34,6 +34,16 @@ public final class ReplicaTransactions {
             }
         }
         return Math.max(stable, log.logStartOffset());
+    }
+
+    /**
+     * As {@link #lastStableOffset}, but a recovered abort counts only once it is committed. A deposed leader may have written it for
+     * a transaction whose commit marker it never received, and compaction would remove the records for good.
+     */
+    public long compactableEndOffset() {
+        return markers().aborts().spanning(log.highWatermark()).stream()
+                .mapToLong(MarkerRuns.Run::firstOffset)
+                .reduce(lastStableOffset(), Math::min);
     }
 
     /** As {@link #lastStableOffset}, but a marker counts before it is committed. */

@@ -149,6 +149,25 @@ class LostMarkerTest {
                 .toList();
     }
 
+    /** A deposed leader wrote the abort, and the transaction has committed under its successor. */
+    @Test
+    void aRecoveredAbortReleasesItsRecordsForCompactionOnlyBelowTheHighWatermark() {
+        assertThat(recovered(false, 6).compactableEndOffset()).isEqualTo(5);
+        assertThat(recovered(false, 7).compactableEndOffset()).isEqualTo(7);
+        assertThat(recovered(true, 6).compactableEndOffset()).isEqualTo(6);
+    }
+
+    private static ReplicaTransactions recovered(boolean isCommit, long highWatermark) {
+        ProducerStates producers = open(5);
+        ByteBuffer marker = new TransactionMarker(PRODUCER, (short) 0, NUMBER, isCommit, 9_000).toBatch(5);
+        producers.replay(Batches.at(marker, 6, 1), 5_000);
+        EpochHistory epochs = new EpochHistory();
+        epochs.assign(1, 0);
+        return ReplicaFixture.over(new RecoveredLog(0, 7, 7, highWatermark, epochs, producers))
+                .replica
+                .transactions();
+    }
+
     /** From its own log start it would pass for in sync without the leader's earlier records. */
     @Test
     void aFollowerThatWouldKeepNothingStartsAtTheLeadersLogStart() {
