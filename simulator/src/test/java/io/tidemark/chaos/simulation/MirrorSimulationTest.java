@@ -99,6 +99,12 @@ class MirrorSimulationTest {
 
     @Test
     @Tag("full")
+    void aMirrorMayCopyATransactionWhoseRecoveredMarkerIsAboveTheHighWatermark() {
+        assertThat(MirrorSimulation.run(1410000154, false, true).violation()).isNull();
+    }
+
+    @Test
+    @Tag("full")
     void aSeedRepeatsExactly() {
         assertThat(MirrorSimulation.run(1, false, false)).isEqualTo(MirrorSimulation.run(1, false, false));
     }

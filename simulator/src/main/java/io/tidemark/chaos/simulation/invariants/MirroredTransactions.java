@@ -11,12 +11,8 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.record.RecordBatch;
-import io.tidemark.record.TransactionMarker;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The invariants between a source's transactions and their mirror. Each check returns a violation, or null. */
@@ -25,14 +21,7 @@ final class MirroredTransactions {
     private final Stage target;
     private final PartitionKey from;
     private final PartitionKey to;
-
-    /** The end offsets of each producer's batches that have no marker yet. */
-    private final Map<Long, List<Long>> open = new TreeMap<>();
-
-    /** The commit time of each batch that is data, by its end offset; {@link CommitTimes#NONE} outside a transaction. */
-    private final TreeMap<Long, Long> committed = new TreeMap<>();
-
-    private long endOffset;
+    private final CommitHistory history = new CommitHistory();
 
     MirroredTransactions(Stage source, PartitionKey from, Stage target, PartitionKey to) {
         this.source = source;
@@ -47,7 +36,7 @@ final class MirroredTransactions {
         for (Machine machine : catchUp() ? target.machines() : List.<Machine>of()) {
             PartitionLog log = machine.disk().log(to);
             for (ByteBuffer batch : log == null ? List.<ByteBuffer>of() : MirroredPartition.batches(log)) {
-                Long commitMs = committed.get(RecordBatch.endOffset(batch));
+                Long commitMs = RecordBatch.count(batch) > 0 ? commitMsOf(RecordBatch.endOffset(batch)) : null;
                 long copiedMs = CommitTimes.of(batch);
                 // A producer's last batch loses its commit time if the source compacts it before it is copied.
                 boolean mayLackTime = copiedMs == CommitTimes.NONE
@@ -59,6 +48,15 @@ final class MirroredTransactions {
             }
         }
         return null;
+    }
+
+    private @Nullable Long commitMsOf(long batchEndOffset) {
+        Long commitMs = history.committed().get(batchEndOffset);
+        return commitMs != null
+                ? commitMs
+                : history.imminentCommitMs(
+                        batchEndOffset,
+                        source.oracle().truth(from).originals().appended().all());
     }
 
     /** The latest commit time that any replica would show a reader, by its own metadata; 0 if none. */
@@ -102,11 +100,11 @@ final class MirroredTransactions {
                 || state.leaderEpoch() != partition.leaderEpoch()) {
             return null;
         }
-        if (committed.headMap(state.logEndOffset(), true).values().stream()
+        if (history.committed().headMap(state.logEndOffset(), true).values().stream()
                 .anyMatch(commitMs -> commitMs > 0 && commitMs <= cutMs)) {
             target.world().reached("mirror cut holds a transaction");
         }
-        return committed.tailMap(state.logEndOffset(), false).entrySet().stream()
+        return history.committed().tailMap(state.logEndOffset(), false).entrySet().stream()
                 .filter(batch -> batch.getValue() != CommitTimes.NONE && batch.getValue() <= cutMs)
                 .map(batch -> to + " ends at " + state.logEndOffset() + " and lacks offset " + (batch.getKey() - 1)
                         + ", which committed at " + batch.getValue() + ", by the cut " + cutMs)
@@ -119,22 +117,7 @@ final class MirroredTransactions {
         if (!source.isIntact(from) || !source.keepsTransactionState()) {
             return false;
         }
-        endOffset = source.oracle().truth(from).replay(endOffset, this::add);
+        source.oracle().truth(from).replay(history.endOffset(), history::add);
         return true;
-    }
-
-    private void add(ByteBuffer batch) {
-        if (RecordBatch.isControl(batch)) {
-            TransactionMarker marker = TransactionMarker.of(batch);
-            List<Long> ends = open.remove(marker.producerId());
-            if (ends != null && marker.isCommit()) {
-                ends.forEach(end -> committed.put(end, marker.commitTimeMs()));
-            }
-        } else if (RecordBatch.isTransactional(batch)) {
-            open.computeIfAbsent(RecordBatch.producerId(batch), absent -> new ArrayList<>())
-                    .add(RecordBatch.endOffset(batch));
-        } else {
-            committed.put(RecordBatch.endOffset(batch), CommitTimes.NONE);
-        }
     }
 }
