@@ -3,9 +3,9 @@ package io.tidemark.chaos.mutation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.LongStream;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,13 +42,14 @@ class ShareMutantsTest {
                 .orElseThrow();
         MutantHunt hunt = new MutantHunt(mutant);
 
-        Optional<String> named = LongStream.iterate(firstSeed, seed -> seed + 16)
-                .limit(32)
-                .mapToObj(hunt::seed)
-                .filter(broken -> broken != null && broken.matches(invariant + " .*"))
-                .findFirst();
+        Predicate<String> namesIt = broken -> broken.matches(invariant + " .*");
+        List<String> outcomes = new ArrayList<>();
 
-        assertThat(named).isPresent();
+        while (outcomes.size() < 32 && outcomes.stream().noneMatch(namesIt)) {
+            outcomes.add(String.valueOf(hunt.seed(firstSeed + 16L * outcomes.size())));
+        }
+
+        assertThat(outcomes).anyMatch(namesIt);
     }
 
     @ParameterizedTest(name = "{0}")
