@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param topic the topic's name
  * @param entries base offset and generation by segment number
  * @param cleanedEndOffset end of what was compacted
- * @param cleaningEndOffset how far an unfinished pass has read. Stored only if that is further, at the end of the file, where
- *     releases before 0.4.0 ignore it.
+ * @param cleaningEndOffset how far any pass has read, finished or not. Stored only if that is further, at the end of the file,
+ *     where releases before 0.4.0 ignore it.
  */
 public record Manifest(
         LogIdentity identity,
