@@ -30,6 +30,9 @@ final class KafkaTenant implements TenantClients {
         config.put("security.protocol", "SASL_SSL");
         config.put("ssl.truststore.type", "PEM");
         config.put("ssl.truststore.location", login.values().get("ssl.ca.location"));
+        // The harness runs without the optimizing compiler, and the JDK's AES-GCM then needs most of a core for this
+        // traffic.
+        config.put("ssl.cipher.suites", "TLS_CHACHA20_POLY1305_SHA256");
         config.put("sasl.mechanism", "PLAIN");
         config.put(
                 "sasl.jaas.config",
