@@ -39,6 +39,7 @@ record ClusterSettings(
         values.put("broker.rack", setup.rackOf(node));
         if (credentials != null) {
             values.putAll(credentials.nodeSettings(node.nodeId()));
+            values.computeIfPresent("super.users", setup.config()::getOrDefault);
         }
         return PropertiesText.of(values);
     }

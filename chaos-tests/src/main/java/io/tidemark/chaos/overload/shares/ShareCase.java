@@ -26,9 +26,18 @@ record ShareCase(
         Evidence evidence,
         @Nullable QuotaChange quota) {
     static final String PARTITIONS = "partitions";
+    static final String LARGE_WRITES = "produce-memory";
 
     private ShareCase(String name, Requests requests, Flood flood, Evidence evidence) {
         this(name, requests, flood, evidence, null);
+    }
+
+    /**
+     * The part of its throughput that the tenant must keep. Kafka's producer has only five of the tenant's records in flight, and
+     * each waits while the followers copy a large batch or two.
+     */
+    int keptMinPercent(Protocol protocol) {
+        return protocol == Protocol.KAFKA && name.equals(LARGE_WRITES) ? 20 : 40;
     }
 
     /** The cases that leave state behind come last. {@code scale} is the node's memory in multiples of the small profile's. */
@@ -75,7 +84,7 @@ record ShareCase(
                         new Flood(UNFINISHED, 20 * scale, 1, 200),
                         Evidence.fills("receive")),
                 new ShareCase(
-                        "produce-memory",
+                        LARGE_WRITES,
                         Requests.LARGE_WRITES,
                         new Flood(REPEAT, 20 * scale, 2, 500),
                         Evidence.fills("receive").or(Evidence.fills("produce"))),

@@ -20,7 +20,6 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Runs cases on one cluster and judges them. */
 public final class ShareRun implements AutoCloseable {
-    private static final int KEPT_MIN_PERCENT = 40;
     private static final Duration WINDOW = Duration.ofSeconds(4);
     private static final Duration BASELINE = Duration.ofSeconds(2);
     private static final Duration SCRAPE_INTERVAL = Duration.ofMillis(300);
@@ -42,7 +41,7 @@ public final class ShareRun implements AutoCloseable {
      * @param requests those of the greedy caller
      * @param disturbedNodes whether further cases need a new cluster, as after a node was fenced
      */
-    private record Result(
+    record Result(
             List<String> failures, boolean reachedLimit, long keptPercent, long requests, boolean disturbedNodes) {}
 
     /** Starts the cluster. {@code scale} is the memory of its nodes in multiples of the small profile's. */
@@ -65,6 +64,12 @@ public final class ShareRun implements AutoCloseable {
      * is measured. Returns whether the cluster is fit for another case.
      */
     public boolean apply(String name, Protocol protocol, Duration fillTime) throws IOException {
+        Result result = measure(name, protocol, fillTime);
+        report(name + " over " + protocol, result);
+        return !result.disturbedNodes();
+    }
+
+    Result measure(String name, Protocol protocol, Duration fillTime) throws IOException {
         if (!prepared) {
             prepared = true;
             cluster.prepare();
@@ -73,14 +78,11 @@ public final class ShareRun implements AutoCloseable {
                 .filter(each -> each.name().equals(name))
                 .findFirst()
                 .orElseThrow();
-        Result result;
         try {
-            result = apply(load, protocol, fillTime);
+            return apply(load, protocol, fillTime);
         } catch (RuntimeException failed) {
-            result = new Result(List.of(failed.toString()), false, 0, 0, true);
+            return new Result(List.of(failed.toString()), false, 0, 0, true);
         }
-        report(name + " over " + protocol, result);
-        return !result.disturbedNodes();
     }
 
     private void report(String name, Result result) {
@@ -160,8 +162,8 @@ public final class ShareRun implements AutoCloseable {
         }
         if (tenant.baseline() == 0) {
             failures.add("the tenant had no throughput on the quiet cluster");
-        } else if (keptPercent < KEPT_MIN_PERCENT) {
-            failures.add("the tenant kept less than " + KEPT_MIN_PERCENT + " % of its throughput");
+        } else if (keptPercent < load.keptMinPercent(protocol)) {
+            failures.add("the tenant kept less than " + load.keptMinPercent(protocol) + " % of its throughput");
         }
         List<String> ofNodes = cluster.nodeFailures();
         failures.addAll(ofNodes);
