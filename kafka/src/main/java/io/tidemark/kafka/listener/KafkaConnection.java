@@ -229,7 +229,9 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
 
     /** Sending responses and starting buffered requests count toward the user's share of the thread, as reading does. */
     private void advanceInTurn() {
-        channel.pipeline().fireUserEventTriggered(WorkTurn.INSTANCE);
+        // Other responses have no budget until they are encoded.
+        boolean mayWait = responses.isEmpty() || responses.isFetching() || responses.isProducing();
+        channel.pipeline().fireUserEventTriggered(mayWait ? WorkTurn.AWAITED : WorkTurn.IMMEDIATE);
     }
 
     void closeLater() {

@@ -24,6 +24,7 @@ import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.request.RejectedRequestException;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.transport.connection.ReadTurn;
+import io.tidemark.engine.transport.connection.internal.WorkTurn;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.metadata.image.FeatureLevel;
@@ -294,21 +295,22 @@ class KafkaConnectionTest {
         assertThat(started).hasSize(1);
     }
 
-    @Test
-    void aResponseIsBuiltAndSentInItsUsersTurn() {
-        EmbeddedChannel channel = send(connect(), frame(1, 9, METADATA));
-        List<Runnable> turns = new ArrayList<>();
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aResponseIsBuiltInATurnAndWaitsForItOnlyWithinABudget(boolean isBudgeted) {
+        EmbeddedChannel channel = send(connect(), isBudgeted ? produce(1, 100) : frame(1, 9, METADATA));
+        List<Object> turns = new ArrayList<>();
         channel.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
             @Override
             public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-                turns.add(() -> ctx.fireUserEventTriggered(event));
+                turns.add(event);
             }
         });
         started.get(0).call().responseExecutor().execute(started.get(0)::respond);
         assertThat(answered(channel)).isEmpty();
         assertThat(started.get(0).response()).isNotDone();
-
-        turns.get(0).run();
+        assertThat(turns).containsOnly(isBudgeted ? WorkTurn.AWAITED : WorkTurn.IMMEDIATE);
+        channel.pipeline().firstContext().fireUserEventTriggered(turns.get(0));
         assertThat(answered(channel)).containsExactly(1);
     }
 

@@ -50,8 +50,10 @@ final class ReadMeter extends ChannelInboundHandlerAdapter {
 
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
-        if (event instanceof WorkTurn) {
+        if (event == WorkTurn.AWAITED) {
             workOrWait(ctx);
+        } else if (event == WorkTurn.IMMEDIATE) {
+            measure(ctx, () -> ctx.fireUserEventTriggered(event));
         } else {
             ctx.fireUserEventTriggered(event);
         }
@@ -62,7 +64,7 @@ final class ReadMeter extends ChannelInboundHandlerAdapter {
         charge(ctx, 0);
         workWaits = suspended;
         if (!suspended) {
-            measure(ctx, () -> ctx.fireUserEventTriggered(WorkTurn.INSTANCE));
+            measure(ctx, () -> ctx.fireUserEventTriggered(WorkTurn.AWAITED));
         }
     }
 

@@ -126,15 +126,28 @@ class ConnectionSharesTest {
         greedy.forEach(connection -> onWork(connection, worked));
         onWork(tenant, worked);
 
-        greedy.forEach(connection -> connection.pipeline().fireUserEventTriggered(WorkTurn.INSTANCE));
-        greedy.get(1).pipeline().fireUserEventTriggered(WorkTurn.INSTANCE);
-        tenant.pipeline().fireUserEventTriggered(WorkTurn.INSTANCE);
+        greedy.forEach(connection -> connection.pipeline().fireUserEventTriggered(WorkTurn.AWAITED));
+        greedy.get(1).pipeline().fireUserEventTriggered(WorkTurn.AWAITED);
+        tenant.pipeline().fireUserEventTriggered(WorkTurn.AWAITED);
         assertThat(worked).containsExactly(greedy.get(0), tenant);
 
         while (!worked.containsAll(greedy)) {
             greedy.forEach(connection -> ((EmbeddedChannel) connection).runPendingTasks());
         }
         assertThat(worked).doesNotHaveDuplicates();
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void immediateWorkUsesUpTheTurnButNeverWaitsForIt() {
+        Channel connection = connect("greedy", 1).get(0);
+        List<Channel> worked = new ArrayList<>();
+        onWork(connection, worked);
+
+        Stream.of(WorkTurn.IMMEDIATE, WorkTurn.AWAITED, WorkTurn.IMMEDIATE)
+                .forEach(connection.pipeline()::fireUserEventTriggered);
+
+        assertThat(worked).hasSize(2);
     }
 
     @Test

@@ -2,10 +2,12 @@
 package io.tidemark.engine.transport.connection.internal;
 
 /**
- * A pipeline event that a protocol fires to itself, to do work outside a read at the expense of the connection's user. It arrives
- * when that user has its turn on the network thread. Several that wait for a turn arrive as one.
+ * A pipeline event that a protocol fires to itself, to do work outside a read. The time that the handlers take counts toward the turn
+ * of the connection's user on the network thread, like that of a read.
  */
 public enum WorkTurn {
-    /** The time that the handlers take for this event counts like that of a read. */
-    INSTANCE
+    /** Arrives when the user has its turn. Several that wait for a turn arrive as one. */
+    AWAITED,
+    /** Arrives at once, for work that holds memory outside every budget until it is done. */
+    IMMEDIATE
 }
