@@ -39,10 +39,12 @@ public final class ReplicaTransactions {
     /**
      * As {@link #lastStableOffset}, but a recovered abort counts only once it is committed. A deposed leader may have written it for
      * a transaction whose commit marker it never received, and compaction would remove the records for good.
+     *
+     * @param compactedEndOffset below which no transactional record is left
      */
-    public long compactableEndOffset() {
+    public long compactableEndOffset(long compactedEndOffset) {
         return markers().aborts().spanning(log.highWatermark()).stream()
-                .mapToLong(MarkerRuns.Run::firstOffset)
+                .mapToLong(run -> Math.max(run.firstOffset(), compactedEndOffset))
                 .reduce(lastStableOffset(), Math::min);
     }
 

@@ -293,7 +293,7 @@ public final class PartitionHost extends HostEffects {
             log.compact(
                     policy.dropping(new AbortedLookup(log(), transactions.markers(), visibility)),
                     wallMs,
-                    Math.min(transactions.compactableEndOffset(), visibility.cutFromOffset()),
+                    Math.min(transactions.compactableEndOffset(log().compactedEndOffset()), visibility.cutFromOffset()),
                     thread);
         }
     }

@@ -152,9 +152,23 @@ class LostMarkerTest {
     /** A deposed leader wrote the abort, and the transaction has committed under its successor. */
     @Test
     void aRecoveredAbortReleasesItsRecordsForCompactionOnlyBelowTheHighWatermark() {
-        assertThat(recovered(false, 6).compactableEndOffset()).isEqualTo(5);
-        assertThat(recovered(false, 7).compactableEndOffset()).isEqualTo(7);
-        assertThat(recovered(true, 6).compactableEndOffset()).isEqualTo(6);
+        assertThat(recovered(false, 6).compactableEndOffset(0)).isEqualTo(5);
+        assertThat(recovered(false, 7).compactableEndOffset(0)).isEqualTo(7);
+        assertThat(recovered(true, 6).compactableEndOffset(0)).isEqualTo(6);
+    }
+
+    /** The index knows only the lowest offset of neighbouring aborts. */
+    @Test
+    void aRecoveredAbortDoesNotHoldBackWhatIsCompactedAlready() {
+        ProducerStates producers = open(5);
+        producers.replay(Batches.at(new TransactionMarker(8, (short) 0, NUMBER, false, 9_000).toBatch(1), 6, 1), 5_000);
+        producers.replay(
+                Batches.at(new TransactionMarker(PRODUCER, (short) 0, NUMBER, false, 9_000).toBatch(5), 7, 1), 5_000);
+        EpochHistory epochs = new EpochHistory();
+        epochs.assign(1, 0);
+        ReplicaFixture follower = ReplicaFixture.over(new RecoveredLog(0, 8, 8, 7, epochs, producers));
+
+        assertThat(follower.replica.transactions().compactableEndOffset(4)).isEqualTo(4);
     }
 
     private static ReplicaTransactions recovered(boolean isCommit, long highWatermark) {
