@@ -14,13 +14,13 @@ import io.tidemark.v1.ListGroupConfigsResponse;
 import io.tidemark.v1.Quota;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
@@ -63,11 +63,15 @@ final class KafkaSource implements MirrorSource, InspectedSource {
     @Override
     public List<SourceTopic> topics() {
         // The client leaves out the topics that the brokers flag as internal.
-        List<String> names = List.copyOf(get(admin().listTopics().names()));
-        return get(admin().describeTopics(names).allTopicNames()).values().stream()
+        return DescribedTopics.read(() -> get(admin().listTopics().names()), this::describe).stream()
                 .map(KafkaSource::topic)
-                .sorted(Comparator.comparing(SourceTopic::name))
                 .toList();
+    }
+
+    private Map<String, Supplier<TopicDescription>> describe(List<String> names) {
+        Map<String, Supplier<TopicDescription>> results = new TreeMap<>();
+        admin().describeTopics(names).topicNameValues().forEach((name, result) -> results.put(name, () -> get(result)));
+        return results;
     }
 
     private static SourceTopic topic(TopicDescription topic) {
