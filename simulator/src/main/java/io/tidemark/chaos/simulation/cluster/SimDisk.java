@@ -136,13 +136,17 @@ public final class SimDisk implements LogStore {
                 world.reached("power cut undoes a restart");
             }
             List<Long> unforced = basesFrom(log, log.flushedEndOffset());
-            if (log.flushedEndOffset() < log.logStartOffset() && prng.chance(0.3)) {
+            // A pass fsyncs the segments that it writes.
+            long compactedEndOffset = Math.min(log.compactedEndOffset(), log.logEndOffset());
+            if (log.flushedEndOffset() < log.logStartOffset()
+                    && prng.chance(0.3)
+                    && compactedEndOffset <= log.logStartOffset()) {
                 // Only the log start offset survives; the producer state below it is lost too.
                 log.restartAt(log.logStartOffset(), null);
                 lost.add(entry.getKey());
                 world.reached("power cut loses all above the log start");
             } else if (!unforced.isEmpty() && prng.chance(0.8)) {
-                log.truncateTo(prng.pick(unforced), -1);
+                log.truncateTo(Math.max(prng.pick(unforced), compactedEndOffset), -1);
                 lost.add(entry.getKey());
                 world.reached("power cut loses a suffix");
             }
