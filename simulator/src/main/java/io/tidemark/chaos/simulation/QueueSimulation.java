@@ -81,6 +81,9 @@ final class QueueSimulation {
     /** A record comes back if its leader fails before the successor has heard of the deletion. */
     static final String PASSES_DELETED = "queue passes a record that an earlier leader has deleted";
 
+    /** In version 1, the records of a transaction whose marker is lost can share the outcome of the producer's next. */
+    static final String PASSES_ABORTED = "queue passes a record whose abort an unclean election has lost";
+
     private static final int FIRST_MEMBER = SimNetwork.FIRST_CLIENT + 20;
     private static final int MEMBERS = 3;
     private static final long SETTLE_LIMIT_MS = 40_000;
@@ -189,7 +192,10 @@ final class QueueSimulation {
                     key,
                     group.equals(SimShares.CAREFUL),
                     (batch, record) -> judge(
-                            group, new Delivered(key, record.offset(), RecordBatch.leaderEpoch(batch)), letters)));
+                            group,
+                            new Delivered(key, record.offset(), RecordBatch.leaderEpoch(batch)),
+                            batch,
+                            letters)));
             if (stage.isIntact(key)) {
                 judgeOutcomes(key);
             }
@@ -314,7 +320,7 @@ final class QueueSimulation {
                 .collect(Collectors.joining("/"));
     }
 
-    private void judge(String group, Delivered record, Set<String> letters) {
+    private void judge(String group, Delivered record, ByteBuffer batch, Set<String> letters) {
         QueueJournal.Story story =
                 Objects.requireNonNull(journals.get(group)).stories().get(record);
         TopicImage topic = Objects.requireNonNull(
@@ -332,6 +338,10 @@ final class QueueSimulation {
             world.reached("queue passes a record that another replica has compacted");
         } else if (record.offset() < stage.oracle().truth(record.key()).deletedEndOffset(record.batchEpoch())) {
             world.reached(PASSES_DELETED);
+        } else if (story == null
+                && group.equals(SimShares.CAREFUL)
+                && stage.oracle().truth(record.key()).lostAbortOf(batch)) {
+            world.reached(PASSES_ABORTED);
         } else if (isSkipped) {
             world.violated(
                     "Q3 no record is skipped",

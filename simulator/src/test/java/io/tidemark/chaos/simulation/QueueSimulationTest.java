@@ -46,6 +46,29 @@ class QueueSimulationTest {
     }
 
     @Test
+    void aRecordWhoseAbortWasLostIsExcusedButNotTheOthersOfThatPartition() {
+        Simulation.Outcome outcome = QueueSimulation.run(364731390, false, false);
+        assertThat(outcome.violation()).isNull();
+        assertThat(outcome.coverage()).containsKey(QueueSimulation.PASSES_ABORTED);
+
+        Simulation.Outcome falsified =
+                QueueSimulation.run(364731390, false, false, (stage, journal) -> journal.stories()
+                        .keySet()
+                        .removeIf(record -> record.key().partition() == 1 && record.offset() < 5));
+        assertThat(falsified.violation())
+                .isNotNull()
+                .extracting(Violation::detail)
+                .asString()
+                .startsWith("careful has passed");
+    }
+
+    @Test
+    @Tag("full")
+    void aPowerLossTakesNoRecordByWhichCompactionHasRemovedAGroupsType() {
+        assertThat(QueueSimulation.run(364731768, false, false).violation()).isNull();
+    }
+
+    @Test
     @Tag("full")
     void theSameSeedGivesTheSameTrace() {
         assertThat(QueueSimulation.run(3, false, true).hash())

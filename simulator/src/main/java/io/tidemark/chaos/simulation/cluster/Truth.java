@@ -4,6 +4,7 @@ package io.tidemark.chaos.simulation.cluster;
 import io.tidemark.engine.log.EpochStart;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.memory.MemoryLog;
+import io.tidemark.record.ClosedTransaction;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -114,6 +115,22 @@ public final class Truth {
 
     public long losses() {
         return losses;
+    }
+
+    /** Whether a batch's transaction had a committed abort marker, which an unclean election has lost. */
+    public boolean lostAbortOf(ByteBuffer batch) {
+        long offset = RecordBatch.baseOffset(batch);
+        return originals
+                .appended()
+                .all()
+                .filter(each -> RecordBatch.isControl(each) && lost.contains(BatchHeader.of(each)))
+                .filter(marker -> RecordBatch.leaderEpoch(marker) >= RecordBatch.leaderEpoch(batch))
+                .map(ClosedTransaction::of)
+                .anyMatch(closed -> !closed.marker().isCommit()
+                        && closed.marker().producerId() == RecordBatch.producerId(batch)
+                        && closed.hasRecords()
+                        && closed.firstOffset() <= offset
+                        && offset < closed.markerOffset());
     }
 
     public void lossSettled(int uncleanEpoch) {
