@@ -18,15 +18,14 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.junit.jupiter.api.Test;
 
 class DescribedTopicsTest {
-    private static final SourceException UNKNOWN = new SourceException("", new UnknownTopicOrPartitionException());
-
+    private final SourceException unknown = new SourceException("", new UnknownTopicOrPartitionException());
     private final Set<String> topics = new HashSet<>(Set.of("b", "scratch", "a"));
 
     @Test
     void aTopicThatIsDeletedAfterTheListingIsLeftOut() {
         assertThat(read(name -> {
                     topics.remove(name);
-                    throw UNKNOWN;
+                    throw unknown;
                 }))
                 .map(TopicDescription::name)
                 .containsExactly("a", "b");
@@ -38,7 +37,7 @@ class DescribedTopicsTest {
 
         assertThat(read(name -> {
                     if (asked.add(name)) {
-                        throw UNKNOWN;
+                        throw unknown;
                     }
                 }))
                 .map(TopicDescription::name)
@@ -48,9 +47,9 @@ class DescribedTopicsTest {
     @Test
     void aTopicThatStaysListedIsNeverTakenForDeleted() {
         assertThatThrownBy(() -> read(name -> {
-                    throw UNKNOWN;
+                    throw unknown;
                 }))
-                .isSameAs(UNKNOWN);
+                .isSameAs(unknown);
     }
 
     @Test
