@@ -51,7 +51,7 @@ public final class TransactionMutants {
                         "compaction-past-the-stable-offset",
                         "runtime.PartitionHost",
                         "compact",
-                        new Change.CallReturns("lastStableOffset", Long.MAX_VALUE)),
+                        new Change.CallReturns("compactableEndOffset", Long.MAX_VALUE)),
                 mutant("trim-past-the-stable-offset", "replication.LeaderTrims", "cutsOpenTransaction", NO),
                 mutant(
                         "snapshot-without-transactions",
