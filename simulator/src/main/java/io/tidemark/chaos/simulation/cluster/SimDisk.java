@@ -136,7 +136,7 @@ public final class SimDisk implements LogStore {
                 world.reached("power cut undoes a restart");
             }
             List<Long> unforced = basesFrom(log, log.flushedEndOffset());
-            // A pass fsyncs the segments that it writes.
+            // The manifest that commits a pass lists only fsynced segments.
             long compactedEndOffset = Math.min(log.compactedEndOffset(), log.logEndOffset());
             if (log.flushedEndOffset() < log.logStartOffset()
                     && prng.chance(0.3)

@@ -39,6 +39,17 @@ public record LogView(long logStartOffset, long emptyEndOffset, List<SegmentSpan
         return total;
     }
 
+    /** The segments with records that are not fsynced, oldest first. */
+    public List<Segment> unforcedSegments() {
+        List<Segment> unforced = new ArrayList<>(1);
+        for (SegmentSpan span : spans) {
+            if (!span.segment().isForced()) {
+                unforced.add(span.segment());
+            }
+        }
+        return unforced;
+    }
+
     /** Index of the last span that begins at or below an offset; 0 if all begin above it. */
     public int floor(long offset) {
         int low = 0;

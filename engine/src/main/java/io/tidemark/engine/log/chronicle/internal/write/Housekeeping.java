@@ -254,7 +254,10 @@ public final class Housekeeping {
         }
     }
 
-    /** The markers that replace dropped segments must be on disk before the manifest no longer lists those. */
+    /**
+     * Whatever replaces dropped segments must be on disk first: truncation markers, and the newer records of compacted keys. The
+     * queue of checkpoints is not enough, because a crash empties it and a full disk stalls it.
+     */
     private void saveManifest() throws IOException {
         LogState.Listing now = state.listing();
         LogView view = now.view();
@@ -264,9 +267,11 @@ public final class Housekeeping {
         if (entries.equals(listed) && cleanedEndOffset == listedCleanedEndOffset) {
             return;
         }
-        SegmentSpan last = view.last();
-        if (last != null && !last.segment().isForced()) {
-            force(last.segment());
+        for (Segment segment : view.unforcedSegments()) {
+            force(segment);
+            if (view.indexOf(segment) < view.spans().size() - 1) {
+                segment.file().release();
+            }
         }
         state.forceMark();
         Manifest.of(place.identity(), place.topic(), view, cleanedEndOffset, now.cleaningEndOffset())

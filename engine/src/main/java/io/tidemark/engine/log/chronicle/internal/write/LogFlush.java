@@ -3,7 +3,7 @@ package io.tidemark.engine.log.chronicle.internal.write;
 
 import io.tidemark.engine.log.chronicle.internal.log.LogState;
 import io.tidemark.engine.log.chronicle.internal.segment.LogView;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentSpan;
+import io.tidemark.engine.log.chronicle.internal.segment.Segment;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedByInterruptException;
@@ -26,10 +26,8 @@ public final class LogFlush {
         long endOffset = view.logEndOffset();
         try {
             state.forceIfNew();
-            for (SegmentSpan span : view.spans()) {
-                if (!span.segment().isForced()) {
-                    span.segment().force();
-                }
+            for (Segment segment : view.unforcedSegments()) {
+                segment.force();
             }
             state.flushed(view, endOffset);
             forceMarkNowAndThen();
