@@ -198,7 +198,7 @@ final class GroupFollower {
             if (pending.stream()
                     .anyMatch(
                             work -> !work.offsets().isEmpty() || !work.failure().isEmpty())) {
-                TopicFollower.requireUnchanged(source, scope.topics());
+                NamedReads.requireUnchanged(source, scope.topics());
                 cut.supersede(
                         scope.link(),
                         pending.stream()

@@ -181,7 +181,8 @@ final class LinkSession implements AutoCloseable {
             }
             ends.putAll(control().sealedEnds(switched.affected()));
         } else {
-            sync.followed().forEach(pair -> ends.put(pair.source().name(), source.endOffsets(pair.source())));
+            sync.followed()
+                    .forEach(pair -> ends.put(pair.source().name(), NamedReads.endOffsets(source, pair.source())));
         }
         List<MirrorPartitionStatus> partitions = partitions(link);
         String backlog = Drain.waitingFor(ends, partitions);

@@ -21,6 +21,7 @@ import io.tidemark.v1.MirrorSpec;
 import io.tidemark.v1.TopicLifetimes;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -107,12 +108,11 @@ final class OmissionSurvey {
                 .toList();
         List<String> read = sync.followed().stream()
                 .limit(configs.isEmpty() ? CONFIG_READS_MAX : 0)
-                .flatMap(pair ->
-                        Omissions.configs(
-                                source.configs(pair.source().name()),
-                                image,
-                                pair.local().topicId())
-                                .stream())
+                .flatMap(pair -> Omissions.configs(
+                        NamedReads.configs(source, pair.source()).orElse(Map.of()),
+                        image,
+                        pair.local().topicId())
+                        .stream())
                 .toList();
         return Stream.of(
                         survey(image, link, source, read, stored).stream(),

@@ -43,7 +43,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** Creates a link's mirror topics and updates their partition counts and configs. One thread at a time. */
 final class TopicFollower {
@@ -57,6 +56,8 @@ final class TopicFollower {
     private final Map<String, List<String>> omittedConfigs = new TreeMap<>();
     private Set<MirrorProblem> confirmedLosses = Set.of();
     private int rotation;
+
+    private record ReadConfigs(TopicSync.Pair pair, Map<String, String> effective, ConfigSync sync) {}
 
     TopicFollower(TargetCluster target, MirrorSource source, ExecutorService pool) {
         this.target = target;
@@ -104,7 +105,8 @@ final class TopicFollower {
                             .addAllSourceForkEpochs(topic.status().getSourceForkEpochsList())
                             .addAllForkOffsets(topic.status().getForkOffsetsList())));
         }
-        sync.missing().forEach((name, topic) -> apply(link, name, creation(link, name, topic))
+        sync.missing().forEach((name, topic) -> NamedReads.configs(source, topic)
+                .flatMap(effective -> apply(link, name, creation(link, name, topic, effective)))
                 .ifPresent(report::addProblems));
         for (TopicSync.Pair pair : sync.followed()) {
             if (pair.lacksPartitions()) {
@@ -172,8 +174,7 @@ final class TopicFollower {
                 .collect(Collectors.toSet());
     }
 
-    private ClusterCommand creation(MirrorLink link, String name, SourceTopic topic) {
-        Map<String, String> effective = source.configs(topic.name());
+    private ClusterCommand creation(MirrorLink link, String name, SourceTopic topic, Map<String, String> effective) {
         CreateTopicRequest request = CreateTopicRequest.newBuilder()
                 .setName(name)
                 .setPartitionCount(topic.partitions())
@@ -199,19 +200,7 @@ final class TopicFollower {
         boolean all = chunks.isEmpty() || link.getPhase() == MIRROR_PHASE_DRAINING;
         for (List<TopicSync.Pair> chunk :
                 all ? chunks : List.of(chunks.get(Math.floorMod(rotation++, chunks.size())))) {
-            List<Map<String, String>> effective =
-                    Tasks.map(pool, chunk, pair -> source.configs(pair.source().name()));
-            List<ConfigSync> configs = effective.stream().map(this::configsOf).toList();
-            if (IntStream.range(0, chunk.size())
-                    .anyMatch(
-                            i -> !configs.get(i).changesOf(chunk.get(i).local()).isEmpty())) {
-                requireUnchanged(source, chunk);
-            }
-            for (int i = 0; i < chunk.size(); i++) {
-                TopicImage local = chunk.get(i).local();
-                update(link, local, configs.get(i));
-                omittedConfigs.put(local.name(), Omissions.configs(effective.get(i), target.image(), local.topicId()));
-            }
+            syncChunk(link, chunk);
         }
         configProblems
                 .keySet()
@@ -220,20 +209,31 @@ final class TopicFollower {
         omittedConfigs.keySet().retainAll(configProblems.keySet());
     }
 
+    private void syncChunk(MirrorLink link, List<TopicSync.Pair> chunk) {
+        List<ReadConfigs> read = Tasks.map(pool, chunk, pair -> NamedReads.configs(source, pair.source())
+                        .map(effective -> new ReadConfigs(pair, effective, configsOf(effective))))
+                .stream()
+                .flatMap(Optional::stream)
+                .toList();
+        if (read.size() < chunk.size() && link.getPhase() == MIRROR_PHASE_DRAINING) {
+            // No synchronization follows the last one of a switchover.
+            throw NamedReads.changed();
+        }
+        if (read.stream()
+                .anyMatch(each -> !each.sync().changesOf(each.pair().local()).isEmpty())) {
+            NamedReads.requireUnchanged(
+                    source, read.stream().map(ReadConfigs::pair).toList());
+        }
+        for (ReadConfigs each : read) {
+            TopicImage local = each.pair().local();
+            update(link, local, each.sync());
+            omittedConfigs.put(local.name(), Omissions.configs(each.effective(), target.image(), local.topicId()));
+        }
+    }
+
     /** The names of the configs that the copies do not get, as far as {@link #syncConfigs} has read them. */
     Set<String> omittedConfigs() {
         return omittedConfigs.values().stream().flatMap(List::stream).collect(Collectors.toSet());
-    }
-
-    /** Configs and group offsets are read by topic name, so the names must still have their ids afterwards. */
-    static void requireUnchanged(MirrorSource source, List<TopicSync.Pair> followed) {
-        Map<String, UUID> ids =
-                source.topics().stream().collect(Collectors.toMap(SourceTopic::name, SourceTopic::topicId));
-        if (!followed.stream()
-                .allMatch(pair ->
-                        pair.source().topicId().equals(ids.get(pair.source().name())))) {
-            throw new LinkException(ERROR_CODE_INVALID_UPDATE_VERSION, "the source's topics have changed");
-        }
     }
 
     private void update(MirrorLink link, TopicImage topic, ConfigSync configs) {
