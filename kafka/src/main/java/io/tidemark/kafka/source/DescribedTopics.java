@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -15,6 +17,9 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 /** Describes all topics of a Kafka cluster. That takes two requests, between which any topic can be deleted. */
 final class DescribedTopics {
     private static final int ATTEMPTS = 3;
+
+    /** Gives a broker that lags some time to catch up. */
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private DescribedTopics() {}
 
@@ -34,14 +39,21 @@ final class DescribedTopics {
                 try {
                     found.put(result.getKey(), result.getValue().get());
                 } catch (SourceException failure) {
-                    if (attempt == ATTEMPTS || !(failure.getCause() instanceof UnknownTopicOrPartitionException)) {
+                    if (!(failure.getCause() instanceof UnknownTopicOrPartitionException)) {
                         throw failure;
+                    }
+                    if (attempt == ATTEMPTS) {
+                        throw new SourceException(
+                                "Kafka lists topic " + result.getKey()
+                                        + " but cannot describe it; one of its brokers may lag, so retry",
+                                failure.getCause());
                     }
                 }
             }
             if (found.keySet().containsAll(names)) {
                 return found.values();
             }
+            LockSupport.parkNanos(PAUSE_NANOS);
         }
     }
 }

@@ -49,7 +49,8 @@ class DescribedTopicsTest {
         assertThatThrownBy(() -> read(name -> {
                     throw unknown;
                 }))
-                .isSameAs(unknown);
+                .isInstanceOf(SourceException.class)
+                .hasMessageContaining("topic scratch");
     }
 
     @Test
