@@ -117,7 +117,10 @@ public final class Truth {
         return losses;
     }
 
-    /** Whether a batch's transaction had a committed abort marker, which an unclean election has lost. */
+    /**
+     * Whether a batch's transaction had a committed abort marker, which an unclean election has lost. A marker that raised the
+     * producer epoch does not count, because the producer's next transaction then aborts the batch again.
+     */
     public boolean lostAbortOf(ByteBuffer batch) {
         long offset = RecordBatch.baseOffset(batch);
         return originals
@@ -128,6 +131,7 @@ public final class Truth {
                 .map(ClosedTransaction::of)
                 .anyMatch(closed -> !closed.marker().isCommit()
                         && closed.marker().producerId() == RecordBatch.producerId(batch)
+                        && closed.marker().producerEpoch() == RecordBatch.producerEpoch(batch)
                         && closed.hasRecords()
                         && closed.firstOffset() <= offset
                         && offset < closed.markerOffset());

@@ -10,6 +10,7 @@ import io.tidemark.engine.log.memory.MemoryLogStore;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;
 import io.tidemark.record.RecordBatch;
+import io.tidemark.record.TransactionMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -63,11 +64,36 @@ class TruthExcusesTest {
         assertThat(truth.originals().compactedBeyond(leaderEpoch -> 2)).isEqualTo(3);
     }
 
+    @Test
+    void onlyALostAbortThatKeptTheProducerEpochIsAnExcuse() throws IOException {
+        List<ByteBuffer> records = List.of(append(1, 0, 0), append(2, 0, 0), append(3, 0, 0), append(4, 0, 0));
+        end(records.get(0), 0, false);
+        end(records.get(1), 0, false);
+        end(records.get(2), 1, false);
+        end(records.get(3), 0, true);
+        assertThat(truth.extend(log, 8)).isNull();
+        log.truncateTo(5, 1);
+        truth.cutTo(log, 1);
+
+        assertThat(records).map(truth::lostAbortOf).containsExactly(false, true, false, false);
+    }
+
+    private void end(ByteBuffer record, int producerEpoch, boolean isCommit) throws IOException {
+        ByteBuffer marker = new TransactionMarker(
+                        RecordBatch.producerId(record), (short) producerEpoch, 0, isCommit, 1_000)
+                .toBatch(RecordBatch.baseOffset(record));
+        RecordBatch.setBaseOffset(marker, log.logEndOffset());
+        store(marker);
+    }
+
     private ByteBuffer append(long producerId, int sequence, int leaderEpoch) throws IOException {
         BatchBuilder builder = new BatchBuilder(Compression.NONE);
         builder.producer(producerId, (short) 0, sequence);
         builder.append(1_000, new byte[1], new byte[1], List.of());
-        ByteBuffer batch = builder.build(log.logEndOffset(), leaderEpoch);
+        return store(builder.build(log.logEndOffset(), leaderEpoch));
+    }
+
+    private ByteBuffer store(ByteBuffer batch) throws IOException {
         log.append(batch.duplicate(), log.logEndOffset());
         truth.originals().appended().add(batch);
         return batch;
