@@ -228,10 +228,13 @@ final class LeaderReads {
     private void answerEpochEnd(OffsetInput input, Effects out) {
         int epoch = (int) input.timestampMs();
         EpochHistory.End end = epoch < 0 ? null : log.tier().endOffsetFor(epoch);
-        out.emit(
-                end == null
-                        ? new Effect.AnswerOffset(input.replyToken(), NONE, NONE)
-                        : new Effect.AnswerOffset(input.replyToken(), end.endOffset(), end.leaderEpoch()));
+        if (end == null) {
+            out.emit(new Effect.AnswerOffset(input.replyToken(), NONE, NONE));
+        } else if (leadership.isLeaseValid() || epoch == leadership.leaderEpoch || isFinal(epoch, end)) {
+            out.emit(new Effect.AnswerOffset(input.replyToken(), end.endOffset(), end.leaderEpoch()));
+        } else {
+            leadership.reject(input.replyToken(), ReplicaError.OFFSET_NOT_AVAILABLE, false, out);
+        }
     }
 
     private void lookUpTime(OffsetInput input, long nowMs, Effects out) {
@@ -296,7 +299,8 @@ final class LeaderReads {
 
     /**
      * An offset above the log end proves data loss only if the client names this leader epoch. Otherwise it may come
-     * from a successor, which serves its commits at once while this leader may still hold a lease.
+     * from a successor, which serves its commits at once while this leader may still hold a lease. Without a lease it proves
+     * nothing, because a client with stale metadata may have it from its group.
      */
     private @Nullable ReplicaError rangeError(FetchInput.Consumer fetch) {
         if (fetch.fetchOffset() < log.firstOffset()) {
@@ -305,7 +309,9 @@ final class LeaderReads {
         if (fetch.fetchOffset() <= log.logEndOffset()) {
             return null;
         }
-        return fetch.leaderEpoch().isPresent() ? ReplicaError.OFFSET_OUT_OF_RANGE : ReplicaError.OFFSET_NOT_AVAILABLE;
+        return fetch.leaderEpoch().isPresent() && leadership.isLeaseValid()
+                ? ReplicaError.OFFSET_OUT_OF_RANGE
+                : ReplicaError.OFFSET_NOT_AVAILABLE;
     }
 
     /**

@@ -72,6 +72,23 @@ class ReaderDivergenceTest {
         assertThat(read(30, 3)).containsExactly(UNDECIDED);
     }
 
+    @Test
+    void aLeaderWithoutALeaseReportsOnlyTheEpochEndsThatNoSuccessorCanExceed() {
+        leader.assign(assigned().epochs(4, 4));
+        leader.lease(false);
+
+        assertThat(epochEnd(3)).containsExactly(rejected(77, ReplicaError.OFFSET_NOT_AVAILABLE, false, 1, 4, 2, 20));
+        assertThat(epochEnd(1)).containsExactly(new Effect.AnswerOffset(77, 5, 1));
+        assertThat(epochEnd(4)).containsExactly(new Effect.AnswerOffset(77, 20, 4));
+
+        leader.lease(true);
+        assertThat(epochEnd(3)).containsExactly(new Effect.AnswerOffset(77, 20, 3));
+    }
+
+    private List<Effect> epochEnd(int epoch) {
+        return leader.offsets(OffsetInput.Spec.EPOCH_END, epoch);
+    }
+
     private List<Effect> read(long offset, int lastEpoch) {
         return leader.fetch(new FetchInput.Consumer(
                 9, offset, 1_000, 1, OptionalInt.empty(), 0, List.of(), true, OptionalInt.of(lastEpoch)));

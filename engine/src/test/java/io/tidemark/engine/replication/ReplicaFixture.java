@@ -162,7 +162,11 @@ final class ReplicaFixture {
     }
 
     List<Effect> offsets(OffsetInput.Spec spec) {
-        OffsetInput input = new OffsetInput(77, spec, 5, OptionalInt.empty());
+        return offsets(spec, 5);
+    }
+
+    List<Effect> offsets(OffsetInput.Spec spec, long timeOrEpoch) {
+        OffsetInput input = new OffsetInput(77, spec, timeOrEpoch, OptionalInt.empty());
         return take(() -> replica.onOffsets(input, nowMs, effects::add));
     }
 
