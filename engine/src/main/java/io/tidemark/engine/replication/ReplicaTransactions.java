@@ -38,7 +38,7 @@ public final class ReplicaTransactions {
 
     /**
      * As {@link #lastStableOffset}, but a recovered abort counts only once it is committed. A deposed leader may have written it for
-     * a transaction whose commit marker it never received, and compaction would remove the records for good.
+     * a transaction whose commit marker it never received, and compaction would remove the records permanently.
      *
      * @param compactedEndOffset below which no transactional record is left
      */

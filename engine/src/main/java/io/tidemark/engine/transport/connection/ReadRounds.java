@@ -17,7 +17,7 @@ import java.util.Set;
  * <p>A connection waits after a read that leaves its user beyond the quantum and any allowance. Each round resumes about a quantum's
  * worth of a user's waiting connections, oldest first, after deducting earlier overruns (deficit round robin). Rounds follow each other
  * without a pause while a connection waits, so a single user can still have the whole thread. All times are the thread's CPU time.
- * Not thread-safe.
+ * A response's encryption counts as a read. Not thread-safe.
  */
 final class ReadRounds {
     static final long QUANTUM_MIN_NANOS = 250_000;
