@@ -228,12 +228,14 @@ final class LeaderReads {
     private void answerEpochEnd(OffsetInput input, Effects out) {
         int epoch = (int) input.timestampMs();
         EpochHistory.End end = epoch < 0 ? null : log.tier().endOffsetFor(epoch);
-        if (end == null) {
-            out.emit(new Effect.AnswerOffset(input.replyToken(), NONE, NONE));
-        } else if (leadership.isLeaseValid() || epoch == leadership.leaderEpoch || isFinal(epoch, end)) {
-            out.emit(new Effect.AnswerOffset(input.replyToken(), end.endOffset(), end.leaderEpoch()));
-        } else {
+        boolean successorMayHaveMore =
+                end == null ? epoch > leadership.leaderEpoch : epoch != leadership.leaderEpoch && !isFinal(epoch, end);
+        if (successorMayHaveMore && !leadership.isLeaseValid()) {
             leadership.reject(input.replyToken(), ReplicaError.OFFSET_NOT_AVAILABLE, false, out);
+        } else if (end == null) {
+            out.emit(new Effect.AnswerOffset(input.replyToken(), NONE, NONE));
+        } else {
+            out.emit(new Effect.AnswerOffset(input.replyToken(), end.endOffset(), end.leaderEpoch()));
         }
     }
 

@@ -78,11 +78,13 @@ class ReaderDivergenceTest {
         leader.lease(false);
 
         assertThat(epochEnd(3)).containsExactly(rejected(77, ReplicaError.OFFSET_NOT_AVAILABLE, false, 1, 4, 2, 20));
+        assertThat(epochEnd(5)).isEqualTo(epochEnd(3));
         assertThat(epochEnd(1)).containsExactly(new Effect.AnswerOffset(77, 5, 1));
         assertThat(epochEnd(4)).containsExactly(new Effect.AnswerOffset(77, 20, 4));
 
         leader.lease(true);
         assertThat(epochEnd(3)).containsExactly(new Effect.AnswerOffset(77, 20, 3));
+        assertThat(epochEnd(5)).containsExactly(new Effect.AnswerOffset(77, -1, -1));
     }
 
     private List<Effect> epochEnd(int epoch) {
