@@ -78,6 +78,14 @@ class SimulationTest {
         assertThat(campaign.violations()).as("%s: %s", history, output).isEmpty();
     }
 
+    @Test
+    void aSecondRollbackBeyondTheGuaranteeMayReachFurtherBackThanTheFirst() {
+        Simulation.Outcome outcome = Simulation.run(733, false, false);
+
+        assertThat(outcome.violation()).isNull();
+        assertThat(outcome.coverage()).containsKey("a rolled-back replica leads beyond the guarantee again");
+    }
+
     /** Runs seeds on all processors, each on one, and gives what they reached; none may break an invariant. */
     private static SortedSet<String> run(boolean swarm, long seeds) {
         List<String> output = new ArrayList<>();

@@ -2,6 +2,7 @@
 package io.tidemark.chaos.simulation.invariants;
 
 import io.tidemark.chaos.simulation.cluster.Machine;
+import io.tidemark.chaos.simulation.cluster.SimDisk;
 import io.tidemark.chaos.simulation.cluster.SimVoter;
 import io.tidemark.chaos.simulation.cluster.Stage;
 import io.tidemark.metadata.command.ClusterCommand.AlterPartitions;
@@ -31,14 +32,23 @@ public final class Rollbacks {
                             .forEach(member ->
                                     step.stage().machines().get(member).disk().caughtUp(key));
                 }
-                if (before != null
-                        && !step.stage().oracle().isBeyondBudget(key)
-                        && before.unverifiedElr().contains(after.leader())
-                        && after.lastUncleanLeaderEpoch()
-                                <= step.stage().oracle().truth(key).lossEpoch()) {
-                    checkElection(step.stage(), key, before, after);
+                if (before != null && before.unverifiedElr().contains(after.leader())) {
+                    onUnverifiedWinner(step.stage(), key, before, after);
                 }
             }
+        }
+    }
+
+    private static void onUnverifiedWinner(Stage stage, PartitionKey key, PartitionImage before, PartitionImage after) {
+        SimDisk disk = stage.machines().get(after.leader()).disk();
+        if (stage.oracle().isBeyondBudget(key)) {
+            // No replica counts as intact any more, but a second rollback can reach further back than the first.
+            if (disk.wasRolledBack(key)) {
+                stage.world().reached("a rolled-back replica leads beyond the guarantee again");
+                stage.oracle().beyondBudget(key, disk.lossOffset(key));
+            }
+        } else if (after.lastUncleanLeaderEpoch() <= stage.oracle().truth(key).lossEpoch()) {
+            checkElection(stage, key, before, after);
         }
     }
 
