@@ -9,6 +9,7 @@ import io.tidemark.chaos.simulation.cluster.Stage;
 import io.tidemark.chaos.simulation.cluster.World;
 import io.tidemark.chaos.simulation.faults.FaultPlan;
 import io.tidemark.chaos.simulation.faults.SelfRepair;
+import io.tidemark.chaos.simulation.invariants.Rollbacks;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.command.ClusterCommand.CreateTopic;
@@ -46,6 +47,15 @@ class SelfRepairSimulationTest {
                         "balancer cancels a move",
                         "command RequestStop ERROR_CODE_UNSPECIFIED",
                         "command RequestStop ERROR_CODE_NOT_ENOUGH_REPLICAS");
+    }
+
+    @Test
+    void theWaitForAnIntactReplicaCountsFromTheRegistrationOfABrokerThatHasSinceRestarted() {
+        SimulationConfig config = SimulationConfig.of(410, false);
+        Simulation.Outcome outcome = Simulation.run(410, config, SelfRepair.plan(410, config), false);
+
+        assertThat(outcome.violation()).isNull();
+        assertThat(outcome.coverage()).containsKey(Rollbacks.BEYOND_GUARANTEE);
     }
 
     /** Runs the first seeds that have a spare broker, and returns what they reached. */

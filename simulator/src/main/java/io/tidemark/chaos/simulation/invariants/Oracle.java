@@ -48,6 +48,8 @@ public final class Oracle implements Witness {
     /** The replica invariants that still hold after a partition has lost more data than the guarantee covers. */
     private final List<Invariant> beyondBudget = List.of(highWatermarks, new LossSparesThePrefix());
 
+    private final Rollbacks rollbacks = new Rollbacks();
+
     private final Observations observations;
     private boolean isSuspended;
 
@@ -248,7 +250,7 @@ public final class Oracle implements Witness {
         }
         MetadataStep step = new MetadataStep(stage, before, after, command, answer);
         MetadataCoverage.note(stage.world(), step);
-        Rollbacks.onMetadata(step);
+        rollbacks.onMetadata(step);
         for (Invariant invariant : invariants) {
             report(invariant, invariant.onMetadata(step));
         }

@@ -6,9 +6,13 @@ import io.tidemark.chaos.simulation.cluster.SimDisk;
 import io.tidemark.chaos.simulation.cluster.SimVoter;
 import io.tidemark.chaos.simulation.cluster.Stage;
 import io.tidemark.metadata.command.ClusterCommand.AlterPartitions;
+import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * Volumes that roll back without a reboot. A replica that lost committed records this way may be elected only when no intact
@@ -18,9 +22,18 @@ public final class Rollbacks {
     public static final String PASSED_OVER = "election passes over a rolled-back replica";
     public static final String BEYOND_GUARANTEE = "rolled-back replica elected for want of an intact one";
 
-    private Rollbacks() {}
+    /** When each broker last registered. The controller counts its wait from then, even if that process has ended. */
+    private final Map<Integer, Long> registeredMs = new HashMap<>();
 
-    static void onMetadata(MetadataStep step) {
+    Rollbacks() {}
+
+    void onMetadata(MetadataStep step) {
+        step.after().brokers().forEach((id, broker) -> {
+            BrokerImage earlier = step.before().brokers().get(id);
+            if (earlier == null || earlier.brokerEpoch() != broker.brokerEpoch()) {
+                registeredMs.put(id, step.stage().world().nowMs());
+            }
+        });
         for (TopicImage topic : step.after().topics().values()) {
             for (int number = 0; number < topic.partitions().size(); number++) {
                 PartitionKey key = new PartitionKey(topic.topicId(), number);
@@ -39,7 +52,7 @@ public final class Rollbacks {
         }
     }
 
-    private static void onUnverifiedWinner(Stage stage, PartitionKey key, PartitionImage before, PartitionImage after) {
+    private void onUnverifiedWinner(Stage stage, PartitionKey key, PartitionImage before, PartitionImage after) {
         SimDisk disk = stage.machines().get(after.leader()).disk();
         if (stage.oracle().isBeyondBudget(key)) {
             // No replica counts as intact any more, but a second rollback can reach further back than the first.
@@ -52,7 +65,7 @@ public final class Rollbacks {
         }
     }
 
-    private static void checkElection(Stage stage, PartitionKey key, PartitionImage before, PartitionImage after) {
+    private void checkElection(Stage stage, PartitionKey key, PartitionImage before, PartitionImage after) {
         Machine winner = stage.machines().get(after.leader());
         if (isIntact(stage, key, after.leader())) {
             if (!before.elr().stream().allMatch(id -> isIntact(stage, key, id))) {
@@ -71,9 +84,9 @@ public final class Rollbacks {
     }
 
     /** Simulated clocks run up to 3 % fast. */
-    private static boolean mayHaveTimedOut(Stage stage, PartitionImage partition) {
+    private boolean mayHaveTimedOut(Stage stage, PartitionImage partition) {
         return partition.unverifiedElr().stream()
-                .anyMatch(id -> stage.world().nowMs() - stage.machines().get(id).startedMs()
+                .anyMatch(id -> stage.world().nowMs() - Objects.requireNonNull(registeredMs.get(id))
                         >= SimVoter.ROLLBACK_WAIT_MS * 0.95);
     }
 
