@@ -17,6 +17,7 @@ import io.tidemark.chaos.simulation.cluster.SimShares;
 import io.tidemark.chaos.simulation.cluster.SimulationConfig;
 import io.tidemark.chaos.simulation.cluster.Stage;
 import io.tidemark.chaos.simulation.cluster.World;
+import io.tidemark.chaos.simulation.faults.FaultPlan;
 import io.tidemark.chaos.simulation.faults.Operator;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.engine.request.FetchRequests;
@@ -141,9 +142,17 @@ final class QueueSimulation {
     static Simulation.Outcome run(
             long seed, boolean swarm, boolean verbose, BiConsumer<Stage, QueueJournal> beforeJudging) {
         SimulationConfig config = SimulationConfig.of(seed, swarm, true);
+        return run(seed, config, QueueFaults.of(seed, config), verbose, beforeJudging);
+    }
+
+    static Simulation.Outcome run(
+            long seed,
+            SimulationConfig config,
+            FaultPlan plan,
+            boolean verbose,
+            BiConsumer<Stage, QueueJournal> beforeJudging) {
         List<QueueSimulation> started = new ArrayList<>();
-        Simulation.observe(
-                seed, config, QueueFaults.of(seed, config), verbose, stage -> started.add(new QueueSimulation(stage)));
+        Simulation.observe(seed, config, plan, verbose, stage -> started.add(new QueueSimulation(stage)));
         World world = started.get(0).world;
         if (world.violation() == null && !started.get(0).stage.oracle().isBeyondBudget()) {
             started.get(0).finish(beforeJudging);

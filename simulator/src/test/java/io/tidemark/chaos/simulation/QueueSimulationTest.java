@@ -3,8 +3,15 @@ package io.tidemark.chaos.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.chaos.simulation.clients.QueueJournal;
+import io.tidemark.chaos.simulation.cluster.SimulationConfig;
+import io.tidemark.chaos.simulation.cluster.Stage;
+import io.tidemark.chaos.simulation.cluster.Truth;
+import io.tidemark.chaos.simulation.faults.Fault;
+import io.tidemark.chaos.simulation.faults.FaultPlan;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,18 +38,43 @@ class QueueSimulationTest {
     @Test
     @Tag("full")
     void aDeletedRecordThatCameBackIsExcusedButNotALaterOneBelowThatLogStart() {
-        Simulation.Outcome outcome = QueueSimulation.run(45, false, false, (stage, journal) -> journal.stories()
-                .keySet()
-                .removeIf(record ->
-                        record.offset() < stage.oracle().truth(record.key()).deletedEndOffset(0)
-                                && record.offset()
-                                        >= stage.oracle().truth(record.key()).deletedEndOffset(record.batchEpoch())));
+        // Broker 0 misses the deletions, and is then elected uncleanly.
+        FaultPlan plan = new FaultPlan(Stream.of(
+                        "1500 KILL 0 0 4500",
+                        "3000 DELETE 0 0 0",
+                        "4000 DELETE 0 0 0",
+                        "5000 DELETE 0 0 0",
+                        "6000 KILL 1 0 3000",
+                        "6000 KILL 2 0 3000",
+                        "6500 UNCLEAN 0 0 0",
+                        "7000 UNCLEAN 0 0 0",
+                        "7500 UNCLEAN 0 0 0",
+                        "8000 UNCLEAN 0 0 0")
+                .map(Fault::parse)
+                .toList());
+        Violation caught = null;
+        for (long seed = 1; seed <= 200 && caught == null; seed++) {
+            SimulationConfig config = SimulationConfig.of(seed, false, true);
+            if (config.brokers() == 3 && config.faultsMs() <= 13_000) {
+                Simulation.Outcome outcome = QueueSimulation.run(seed, config, plan, false, (stage, journal) -> {});
+                assertThat(outcome.violation()).as("seed %d", seed).isNull();
+                if (outcome.coverage().containsKey(QueueSimulation.PASSES_DELETED)) {
+                    caught = QueueSimulation.run(seed, config, plan, false, QueueSimulationTest::forgetReusedOffsets)
+                            .violation();
+                }
+            }
+        }
 
-        assertThat(outcome.coverage()).containsKey(QueueSimulation.PASSES_DELETED);
-        assertThat(outcome.violation())
-                .isNotNull()
-                .extracting(Violation::invariant)
-                .isEqualTo("Q3 no record is skipped");
+        assertThat(caught).isNotNull().extracting(Violation::invariant).isEqualTo("Q3 no record is skipped");
+    }
+
+    /** Forgets the records that were written below the log start of an earlier leader. */
+    private static void forgetReusedOffsets(Stage stage, QueueJournal journal) {
+        journal.stories().keySet().removeIf(record -> {
+            Truth truth = stage.oracle().truth(record.key());
+            return record.offset() < truth.deletedEndOffset(0)
+                    && record.offset() >= truth.deletedEndOffset(record.batchEpoch());
+        });
     }
 
     @Test
