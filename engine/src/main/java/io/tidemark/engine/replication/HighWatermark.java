@@ -11,7 +11,7 @@ final class HighWatermark {
 
     /**
      * @param hint the last checkpointed value
-     * @param confirmedLeaderEpoch a lower bound of the leader epoch in which it was learned; -1 if unknown
+     * @param confirmedLeaderEpoch a leader epoch whose leader had the records below it; -1 if unknown
      */
     HighWatermark(long hint, long logStartOffset, long logEndOffset, int confirmedLeaderEpoch) {
         this.offset = boundedHint(hint, logStartOffset, logEndOffset);

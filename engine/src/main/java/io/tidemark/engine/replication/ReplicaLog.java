@@ -51,8 +51,14 @@ final class ReplicaLog {
         this.nextOffset = logEndOffset;
         this.flushedEndOffset = Math.min(recovered.flushedEndOffset(), logEndOffset);
         long hint = recovered.highWatermarkHint();
+        // The last epoch's leader had every local record, but no leader has compared the offset at which an empty log
+        // began.
+        boolean coversRecords = epochs.leaderEpochAt(Math.min(hint, logEndOffset) - 1) >= 0;
         this.highWatermark = new HighWatermark(
-                hint, logStartOffset, logEndOffset, epochs.leaderEpochAt(Math.min(hint, logEndOffset) - 1));
+                hint,
+                logStartOffset,
+                logEndOffset,
+                coversRecords ? epochs.latest().orElse(-1) : -1);
     }
 
     /**

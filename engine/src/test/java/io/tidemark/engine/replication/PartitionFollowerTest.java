@@ -273,6 +273,19 @@ class PartitionFollowerTest {
         }
 
         @Test
+        void anUncleanElectionWhoseRecordsItHasDoesNotExplainALossBelowAnOlderCheckpoint() {
+            assertThat(withHistory(6, 3).replyDiverging(1, 5, 1, 4)).last().isInstanceOf(Effect.TakeOffline.class);
+        }
+
+        @Test
+        void givesUpALogStartThatTheWinnerOfAnUncleanElectionNeverCommitted() {
+            ReplicaFixture fixture = ReplicaFixture.over(ReplicaFixture.log(100, 120, 100, 7, 100));
+            fixture.assign(assigned().leader(2).epochs(8, 8).lastUnclean(7));
+
+            assertThat(fixture.replyDiverging(1, 8, 7, 60)).contains(new Effect.RestartLog(60, null));
+        }
+
+        @Test
         void producersAreWhatIsLeftInTheLog() {
             ReplicaFixture fixture = ReplicaFixture.following();
             fixture.replyBatches(1, 1, 0, Batches.at(Batches.ofProducer(1, 5, 0, 0), 0, 1));
