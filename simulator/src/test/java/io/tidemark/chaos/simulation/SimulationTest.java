@@ -78,6 +78,17 @@ class SimulationTest {
         assertThat(campaign.violations()).as("%s: %s", history, output).isEmpty();
     }
 
+    @Tag("full")
+    @ParameterizedTest(name = "{1}")
+    @CsvSource({
+        "1407905953, a rolled-back replica leads after an unclean election that is newer than a follower's checkpoint",
+        "1407909672, the winner of an unclean election begins to lead after two further ones",
+        "1407909784, a follower serves what a deposed leader committed and the winner has"
+    })
+    void aRareHistoryOfTheCommonScheduleBreaksNoInvariant(long seed, String history) {
+        assertThat(Simulation.run(seed, false, false).violation()).as(history).isNull();
+    }
+
     @Test
     void aSecondRollbackBeyondTheGuaranteeMayReachFurtherBackThanTheFirst() {
         Simulation.Outcome outcome = Simulation.run(733, false, false);

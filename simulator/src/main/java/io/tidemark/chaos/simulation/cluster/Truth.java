@@ -34,6 +34,9 @@ public final class Truth {
     /** Batches that were committed until an unclean election lost them. */
     private final Set<BatchHeader> lost = new HashSet<>();
 
+    /** The batches that the winner of the last unclean election had above the committed offset. */
+    private final Set<BatchHeader> inherited = new HashSet<>();
+
     /** The committed offset that each unclean election left, by its leader epoch. */
     private final TreeMap<Integer, Long> keptByUncleanEpoch = new TreeMap<>();
 
@@ -335,8 +338,10 @@ public final class Truth {
      */
     public @Nullable String adopt(PartitionLog log, long leaderHighWatermark) {
         uncleanStartOffset = log.logEndOffset();
+        inherited.clear();
         long[] end = {leaderHighWatermark};
         scan(log, highWatermark, batch -> {
+            inherited.add(BatchHeader.of(batch));
             if (lost.contains(BatchHeader.of(batch))) {
                 end[0] = Math.max(end[0], RecordBatch.endOffset(batch));
             }
@@ -347,6 +352,19 @@ public final class Truth {
         forgetSequences(highWatermark, Long.MAX_VALUE);
         losses++;
         return extend(log, end[0]);
+    }
+
+    /** As {@link #extend}, for a leader that an unclean election has deposed. Its commits count only for batches that the winner had. */
+    public @Nullable String extendByDeposed(PartitionLog log, long to) {
+        long[] end = {highWatermark};
+        scan(log, highWatermark, batch -> {
+            if (RecordBatch.baseOffset(batch) == end[0]
+                    && RecordBatch.endOffset(batch) <= to
+                    && inherited.contains(BatchHeader.of(batch))) {
+                end[0] = RecordBatch.endOffset(batch);
+            }
+        });
+        return end[0] > highWatermark ? extend(log, end[0]) : null;
     }
 
     /** Whether the batch at the offset was committed as it is, or was appended there and deleted before it was seen. */

@@ -37,11 +37,18 @@ final class ReadStability implements Invariant {
         // A checkpoint may predate the loss; the leader then makes the follower truncate.
         boolean reopensLoss = before == null && !step.isLeader() && truth.losses() > 0 && now.highWatermark() > kept;
         if (step.isGivenUp() || reopensLoss) {
-            String belowLoss = truth.difference(step.log(), known, Math.min(now.highWatermark(), kept));
-            return belowLoss == null ? null : step + ": " + belowLoss;
+            String fault = truth.difference(step.log(), known, Math.min(now.highWatermark(), kept));
+            if (fault == null && step.isLeader() && !step.mayHaveLost()) {
+                fault = truth.extendByDeposed(step.log(), now.highWatermark());
+            }
+            return fault == null ? null : step + ": " + fault;
+        }
+        if (step.mayHaveLost() && truth.difference(step.log(), 0, now.highWatermark()) != null) {
+            // This log is from another lineage. Only the winner's log shows which one continues.
+            return null;
         }
         String difference = truth.difference(step.log(), known, now.highWatermark());
-        if (difference != null && !step.mayHaveLost()) {
+        if (difference != null) {
             if (!reopensDeposedLog(step)) {
                 return step + ": " + difference;
             }

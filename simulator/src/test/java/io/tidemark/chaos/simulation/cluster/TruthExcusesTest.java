@@ -78,6 +78,19 @@ class TruthExcusesTest {
         assertThat(records).map(truth::lostAbortOf).containsExactly(false, true, false, false);
     }
 
+    @Test
+    void aDeposedLeaderCommitsOnlyWhatTheWinnerHad() throws IOException {
+        append(1, 0, 0);
+        append(1, 1, 0);
+        assertThat(truth.adopt(log, 0)).isNull();
+        append(1, 2, 0);
+
+        assertThat(truth.extendByDeposed(log, 1)).isNull();
+        assertThat(truth.highWatermark()).isEqualTo(1);
+        assertThat(truth.extendByDeposed(log, 3)).isNull();
+        assertThat(truth.highWatermark()).isEqualTo(2);
+    }
+
     private void end(ByteBuffer record, int producerEpoch, boolean isCommit) throws IOException {
         ByteBuffer marker = new TransactionMarker(
                         RecordBatch.producerId(record), (short) producerEpoch, 0, isCommit, 1_000)
