@@ -354,6 +354,16 @@ public final class Truth {
         return extend(log, end[0]);
     }
 
+    /** Notes what a leader has committed on another lineage, for {@link #adopt} to restore if that lineage wins. */
+    public void setAside(PartitionLog log, long from, long to) {
+        scan(log, from, batch -> {
+            long endOffset = RecordBatch.endOffset(batch);
+            if (endOffset <= to && !holds(RecordBatch.baseOffset(batch), endOffset, RecordBatch.crc(batch))) {
+                lost.add(BatchHeader.of(batch));
+            }
+        });
+    }
+
     /** As {@link #extend}, for a leader that an unclean election has deposed. Its commits count only for batches that the winner had. */
     public @Nullable String extendByDeposed(PartitionLog log, long to) {
         long[] end = {highWatermark};

@@ -5,6 +5,8 @@ import io.tidemark.chaos.simulation.cluster.Machine;
 import io.tidemark.chaos.simulation.cluster.SimDisk;
 import io.tidemark.chaos.simulation.cluster.SimVoter;
 import io.tidemark.chaos.simulation.cluster.Stage;
+import io.tidemark.chaos.simulation.cluster.Truth;
+import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.metadata.command.ClusterCommand.AlterPartitions;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.PartitionImage;
@@ -56,7 +58,10 @@ public final class Rollbacks {
         SimDisk disk = stage.machines().get(after.leader()).disk();
         if (stage.oracle().isBeyondBudget(key)) {
             // No replica counts as intact any more, but a second rollback can reach further back than the first.
-            if (disk.wasRolledBack(key)) {
+            boolean avoidable = after.elr().stream().anyMatch(id -> holdsSparedPrefix(stage, key, id))
+                    && !disk.hasUnreportedLoss(key)
+                    && !mayHaveTimedOut(stage, before);
+            if (disk.wasRolledBack(key) && !avoidable) {
                 stage.world().reached("a rolled-back replica leads beyond the guarantee again");
                 stage.oracle().beyondBudget(key, disk.lossOffset(key));
             }
@@ -88,6 +93,12 @@ public final class Rollbacks {
         return partition.unverifiedElr().stream()
                 .anyMatch(id -> stage.world().nowMs() - Objects.requireNonNull(registeredMs.get(id))
                         >= SimVoter.ROLLBACK_WAIT_MS * 0.95);
+    }
+
+    private static boolean holdsSparedPrefix(Stage stage, PartitionKey key, int brokerId) {
+        Truth truth = stage.oracle().truth(key);
+        PartitionLog log = stage.machines().get(brokerId).disk().log(key);
+        return log != null && truth.difference(log, 0, truth.sparedEndOffset()) == null;
     }
 
     private static boolean isIntact(Stage stage, PartitionKey key, int brokerId) {

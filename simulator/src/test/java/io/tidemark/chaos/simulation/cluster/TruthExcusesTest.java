@@ -91,6 +91,17 @@ class TruthExcusesTest {
         assertThat(truth.highWatermark()).isEqualTo(2);
     }
 
+    @Test
+    void commitsOnAnotherLineageCountOnlyOnceThatLineageWins() throws IOException {
+        append(1, 0, 0);
+        append(1, 1, 0);
+        truth.setAside(log, 0, 1);
+        assertThat(truth.highWatermark()).isZero();
+
+        assertThat(truth.adopt(log, 0)).isNull();
+        assertThat(truth.highWatermark()).isEqualTo(1);
+    }
+
     private void end(ByteBuffer record, int producerEpoch, boolean isCommit) throws IOException {
         ByteBuffer marker = new TransactionMarker(
                         RecordBatch.producerId(record), (short) producerEpoch, 0, isCommit, 1_000)
