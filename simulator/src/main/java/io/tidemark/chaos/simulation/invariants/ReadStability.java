@@ -45,7 +45,9 @@ final class ReadStability implements Invariant {
         }
         if (step.mayHaveLost() && truth.difference(step.log(), 0, now.highWatermark()) != null) {
             // This log is from another lineage. Only the winner's log shows which one continues.
-            truth.setAside(step.log(), known, step.isLeader() ? now.highWatermark() : known);
+            if (step.isLeader()) {
+                truth.setAside(step.log(), known, now.highWatermark());
+            }
             return null;
         }
         String difference = truth.difference(step.log(), known, now.highWatermark());

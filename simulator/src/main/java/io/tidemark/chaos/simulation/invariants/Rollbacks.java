@@ -15,6 +15,7 @@ import io.tidemark.metadata.image.TopicImage;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntPredicate;
 
 /**
  * Volumes that roll back without a reboot. A replica that lost committed records this way may be elected only when no intact
@@ -58,10 +59,8 @@ public final class Rollbacks {
         SimDisk disk = stage.machines().get(after.leader()).disk();
         if (stage.oracle().isBeyondBudget(key)) {
             // No replica counts as intact any more, but a second rollback can reach further back than the first.
-            boolean avoidable = after.elr().stream().anyMatch(id -> holdsSparedPrefix(stage, key, id))
-                    && !disk.hasUnreportedLoss(key)
-                    && !mayHaveTimedOut(stage, before);
-            if (disk.wasRolledBack(key) && !avoidable) {
+            if (disk.wasRolledBack(key)
+                    && !isAvoidable(stage, key, before, after, id -> holdsSparedPrefix(stage, key, id))) {
                 stage.world().reached("a rolled-back replica leads beyond the guarantee again");
                 stage.oracle().beyondBudget(key, disk.lossOffset(key));
             }
@@ -77,15 +76,21 @@ public final class Rollbacks {
                 stage.world().reached(PASSED_OVER);
             }
         } else if (winner.disk().wasRolledBack(key)) {
-            // A winner with an unreported loss crashed after its report, and never leads in this epoch.
-            boolean avoidable = after.elr().stream().anyMatch(id -> isIntact(stage, key, id))
-                    && !winner.disk().hasUnreportedLoss(key);
-            if (avoidable && !mayHaveTimedOut(stage, before)) {
+            if (isAvoidable(stage, key, before, after, id -> isIntact(stage, key, id))) {
                 stage.world().violated("I26 an intact eligible replica wins the election", before + " -> " + after);
             }
             stage.world().reached(BEYOND_GUARANTEE);
             stage.oracle().beyondBudget(key, winner.disk().lossOffset(key));
         }
+    }
+
+    /** Whether the election passed over a better replica before the wait had ended. */
+    private boolean isAvoidable(
+            Stage stage, PartitionKey key, PartitionImage before, PartitionImage after, IntPredicate isBetter) {
+        // A winner with an unreported loss crashed after its report, and never leads in this epoch.
+        return after.elr().stream().anyMatch(isBetter::test)
+                && !stage.machines().get(after.leader()).disk().hasUnreportedLoss(key)
+                && !mayHaveTimedOut(stage, before);
     }
 
     /** Simulated clocks run up to 3 % fast. */
