@@ -182,7 +182,7 @@ final class LinkSession implements AutoCloseable {
             ends.putAll(control().sealedEnds(switched.affected()));
         } else {
             sync.followed()
-                    .forEach(pair -> ends.put(pair.source().name(), NamedReads.endOffsets(source, pair.source())));
+                    .forEach(pair -> ends.put(pair.source().name(), new NamedReads(source).endOffsets(pair.source())));
         }
         List<MirrorPartitionStatus> partitions = partitions(link);
         String backlog = Drain.waitingFor(ends, partitions);

@@ -3,6 +3,7 @@ package io.tidemark.mirror.control;
 
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_UPDATE_VERSION;
 
+import io.tidemark.client.TidemarkException;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceException;
 import io.tidemark.mirror.source.SourceTopic;
@@ -12,26 +13,35 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Reads what a source offers only by topic name. A topic can be deleted or replaced after it was listed. Calls block. */
 final class NamedReads {
-    private NamedReads() {}
+    private final MirrorSource source;
+    private volatile @Nullable Map<String, UUID> listed;
+
+    /** For topics that were listed before this call. Thread-safe. */
+    NamedReads(MirrorSource source) {
+        this.source = source;
+    }
 
     /** Empty if the topic is gone. The next listing shows that, so the other topics need not wait. */
-    static Optional<Map<String, String>> configs(MirrorSource source, SourceTopic topic) {
-        return read(source, topic, () -> source.configs(topic.name()));
+    Optional<Map<String, String>> configs(SourceTopic topic) {
+        return unlessGone(() -> source.configs(topic.name()), () -> isGone(topic));
     }
 
     /** If the topic is gone, the step starts again with a new listing. */
-    static List<Long> endOffsets(MirrorSource source, SourceTopic topic) {
-        return read(source, topic, () -> source.endOffsets(topic)).orElseThrow(NamedReads::changed);
+    List<Long> endOffsets(SourceTopic topic) {
+        return unlessGone(() -> source.endOffsets(topic), () -> isGone(topic)).orElseThrow(NamedReads::changed);
     }
 
     /** Fails unless the names still have their ids, so that what was read meanwhile belongs to these topics. */
     static void requireUnchanged(MirrorSource source, List<TopicSync.Pair> followed) {
-        if (!areListed(source, followed.stream().map(TopicSync.Pair::source).toList())) {
+        Map<String, UUID> ids = idsOf(source);
+        if (!followed.stream().allMatch(pair -> has(ids, pair.source()))) {
             throw changed();
         }
     }
@@ -41,24 +51,37 @@ final class NamedReads {
         return new LinkException(ERROR_CODE_INVALID_UPDATE_VERSION, "the source's topics have changed");
     }
 
-    private static <T> Optional<T> read(MirrorSource source, SourceTopic topic, Supplier<T> request) {
+    /** Empty if the requests fail, and a new listing then shows that one of their topics is gone. */
+    static <T> Optional<T> unlessGone(Supplier<T> requests, BooleanSupplier isGone) {
         try {
-            return Optional.of(request.get());
-        } catch (SourceException failure) {
+            return Optional.of(requests.get());
+        } catch (SourceException | TidemarkException failure) {
             try {
-                if (!areListed(source, List.of(topic))) {
+                if (isGone.getAsBoolean()) {
                     return Optional.empty();
                 }
-            } catch (SourceException unlisted) {
+            } catch (SourceException | TidemarkException unlisted) {
                 failure.addSuppressed(unlisted);
             }
             throw failure;
         }
     }
 
-    private static boolean areListed(MirrorSource source, List<SourceTopic> topics) {
-        Map<String, UUID> ids =
-                source.topics().stream().collect(Collectors.toMap(SourceTopic::name, SourceTopic::topicId));
-        return topics.stream().allMatch(topic -> topic.topicId().equals(ids.get(topic.name())));
+    /** Ids are never reused, so one listing explains the failures of all topics that it lacks. */
+    private boolean isGone(SourceTopic topic) {
+        Map<String, UUID> known = listed;
+        if (known == null || has(known, topic)) {
+            known = idsOf(source);
+            listed = known;
+        }
+        return !has(known, topic);
+    }
+
+    private static Map<String, UUID> idsOf(MirrorSource source) {
+        return source.topics().stream().collect(Collectors.toMap(SourceTopic::name, SourceTopic::topicId));
+    }
+
+    private static boolean has(Map<String, UUID> ids, SourceTopic topic) {
+        return topic.topicId().equals(ids.get(topic.name()));
     }
 }

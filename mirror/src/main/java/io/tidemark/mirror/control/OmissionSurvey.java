@@ -106,13 +106,15 @@ final class OmissionSurvey {
         List<MirrorProblem> configs = stored.stream()
                 .filter(each -> each.getSubject().equals(Omissions.CONFIGS))
                 .toList();
+        NamedReads reads = new NamedReads(source);
         List<String> read = sync.followed().stream()
                 .limit(configs.isEmpty() ? CONFIG_READS_MAX : 0)
-                .flatMap(pair -> Omissions.configs(
-                        NamedReads.configs(source, pair.source()).orElse(Map.of()),
-                        image,
-                        pair.local().topicId())
-                        .stream())
+                .flatMap(pair ->
+                        Omissions.configs(
+                                reads.configs(pair.source()).orElse(Map.of()),
+                                image,
+                                pair.local().topicId())
+                                .stream())
                 .toList();
         return Stream.of(
                         survey(image, link, source, read, stored).stream(),

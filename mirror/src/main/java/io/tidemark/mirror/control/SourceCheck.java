@@ -4,6 +4,7 @@ package io.tidemark.mirror.control;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILING_BACK;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
@@ -23,6 +24,8 @@ import io.tidemark.v1.ReverseMirrorRequest;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Asks the source for the obstacles to a switchover or failback, before anything becomes read-only. Calls block. */
 final class SourceCheck {
@@ -62,6 +65,16 @@ final class SourceCheck {
 
     private MirrorLink check(MirrorSource source, SourceControl control) {
         SwitchedTopics topics = SwitchedTopics.of(image, link, control.topics(image, link), source::topics);
+        return NamedReads.unlessGone(() -> check(source, control, topics), () -> !idsOf(control.topics(image, link))
+                        .containsAll(idsOf(topics.affected())))
+                .orElseThrow(NamedReads::changed);
+    }
+
+    private static Set<ByteString> idsOf(List<TopicDescription> topics) {
+        return topics.stream().map(TopicDescription::getTopicId).collect(Collectors.toSet());
+    }
+
+    private MirrorLink check(MirrorSource source, SourceControl control, SwitchedTopics topics) {
         MirrorLink other = control.counterpart(link).orElse(null);
         if (other != null && Reversal.isReverseOf(other, link, image.clusterId())) {
             plan.addAllTails(other.getTailsList());

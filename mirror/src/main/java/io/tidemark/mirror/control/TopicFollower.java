@@ -105,7 +105,8 @@ final class TopicFollower {
                             .addAllSourceForkEpochs(topic.status().getSourceForkEpochsList())
                             .addAllForkOffsets(topic.status().getForkOffsetsList())));
         }
-        sync.missing().forEach((name, topic) -> NamedReads.configs(source, topic)
+        NamedReads reads = new NamedReads(source);
+        sync.missing().forEach((name, topic) -> reads.configs(topic)
                 .flatMap(effective -> apply(link, name, creation(link, name, topic, effective)))
                 .ifPresent(report::addProblems));
         for (TopicSync.Pair pair : sync.followed()) {
@@ -210,7 +211,8 @@ final class TopicFollower {
     }
 
     private void syncChunk(MirrorLink link, List<TopicSync.Pair> chunk) {
-        List<ReadConfigs> read = Tasks.map(pool, chunk, pair -> NamedReads.configs(source, pair.source())
+        NamedReads reads = new NamedReads(source);
+        List<ReadConfigs> read = Tasks.map(pool, chunk, pair -> reads.configs(pair.source())
                         .map(effective -> new ReadConfigs(pair, effective, configsOf(effective))))
                 .stream()
                 .flatMap(Optional::stream)

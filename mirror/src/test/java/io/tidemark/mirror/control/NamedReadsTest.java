@@ -2,16 +2,21 @@
 package io.tidemark.mirror.control;
 
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_UPDATE_VERSION;
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.client.Outcome;
+import io.tidemark.client.TidemarkException;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceException;
 import io.tidemark.mirror.source.SourceOffset;
 import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.mirror.sync.LinkException;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -23,8 +28,8 @@ class NamedReadsTest {
     void aTopicThatWasDeletedOrReplacedHasNoConfigsAndMakesADrainStartAgain() {
         SourceTopic successor = new SourceTopic("orders", new UUID(2, 2), 1, List.of());
         for (MirrorSource source : List.of(new Refusing(List::of), new Refusing(() -> List.of(successor)))) {
-            assertThat(NamedReads.configs(source, ORDERS)).isEmpty();
-            assertThatThrownBy(() -> NamedReads.endOffsets(source, ORDERS))
+            assertThat(new NamedReads(source).configs(ORDERS)).isEmpty();
+            assertThatThrownBy(() -> new NamedReads(source).endOffsets(ORDERS))
                     .isInstanceOfSatisfying(LinkException.class, failure -> assertThat(failure.error())
                             .isEqualTo(ERROR_CODE_INVALID_UPDATE_VERSION));
         }
@@ -36,9 +41,33 @@ class NamedReadsTest {
             throw new SourceException("timed out", null);
         });
         for (MirrorSource source : List.of(new Refusing(() -> List.of(ORDERS)), unreachable)) {
-            assertThatThrownBy(() -> NamedReads.configs(source, ORDERS)).hasMessage("refused");
-            assertThatThrownBy(() -> NamedReads.endOffsets(source, ORDERS)).hasMessage("refused");
+            assertThatThrownBy(() -> new NamedReads(source).configs(ORDERS)).hasMessage("refused");
+            assertThatThrownBy(() -> new NamedReads(source).endOffsets(ORDERS)).hasMessage("refused");
         }
+    }
+
+    @Test
+    void oneListingExplainsAllTopicsThatItLacksButNoLaterDeletion() {
+        SourceTopic payments = new SourceTopic("payments", new UUID(2, 2), 1, List.of());
+        SourceTopic refunds = new SourceTopic("refunds", new UUID(3, 3), 1, List.of());
+        Queue<List<SourceTopic>> listings = new ArrayDeque<>(List.of(List.of(refunds), List.of()));
+        NamedReads reads = new NamedReads(new Refusing(listings::remove));
+
+        assertThat(reads.configs(ORDERS)).isEmpty();
+        assertThat(reads.configs(payments)).isEmpty();
+        assertThat(listings).hasSize(1);
+        assertThat(reads.configs(refunds)).isEmpty();
+        assertThat(listings).isEmpty();
+    }
+
+    @Test
+    void aFailedAdminRequestIsReportedUnlessItsTopicIsGone() {
+        Supplier<String> request = () -> {
+            throw new TidemarkException(ERROR_CODE_REQUEST_TIMED_OUT, "no leader", Outcome.UNKNOWN);
+        };
+
+        assertThat(NamedReads.unlessGone(request, () -> true)).isEmpty();
+        assertThatThrownBy(() -> NamedReads.unlessGone(request, () -> false)).hasMessageContaining("no leader");
     }
 
     /** Lists topics, but fails every request about one. */
