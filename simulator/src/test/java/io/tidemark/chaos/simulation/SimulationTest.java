@@ -65,6 +65,7 @@ class SimulationTest {
         "970794366, an uncleanly deposed leader serves a read in the round that removes it",
         "1133722832, a deposed leader reopens what it committed alone",
         "1133723883, a topic's creation is duplicated after its purge",
+        "1566062619, a duplicate is acknowledged after its replica went offline",
         "1749961028, a reader skips to a log start that a deposed leader never reached",
         "1749961803, a read outlasts its leader's epoch and an unclean election",
         "1749961994, a read completes after its leader became a follower",

@@ -316,6 +316,7 @@ public final class Oracle implements Witness {
         }
         LeaselessAcks.note(stage, broker, key, leaderEpoch);
         acknowledged.add(new Acknowledged(key, baseOffset, endOffset, RecordBatch.crc(batch), leaderEpoch));
+        commitLateAnswers(broker, key, leaderEpoch);
     }
 
     private void commitAcknowledged(PartitionKey key, PartitionLog log) {
@@ -367,19 +368,21 @@ public final class Oracle implements Witness {
                     RecordBatch.endOffset(batch),
                     RecordBatch.crc(batch)));
         }
-        ReplicaState state = broker.stateOf(key);
-        if (state != null && state.role() == ReplicaState.Role.OFFLINE && !isBeyondBudget(key)) {
-            commitLastRead(broker, key, leaderEpoch);
-        }
+        commitLateAnswers(broker, key, leaderEpoch);
     }
 
     /**
-     * Commits a read that outlasted the iteration in which its replica raised the high watermark and went offline. All
-     * leader candidates must hold those records.
+     * Commits a read, or the comparison of a duplicate, that outlasted the iteration in which its replica raised the high
+     * watermark and went offline. All leader candidates must hold those records.
      */
-    private void commitLastRead(SimBroker broker, PartitionKey key, int leaderEpoch) {
+    private void commitLateAnswers(SimBroker broker, PartitionKey key, int leaderEpoch) {
+        ReplicaState state = broker.stateOf(key);
+        if (state == null || state.role() != ReplicaState.Role.OFFLINE) {
+            return;
+        }
         PartitionLog log = broker.machine().disk().log(key);
         if (log != null && stage.keptEndOffset(key, leaderEpoch) == Long.MAX_VALUE) {
+            commitAcknowledged(key, log);
             commitReported(key, log);
         }
     }
