@@ -42,6 +42,15 @@ class TierSimulationTest {
 
     @Tag("full")
     @Test
+    void theRestOfARootThatWasTakenInPartStaysUntilTheNextUpload() {
+        Simulation.Outcome outcome = TierSimulation.run(1595709226, false, true, false);
+
+        assertThat(outcome.violation()).isNull();
+        assertThat(outcome.coverage()).containsKey("tier root taken in part");
+    }
+
+    @Tag("full")
+    @Test
     void aPowerLossTakesNoMarkerThatCompactionHasApplied() {
         assertThat(TierSimulation.run(192182500, false, true, false).violation())
                 .isNull();

@@ -39,6 +39,9 @@ public final class TierModel {
     private final SimStore store;
     private final TierTree tree;
     private final Map<PartitionKey, NavigableMap<Long, ByteBuffer>> uploaded = new HashMap<>();
+    /** The ends of the roots that a leader took only in part. The rest may be the only copy, and stays until the next root. */
+    private final Map<String, Long> fullEndOffsets = new HashMap<>();
+
     private long checkedIndex;
     private long checkedDeletions;
 
@@ -85,6 +88,7 @@ public final class TierModel {
         if (row.getClosed() || isFailback) {
             stage.world().reached(row.getClosed() ? "tier closed" : "tier cut by a failback");
             known.tailMap(row.getClosed() ? 0 : content.getEndOffset()).clear();
+            fullEndOffsets.remove(content.getRootKey());
             return;
         }
         if (!old.getClosed()
@@ -98,9 +102,19 @@ public final class TierModel {
                 // The objects of the old root were checked with it.
                 checkBatches(key, Tiers.from(content, old.getContent().getEndOffset()), known);
                 checkContiguous(content);
+                noteRest(content);
             } catch (TierException unreadable) {
                 violated("every tiered offset is readable", unreadable.getMessage());
             }
+        }
+    }
+
+    private void noteRest(TierContent content) throws TierException {
+        String rootKey = content.getRootKey();
+        long endOffset = rootKey.isEmpty() ? 0 : tree.root(rootKey).getContent().getEndOffset();
+        if (endOffset > content.getEndOffset()) {
+            stage.world().reached("tier root taken in part");
+            fullEndOffsets.put(rootKey, endOffset);
         }
     }
 
@@ -181,7 +195,10 @@ public final class TierModel {
     }
 
     private Set<String> reachedBy(TierRecord row) {
-        TierContent content = row.getContent();
+        TierContent listed = row.getContent();
+        TierContent content = listed.toBuilder()
+                .setEndOffset(fullEndOffsets.getOrDefault(listed.getRootKey(), listed.getEndOffset()))
+                .build();
         Set<String> keys = new TreeSet<>();
         if (!content.getRootKey().isEmpty()) {
             keys.add(content.getRootKey());
