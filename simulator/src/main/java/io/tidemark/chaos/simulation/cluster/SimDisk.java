@@ -161,7 +161,7 @@ public final class SimDisk implements LogStore {
                 boolean forgot = !entry.getValue().isClosed() && cutAnywhere(log);
                 world.reached(forgot ? "disk forgets" : "disk has nothing to forget");
                 Truth truth = oracle.truth(entry.getKey());
-                boolean wasCommitted = log.logEndOffset() < truth.highWatermark() || truth.mayBeBehind();
+                boolean wasCommitted = log.logEndOffset() < truth.highWatermark();
                 if (forgot && (wasCommitted || oracle.isBeyondBudget(entry.getKey()))) {
                     oracle.beyondBudget(entry.getKey(), log.logEndOffset());
                 }

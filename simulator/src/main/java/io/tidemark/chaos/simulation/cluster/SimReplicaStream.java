@@ -95,7 +95,6 @@ final class SimReplicaStream implements ReplicaRequests.Sink {
         }
         if (!answer.hasDivergingEpoch()) {
             world.reached("effect ServeFetch");
-            leader.told(key, answer.getHighWatermark());
             return answer;
         }
         world.reached("effect AnswerDiverging");

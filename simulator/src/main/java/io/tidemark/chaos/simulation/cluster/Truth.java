@@ -47,7 +47,6 @@ public final class Truth {
     private final TreeMap<Integer, Long> logStarts = new TreeMap<>();
 
     private long highWatermark;
-    private long uncertainEndOffset;
     private long unseenFrom;
     private long unseenTo;
     private int lossEpoch = -1;
@@ -79,16 +78,6 @@ public final class Truth {
 
     public long highWatermark() {
         return highWatermark;
-    }
-
-    /** A leader that went offline or was removed reports no high watermark, and may have committed up to its log end. */
-    public void mayHaveCommitted(long endOffset) {
-        uncertainEndOffset = Math.max(uncertainEndOffset, endOffset);
-    }
-
-    /** Whether more may be committed than is known here. */
-    public boolean mayBeBehind() {
-        return highWatermark < uncertainEndOffset;
     }
 
     /** Visits the committed batches from an offset on, even deleted ones, and returns where they end. Invalid after a loss. */

@@ -33,9 +33,6 @@ public interface Witness {
     /** A leader acknowledged an acks=all write. */
     void acknowledged(SimBroker broker, PartitionKey key, ByteBuffer batch, long baseOffset);
 
-    /** A leader sent a follower its high watermark. */
-    void onTold(PartitionKey key, long highWatermark);
-
     /** A broker served batches to a reader. They are checked after the current iteration, which may have committed them. */
     void onServedToReader(SimBroker broker, PartitionKey key, int leaderEpoch, List<ByteBuffer> batches);
 

@@ -41,15 +41,13 @@ final class CommittedDecisions {
         if (topic == null || !stage.keepsTransactionState()) {
             return false;
         }
-        boolean isComplete = true;
         for (int number = 0; number < topic.partitions().size(); number++) {
             PartitionKey key = new PartitionKey(topic.topicId(), number);
             Truth truth = stage.oracle().truth(key);
             endOffsets.put(key, truth.replay(endOffsets.getOrDefault(key, 0L), batch -> BatchRecords.of(batch)
                     .forEach(this::add)));
-            isComplete &= !truth.mayBeBehind();
         }
-        return isComplete;
+        return true;
     }
 
     private void add(RecordView stored) {

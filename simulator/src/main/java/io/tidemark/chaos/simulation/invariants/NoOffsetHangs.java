@@ -41,7 +41,7 @@ final class NoOffsetHangs implements Invariant {
         }
         endOffset =
                 step.truth().replay(endOffset, batch -> BatchRecords.of(batch).forEach(this::add));
-        if (step.truth().mayBeBehind() || !model.decisions().catchUp()) {
+        if (!model.decisions().catchUp()) {
             return null;
         }
         for (Group group : groups.byId().values()) {

@@ -16,7 +16,6 @@ record NoTransactionHangs(TransactionModel model) implements Invariant {
         CommittedPartition partition = step.isLeader() ? model.partition(step.key()) : null;
         if (partition == null
                 || partition.openProducers().isEmpty()
-                || step.truth().mayBeBehind()
                 || !model.decisions().catchUp()) {
             return null;
         }

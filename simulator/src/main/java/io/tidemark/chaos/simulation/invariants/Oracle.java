@@ -24,9 +24,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks every committed batch, and checks each invariant after every step that can affect it. */
@@ -36,14 +34,13 @@ public final class Oracle implements Witness {
     private final Stage stage;
     private final Map<PartitionKey, Truth> truths = new TreeMap<>();
     private final Map<Integer, Map<PartitionKey, ReplicaState>> last = new HashMap<>();
+    private final Map<Integer, List<PartitionHost>> lastHosts = new HashMap<>();
     private final List<Acknowledged> acknowledged = new ArrayList<>();
     private final List<Served> served = new ArrayList<>();
-    /** The highest high watermark that followers received in this event loop iteration. */
-    private final Map<PartitionKey, Long> told = new TreeMap<>();
-
     private final Map<SimWrite, Long> open = new LinkedHashMap<>();
     private final TransactionModel transactions;
     private final List<Invariant> invariants;
+    private final Invariant readStability = new ReadStability();
     private final Invariant highWatermarks = new HighWatermarkMonotone();
     /** The replica invariants that still hold after a partition has lost more data than the guarantee covers. */
     private final List<Invariant> beyondBudget = List.of(highWatermarks, new LossSparesThePrefix());
@@ -73,7 +70,7 @@ public final class Oracle implements Witness {
                 new CommittedInEnoughRacks(),
                 new NothingTakenBelowMinimum(),
                 new LeaderCompleteness(),
-                new ReadStability(),
+                readStability,
                 new LeaderCountsMembers(),
                 new MetadataRules(),
                 new DemotionKeepsAvailability(),
@@ -148,6 +145,12 @@ public final class Oracle implements Witness {
                             "broker " + broker.node() + " holds " + hosts.get(0).label() + " in life "
                                     + broker.brokerEpoch());
         }
+        for (PartitionHost host : lastHosts.getOrDefault(broker.node(), List.of())) {
+            if (!hosts.contains(host)) {
+                onLastRound(broker, host, before.remove(host.key()));
+            }
+        }
+        lastHosts.put(broker.node(), hosts);
         for (PartitionHost host : hosts) {
             ReplicaState now = host.state();
             ReplicaState earlier = before.put(host.key(), now);
@@ -158,43 +161,26 @@ public final class Oracle implements Witness {
                 }
             }
         }
-        if (before.size() > hosts.size()) {
-            forgetRemoved(broker, before, hosts);
-        }
-        told.clear();
         checkAcknowledged();
         served.forEach(this::checkServed);
         served.clear();
     }
 
-    /** Forgets the replicas that were removed in this iteration, since they no longer report a high watermark. */
-    private void forgetRemoved(SimBroker broker, Map<PartitionKey, ReplicaState> before, List<PartitionHost> hosts) {
-        Set<PartitionKey> removed = new TreeSet<>(before.keySet());
-        hosts.forEach(host -> removed.remove(host.key()));
-        for (PartitionKey key : removed) {
-            ReplicaState state = before.remove(key);
-            PartitionLog log = broker.machine().disk().log(key);
-            PartitionImage metadata = stage.quorum().image().partition(key);
-            if (log != null && metadata != null) {
-                commitLastRound(key, log, state, metadata);
-            }
-        }
-    }
-
     /**
-     * Marks as committed the offsets that a removed or offline replica acknowledged, served or sent in its last iteration.
-     * Such a replica no longer reports a high watermark. A leader deposed by an unclean election is skipped, because its
-     * commits do not bind its successor.
+     * A leader that went offline or was removed reports no high watermark, but may have raised it in its last iteration.
+     * Its protocol state still has that value.
      */
-    private void commitLastRound(
-            PartitionKey key, PartitionLog log, @Nullable ReplicaState before, PartitionImage metadata) {
-        boolean wasDeposed = before != null && before.leaderEpoch() < metadata.lastUncleanLeaderEpoch();
-        if (!isBeyondBudget(key) && !wasDeposed) {
-            if (before != null && before.role() == ReplicaState.Role.LEADER) {
-                truth(key).mayHaveCommitted(log.logEndOffset());
-            }
-            commitAcknowledged(key, log);
-            commitReported(key, log);
+    private void onLastRound(SimBroker broker, PartitionHost host, @Nullable ReplicaState before) {
+        PartitionImage metadata = stage.quorum().image().partition(host.key());
+        PartitionLog log = broker.machine().disk().log(host.key());
+        ReplicaState.Role role = before == null ? null : before.role();
+        if (metadata == null || log == null || role == ReplicaState.Role.OFFLINE || isBeyondBudget(host.key())) {
+            return;
+        }
+        ReplicaState end = host.replica().state();
+        ReplicaStep step = new ReplicaStep(stage, broker.node(), host, log, before, end, truth(host.key()), metadata);
+        if (end.leader() == broker.node() || role == ReplicaState.Role.LEADER) {
+            report(readStability, readStability.onReplica(step));
         }
     }
 
@@ -210,7 +196,7 @@ public final class Oracle implements Witness {
                         + now.leaderEpoch() * 7L
                         + now.role().name().length());
         if (now.role() == ReplicaState.Role.OFFLINE) {
-            commitLastRound(host.key(), log, before, metadata);
+            onLastRound(broker, host, before);
         }
         ReplicaStep step = new ReplicaStep(stage, broker.node(), host, log, before, now, truth(host.key()), metadata);
         if (stage.world().isVerbose() && (before == null || !sameRole(before, now))) {
@@ -292,6 +278,7 @@ public final class Oracle implements Witness {
     @Override
     public void forget(int node) {
         last.remove(node);
+        lastHosts.remove(node);
     }
 
     @Override
@@ -316,34 +303,6 @@ public final class Oracle implements Witness {
         }
         LeaselessAcks.note(stage, broker, key, leaderEpoch);
         acknowledged.add(new Acknowledged(key, baseOffset, endOffset, RecordBatch.crc(batch), leaderEpoch));
-        commitLateAnswers(broker, key, leaderEpoch);
-    }
-
-    private void commitAcknowledged(PartitionKey key, PartitionLog log) {
-        for (Acknowledged ack : acknowledged) {
-            if (ack.key.equals(key) && truth(key).highWatermark() < ack.endOffset) {
-                String fault = truth(key).extend(log, ack.endOffset);
-                if (fault != null) {
-                    stage.world().violated("I5 what is acknowledged is committed", fault);
-                }
-            }
-        }
-    }
-
-    private void commitReported(PartitionKey key, PartitionLog log) {
-        long committed = told.getOrDefault(key, 0L);
-        for (Served batch : served) {
-            committed = batch.key.equals(key) ? Math.max(committed, batch.endOffset) : committed;
-        }
-        String fault = truth(key).highWatermark() < committed ? truth(key).extend(log, committed) : null;
-        if (fault != null) {
-            stage.world().violated("I6 I7 reads show committed records", fault);
-        }
-    }
-
-    @Override
-    public void onTold(PartitionKey key, long highWatermark) {
-        told.merge(key, highWatermark, Math::max);
     }
 
     private void checkAcknowledged() {
@@ -367,23 +326,6 @@ public final class Oracle implements Witness {
                     RecordBatch.baseOffset(batch),
                     RecordBatch.endOffset(batch),
                     RecordBatch.crc(batch)));
-        }
-        commitLateAnswers(broker, key, leaderEpoch);
-    }
-
-    /**
-     * Commits a read, or the comparison of a duplicate, that outlasted the iteration in which its replica raised the high
-     * watermark and went offline. All leader candidates must hold those records.
-     */
-    private void commitLateAnswers(SimBroker broker, PartitionKey key, int leaderEpoch) {
-        ReplicaState state = broker.stateOf(key);
-        if (state == null || state.role() != ReplicaState.Role.OFFLINE) {
-            return;
-        }
-        PartitionLog log = broker.machine().disk().log(key);
-        if (log != null && stage.keptEndOffset(key, leaderEpoch) == Long.MAX_VALUE) {
-            commitAcknowledged(key, log);
-            commitReported(key, log);
         }
     }
 

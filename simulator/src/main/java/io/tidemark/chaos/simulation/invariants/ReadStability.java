@@ -21,14 +21,13 @@ final class ReadStability implements Invariant {
     public @Nullable String onReplica(ReplicaStep step) {
         ReplicaState now = step.now();
         ReplicaState before = step.before();
-        boolean isOffline = now.role() == ReplicaState.Role.OFFLINE;
         long known = before == null || before.role() == ReplicaState.Role.OFFLINE ? 0 : before.highWatermark();
         if (step.beganToLead() && !step.mayHaveLost()) {
             // A deposed leader's high watermark may cover records that survived an unclean election. Leading commits
             // them.
             known = Math.min(known, step.truth().highWatermark());
         }
-        if (isOffline || now.highWatermark() <= known) {
+        if (now.highWatermark() <= known) {
             return null;
         }
         Truth truth = step.truth();
