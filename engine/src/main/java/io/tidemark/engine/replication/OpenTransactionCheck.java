@@ -37,7 +37,7 @@ final class OpenTransactionCheck {
     }
 
     /** A replica that may be elected keeps its log. */
-    private boolean mayDropLog(PartitionAssignment assignment) {
+    boolean mayDropLog(PartitionAssignment assignment) {
         return log.lastEpoch().orElse(-1) < assignment.lastUncleanLeaderEpoch()
                 && !assignment.isr().contains(brokerId)
                 && !assignment.elr().contains(brokerId);

@@ -43,6 +43,9 @@ final class PartitionFollower {
     /** Whether the truncation in flight removes records that the leader lacks. */
     private boolean isDiverging;
 
+    /** Whether the log may be from before an unclean election, and this leader has neither accepted nor reset it. */
+    private boolean isUnverified;
+
     private boolean alarmed;
 
     PartitionFollower(ReplicationConfig config, ReplicaLog log, RequestIds numbering, PartitionAssignment assignment) {
@@ -64,6 +67,7 @@ final class PartitionFollower {
                 + assignment.partitionEpoch()));
         log.requestFlush(out);
         openTransactions.requireIfNeeded(assignment, mayLoseCommitted());
+        isUnverified = mayLoseCommitted() && openTransactions.mayDropLog(assignment);
         sendFetch(out);
     }
 
@@ -198,7 +202,12 @@ final class PartitionFollower {
     private void onDiverging(FetchReply reply, FetchReply.Diverging diverging, Effects out) {
         if (diverging.leaderEpoch() == FetchReply.Diverging.UNKNOWN) {
             requireNoLoss(diverging.endOffset());
-            restartLogAt(diverging.endOffset(), reply, out);
+            long start = Math.max(reply.logStartOffset(), log.tier().firstPendingOffset());
+            if (cannotBeVerified() && start < diverging.endOffset()) {
+                restartLogAt(start, null, reply, out);
+            } else {
+                restartLogAt(diverging.endOffset(), reply.producers(), reply, out);
+            }
             return;
         }
         EpochHistory.End own = log.epochs().endOffsetFor(diverging.leaderEpoch(), log.logEndOffset());
@@ -232,11 +241,13 @@ final class PartitionFollower {
     }
 
     /** Resets the log to an offset. The records below it are obsolete and may differ from the leader's. */
-    private void restartLogAt(long offset, FetchReply reply, Effects out) {
+    private void restartLogAt(
+            long offset, @Nullable List<ProducerStates.Snapshot> producers, FetchReply reply, Effects out) {
         out.emit(new Effect.Announce("resets its log to offset " + offset + ", previous log end " + log.logEndOffset()
                 + ", leader's log start " + reply.logStartOffset() + ", leader epoch "
                 + assignment.leaderEpoch()));
-        log.restart(offset, reply.producers(), out);
+        isUnverified = false;
+        log.restart(offset, producers, out);
     }
 
     /**
@@ -257,7 +268,7 @@ final class PartitionFollower {
         boolean isEmptyAboveLeader =
                 log.lastEpoch().isEmpty() && log.logEndOffset() > reply.logEndOffset() && mayLoseCommitted();
         if (isBehindLogStart || isEmptyAboveLeader) {
-            restartLogAt(reply.logStartOffset(), reply, out);
+            restartLogAt(reply.logStartOffset(), reply.producers(), reply, out);
             return;
         }
         if (!alarmed) {
@@ -383,6 +394,7 @@ final class PartitionFollower {
         if (!agreesWithLog(reply)) {
             return;
         }
+        isUnverified = false;
         leaderHighWatermark = reply.highWatermark();
         leaderLogStart = reply.logStartOffset();
         if (!reply.batches().hasRemaining()) {
@@ -426,9 +438,15 @@ final class PartitionFollower {
                 log.arrivals().floorMs()));
     }
 
-    /** Whether this log is empty and lacks the producer state below it, which the leader must then send (G41). */
+    /** Whether this log is empty and has no reliable producer state below it, which the leader must then send (G41). */
     private boolean wantsProducers() {
-        return log.logStartOffset() == log.nextOffset() && !log.producers().isWhole();
+        return log.logStartOffset() == log.nextOffset()
+                && (cannotBeVerified() || !log.producers().isWhole());
+    }
+
+    /** An empty log has no epoch to compare, but its start and its producer state may belong to records that were lost. */
+    private boolean cannotBeVerified() {
+        return isUnverified && log.lastEpoch().isEmpty() && log.logEndOffset() > 0;
     }
 
     /** Read from the log on every fetch, so that no response, even an empty one, can clear it (guard G24). */
