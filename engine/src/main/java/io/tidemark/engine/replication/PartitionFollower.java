@@ -202,12 +202,7 @@ final class PartitionFollower {
     private void onDiverging(FetchReply reply, FetchReply.Diverging diverging, Effects out) {
         if (diverging.leaderEpoch() == FetchReply.Diverging.UNKNOWN) {
             requireNoLoss(diverging.endOffset());
-            long start = Math.max(reply.logStartOffset(), log.tier().firstPendingOffset());
-            if (cannotBeVerified() && start < diverging.endOffset()) {
-                restartLogAt(start, null, reply, out);
-            } else {
-                restartLogAt(diverging.endOffset(), reply.producers(), reply, out);
-            }
+            restartLogAt(diverging.endOffset(), reply, out);
             return;
         }
         EpochHistory.End own = log.epochs().endOffsetFor(diverging.leaderEpoch(), log.logEndOffset());
@@ -240,14 +235,18 @@ final class PartitionFollower {
         }
     }
 
-    /** Resets the log to an offset. The records below it are obsolete and may differ from the leader's. */
-    private void restartLogAt(
-            long offset, @Nullable List<ProducerStates.Snapshot> producers, FetchReply reply, Effects out) {
+    /**
+     * Resets the log to the offset of the response's producer state. The records below it are obsolete and may differ from the
+     * leader's. An empty log that cannot be verified goes back to the first offset that is only on the leader's disk.
+     */
+    private void restartLogAt(long named, FetchReply reply, Effects out) {
+        long start = Math.max(reply.logStartOffset(), log.tier().endOffset());
+        long offset = cannotBeVerified() ? Math.min(named, start) : named;
+        isUnverified = false;
         out.emit(new Effect.Announce("resets its log to offset " + offset + ", previous log end " + log.logEndOffset()
                 + ", leader's log start " + reply.logStartOffset() + ", leader epoch "
                 + assignment.leaderEpoch()));
-        isUnverified = false;
-        log.restart(offset, producers, out);
+        log.restart(offset, offset == named ? reply.producers() : null, out);
     }
 
     /**
@@ -268,7 +267,7 @@ final class PartitionFollower {
         boolean isEmptyAboveLeader =
                 log.lastEpoch().isEmpty() && log.logEndOffset() > reply.logEndOffset() && mayLoseCommitted();
         if (isBehindLogStart || isEmptyAboveLeader) {
-            restartLogAt(reply.logStartOffset(), reply.producers(), reply, out);
+            restartLogAt(reply.logStartOffset(), reply, out);
             return;
         }
         if (!alarmed) {
@@ -432,7 +431,8 @@ final class PartitionFollower {
                 log.flushedEndOffset(),
                 lastFetchedEpoch(),
                 log.logStartOffset(),
-                log.highWatermark(),
+                // The leader trusts the records below the high watermark, even if it can no longer compare them.
+                isUnverified ? log.logStartOffset() : log.highWatermark(),
                 wantsProducers() || openTransactions.isRequired(),
                 reads.pending() > 0,
                 log.arrivals().floorMs()));

@@ -30,6 +30,11 @@ final class ReplicaTier {
         return bounds == null || bounds.endOffset() <= firstOffset() ? -1 : bounds.endOffset() - 1;
     }
 
+    /** The end of the tier, whatever the local log holds; 0 without a tier. */
+    long endOffset() {
+        return bounds == null ? 0 : bounds.endOffset();
+    }
+
     /** The first offset that is not uploaded; -1 without a tier. */
     long firstPendingOffset() {
         return bounds == null ? -1 : Math.max(bounds.endOffset(), firstOffset());

@@ -42,6 +42,15 @@ class EmptyFollowerTest {
     }
 
     @Test
+    void aFollowerWithRecordsClaimsNoneAsCommittedUntilTheLeaderHasAcceptedItsLog() {
+        ReplicaFixture returning = ReplicaFixture.over(ReplicaFixture.log(0, 120, 120, 3, 0));
+
+        assertThat(fetchIn(returning.assign(afterUncleanElection())).highWatermark())
+                .isZero();
+        assertThat(fetchIn(returning.replyBatches(1, 5, 120)).highWatermark()).isEqualTo(120);
+    }
+
+    @Test
     void itKeepsItsStartIfItMayLeadOrTheElectionsWereClean() {
         for (var assignment : List.of(
                 afterUncleanElection().isr(1, 2),
@@ -64,9 +73,13 @@ class EmptyFollowerTest {
     }
 
     private static boolean asksForProducers(List<Effect> effects) {
+        return fetchIn(effects).wantsProducers();
+    }
+
+    private static Effect.SendFetch fetchIn(List<Effect> effects) {
         return effects.stream()
                 .filter(Effect.SendFetch.class::isInstance)
-                .map(effect -> ((Effect.SendFetch) effect).wantsProducers())
+                .map(Effect.SendFetch.class::cast)
                 .findFirst()
                 .orElseThrow();
     }
