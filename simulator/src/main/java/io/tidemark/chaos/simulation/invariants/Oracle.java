@@ -179,7 +179,9 @@ public final class Oracle implements Witness {
         }
         ReplicaState end = host.replica().state();
         ReplicaStep step = new ReplicaStep(stage, broker.node(), host, log, before, end, truth(host.key()), metadata);
-        if (end.leader() == broker.node() || role == ReplicaState.Role.LEADER) {
+        if (end.leader() == broker.node()
+                || role == ReplicaState.Role.LEADER
+                || (before != null && step.ledMeanwhile())) {
             report(readStability, readStability.onReplica(step));
         }
     }

@@ -69,7 +69,7 @@ public final class TierModel {
         now.rows(Tiers.TABLE).forEach((key, row) -> {
             if (now.partition(key) != null && !row.getClosed()) {
                 checkDisks(key, row);
-                if (mayLackObjects && !store.keys().containsAll(reachedBy(row))) {
+                if (mayLackObjects && !store.keys().containsAll(reachedBy(row.getContent()))) {
                     violated("a listed object is never deleted", row);
                 }
             }
@@ -88,7 +88,9 @@ public final class TierModel {
         if (row.getClosed() || isFailback) {
             stage.world().reached(row.getClosed() ? "tier closed" : "tier cut by a failback");
             known.tailMap(row.getClosed() ? 0 : content.getEndOffset()).clear();
-            fullEndOffsets.remove(content.getRootKey());
+            if (content.getEndOffset() < old.getContent().getEndOffset()) {
+                fullEndOffsets.remove(content.getRootKey());
+            }
             return;
         }
         if (!old.getClosed()
@@ -181,7 +183,7 @@ public final class TierModel {
         image.rows(Tiers.TABLE).forEach((key, row) -> {
             if (image.partition(key) != null) {
                 String prefix = TierKey.prefix(Tiers.id(image), key);
-                left.removeAll(reachedBy(row));
+                left.removeAll(reachedBy(withRest(row.getContent())));
                 if (!row.getContent().getRootKey().isEmpty()) {
                     left.remove(new Head(store, prefix).key());
                 }
@@ -194,11 +196,13 @@ public final class TierModel {
         return List.copyOf(left);
     }
 
-    private Set<String> reachedBy(TierRecord row) {
-        TierContent listed = row.getContent();
-        TierContent content = listed.toBuilder()
-                .setEndOffset(fullEndOffsets.getOrDefault(listed.getRootKey(), listed.getEndOffset()))
+    private TierContent withRest(TierContent content) {
+        return content.toBuilder()
+                .setEndOffset(fullEndOffsets.getOrDefault(content.getRootKey(), content.getEndOffset()))
                 .build();
+    }
+
+    private Set<String> reachedBy(TierContent content) {
         Set<String> keys = new TreeSet<>();
         if (!content.getRootKey().isEmpty()) {
             keys.add(content.getRootKey());
