@@ -431,8 +431,7 @@ final class PartitionFollower {
                 log.flushedEndOffset(),
                 lastFetchedEpoch(),
                 log.logStartOffset(),
-                // The leader trusts the records below the high watermark, even if it can no longer compare them.
-                isUnverified ? log.logStartOffset() : log.highWatermark(),
+                reportedHighWatermark(),
                 wantsProducers() || openTransactions.isRequired(),
                 reads.pending() > 0,
                 log.arrivals().floorMs()));
@@ -447,6 +446,14 @@ final class PartitionFollower {
     /** An empty log has no epoch to compare, but its start and its producer state may belong to records that were lost. */
     private boolean cannotBeVerified() {
         return isUnverified && log.lastEpoch().isEmpty() && log.logEndOffset() > 0;
+    }
+
+    /**
+     * The leader trusts the records below this offset if it has deleted its own, and otherwise resets the log. After a quorum
+     * recovery they may be the only copy of what the leader has uploaded, so they stay.
+     */
+    private long reportedHighWatermark() {
+        return isUnverified && !log.tier().mayLackCommits() ? 0 : log.highWatermark();
     }
 
     /** Read from the log on every fetch, so that no response, even an empty one, can clear it (guard G24). */

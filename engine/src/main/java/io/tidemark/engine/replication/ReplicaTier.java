@@ -35,6 +35,11 @@ final class ReplicaTier {
         return bounds == null ? 0 : bounds.endOffset();
     }
 
+    /** Whether the store may have records above the tier's end, after a quorum recovery. */
+    boolean mayLackCommits() {
+        return bounds != null && bounds.mayLackCommits();
+    }
+
     /** The first offset that is not uploaded; -1 without a tier. */
     long firstPendingOffset() {
         return bounds == null ? -1 : Math.max(bounds.endOffset(), firstOffset());

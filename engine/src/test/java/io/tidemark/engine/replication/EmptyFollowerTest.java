@@ -4,6 +4,8 @@ package io.tidemark.engine.replication;
 import static io.tidemark.engine.replication.ReplicaFixture.assigned;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.engine.replication.internal.tier.TierBounds;
+import io.tidemark.engine.replication.internal.tier.TierInputs;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -43,11 +45,20 @@ class EmptyFollowerTest {
 
     @Test
     void aFollowerWithRecordsClaimsNoneAsCommittedUntilTheLeaderHasAcceptedItsLog() {
-        ReplicaFixture returning = ReplicaFixture.over(ReplicaFixture.log(0, 120, 120, 3, 0));
+        ReplicaFixture returning = ReplicaFixture.over(ReplicaFixture.log(100, 120, 120, 3, 100));
 
         assertThat(fetchIn(returning.assign(afterUncleanElection())).highWatermark())
                 .isZero();
         assertThat(fetchIn(returning.replyBatches(1, 5, 120)).highWatermark()).isEqualTo(120);
+    }
+
+    @Test
+    void itClaimsThemWhileTheTierMayLackCommits() {
+        ReplicaFixture returning = ReplicaFixture.over(ReplicaFixture.log(100, 120, 120, 3, 100));
+        TierInputs.of(returning.replica).onBounds(new TierBounds(0, 100, 0, true, new EpochHistory()), effect -> {});
+
+        assertThat(fetchIn(returning.assign(afterUncleanElection())).highWatermark())
+                .isEqualTo(120);
     }
 
     @Test

@@ -29,10 +29,12 @@ final class HighWatermarkMonotone implements Invariant {
             return new Tail(step.lastEpoch(), open.isEmpty() ? -1 : open.get(0).firstOffset());
         }
 
-        /** After an unclean election, a replica that nobody counts on may fetch an open transaction again, or its whole log. */
+        /**
+         * After an unclean election, a replica that nobody counts on may fetch an open transaction again, or its whole log. Without
+         * records, it may also give up its log start.
+         */
         boolean mayBeCutTo(long endOffset, int broker, PartitionImage partition) {
-            return openOffset >= 0
-                    && (endOffset == 0 || endOffset == openOffset)
+            return (lastEpoch < 0 || (openOffset >= 0 && (endOffset == 0 || endOffset == openOffset)))
                     && lastEpoch < partition.lastUncleanLeaderEpoch()
                     && !partition.isr().contains(broker)
                     && !partition.elr().contains(broker);

@@ -27,6 +27,18 @@ class OpenTransactionExcuseTest {
             PartitionImage.NO_THROTTLE);
 
     @Test
+    void onlyAnEmptyLogThatNobodyCountsOnMayGiveUpItsStart() {
+        Tail empty = new Tail(-1, -1);
+
+        assertThat(empty.mayBeCutTo(40, 3, ELECTED)).isTrue();
+        assertThat(empty.mayBeCutTo(40, 1, ELECTED)).as("in sync").isFalse();
+        assertThat(empty.mayBeCutTo(40, 2, ELECTED)).as("eligible").isFalse();
+        assertThat(new Tail(0, -1).mayBeCutTo(40, 3, ELECTED))
+                .as("with records")
+                .isFalse();
+    }
+
+    @Test
     void onlyAnOlderLogThatNobodyCountsOnMayDropItsOpenTransaction() {
         Tail open = new Tail(5, 620);
 
