@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,9 @@ public final class Truth {
 
     /** The committed offset that each unclean election left, by its leader epoch. */
     private final TreeMap<Integer, Long> keptByUncleanEpoch = new TreeMap<>();
+
+    /** The leader epochs of all unclean elections, including those that the next one overtook before their winner led. */
+    private final TreeSet<Integer> uncleanEpochs = new TreeSet<>();
 
     private final OriginalBatches originals = new OriginalBatches();
     private final IdentityHashMap<PartitionLog, ScannedLog> scannedLogs = new IdentityHashMap<>();
@@ -129,6 +133,16 @@ public final class Truth {
                         && offset < closed.markerOffset());
     }
 
+    public void electedUncleanly(int leaderEpoch) {
+        uncleanEpochs.add(leaderEpoch);
+    }
+
+    /** Whether an epoch continues the log of an unclean winner that was never compared with the committed records. */
+    private boolean isUncompared(int leaderEpoch) {
+        Integer election = uncleanEpochs.floor(leaderEpoch);
+        return election != null && election < lossEpoch && !keptByUncleanEpoch.containsKey(election);
+    }
+
     public void lossSettled(int uncleanEpoch) {
         if (uncleanEpoch > lossEpoch) {
             lossEpoch = uncleanEpoch;
@@ -155,7 +169,7 @@ public final class Truth {
      * winner of the last such election leads, because only its log shows which records were lost.
      */
     public long keptEndOffset(int lastUncleanEpoch, int leaderEpoch) {
-        long kept = lastUncleanEpoch > lossEpoch ? 0 : Long.MAX_VALUE;
+        long kept = lastUncleanEpoch > lossEpoch || isUncompared(leaderEpoch) ? 0 : Long.MAX_VALUE;
         for (long offset : keptByUncleanEpoch.tailMap(leaderEpoch, false).values()) {
             kept = Math.min(kept, offset);
         }
@@ -188,9 +202,14 @@ public final class Truth {
      */
     public long sharedEndOffset(PartitionLog log) {
         List<BatchHeader> held = scanned(log).headers();
-        Map.Entry<Integer, Long> election = held.isEmpty()
-                ? null
-                : keptByUncleanEpoch.higherEntry(held.get(held.size() - 1).leaderEpoch());
+        if (held.isEmpty()) {
+            return Long.MAX_VALUE;
+        }
+        int lastEpoch = held.get(held.size() - 1).leaderEpoch();
+        if (isUncompared(lastEpoch)) {
+            return 0;
+        }
+        Map.Entry<Integer, Long> election = keptByUncleanEpoch.higherEntry(lastEpoch);
         return election == null ? Long.MAX_VALUE : election.getValue();
     }
 

@@ -17,6 +17,7 @@ import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -236,11 +237,21 @@ public final class Oracle implements Witness {
                 machine.disk().failureReported(report.partitions());
             }
         }
+        after.topics().values().forEach(this::noteUncleanElections);
         MetadataStep step = new MetadataStep(stage, before, after, command, answer);
         MetadataCoverage.note(stage.world(), step);
         rollbacks.onMetadata(step);
         for (Invariant invariant : invariants) {
             report(invariant, invariant.onMetadata(step));
+        }
+    }
+
+    private void noteUncleanElections(TopicImage topic) {
+        for (int number = 0; number < topic.partitions().size(); number++) {
+            int leaderEpoch = topic.partitions().get(number).lastUncleanLeaderEpoch();
+            if (leaderEpoch >= 0) {
+                truth(new PartitionKey(topic.topicId(), number)).electedUncleanly(leaderEpoch);
+            }
         }
     }
 

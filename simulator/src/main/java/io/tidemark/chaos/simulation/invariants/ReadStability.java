@@ -32,7 +32,8 @@ final class ReadStability implements Invariant {
         }
         Truth truth = step.truth();
         int oldestEpoch = Math.min(step.lastEpoch(), before == null ? Integer.MAX_VALUE : before.leaderEpoch());
-        long kept = step.keptEndOffset(Math.min(oldestEpoch, now.leaderEpoch()));
+        long kept = Math.min(
+                step.keptEndOffset(Math.min(oldestEpoch, now.leaderEpoch())), step.keptEndOffset(step.lastEpoch()));
         // A checkpoint may predate the loss; the leader then makes the follower truncate.
         boolean reopensLoss = before == null && !step.isLeader() && truth.losses() > 0 && now.highWatermark() > kept;
         if (step.isGivenUp() || reopensLoss) {

@@ -11,6 +11,7 @@ import io.tidemark.record.Compression;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +51,18 @@ class TruthTest {
 
         assertThat(truth.sharedEndOffset(log(0, 0, 0, 0))).isEqualTo(1);
         assertThat(truth.sharedEndOffset(log(0, 1, 1, 1))).isEqualTo(3);
+    }
+
+    @Test
+    void onlyTheEpochsOfAWinnerThatTheNextUncleanElectionOvertookShareNothing() throws IOException {
+        List.of(1, 3, 5).forEach(truth::electedUncleanly);
+        truth.extend(log(0, 1, 1), 3);
+        truth.lossSettled(5);
+
+        assertThat(IntStream.rangeClosed(0, 5).mapToLong(epoch -> truth.keptEndOffset(5, epoch)))
+                .containsExactly(1L, 3L, 3L, 0L, 0L, Long.MAX_VALUE);
+        assertThat(truth.sharedEndOffset(log(3))).isZero();
+        assertThat(truth.sharedEndOffset(log(0, 2))).isEqualTo(3);
     }
 
     @Test
