@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 class DebeziumTest {
     private static final String TOPIC = "shop.public.customers";
+    private static final String OFFSETS = "connect-offsets";
 
     /** The settings of Kafka's sample worker, with a faster search for plugins. */
     private static final String WORKER = """
@@ -79,7 +80,13 @@ class DebeziumTest {
                 worker.await(() -> putConnector(CONNECTOR.formatted(postgres.port)));
                 worker.await(() -> assertThat(changes(clients)).isEqualTo(expected));
 
-                postgres.execute("INSERT INTO customers SELECT n, 'new' FROM generate_series(201, 300) n");
+                // The crash may restart the task, which repeats its snapshot unless it has stored a later position.
+                postgres.execute("INSERT INTO customers VALUES (201, 'new')");
+                worker.await(() -> assertThat(clients.values(OFFSETS))
+                        .anyMatch(value -> value.contains("lsn") && !value.contains("snapshot")));
+                int storedOffsets = clients.values(OFFSETS).size();
+
+                postgres.execute("INSERT INTO customers SELECT n, 'new' FROM generate_series(202, 300) n");
                 expect(201, 300, "c new");
                 cluster.kill(1);
                 postgres.execute("UPDATE customers SET name = 'changed' WHERE id = 7");
@@ -88,8 +95,7 @@ class DebeziumTest {
                 cluster.startAll();
 
                 worker.await(() -> assertThat(changes(clients)).isEqualTo(expected));
-                worker.await(
-                        () -> assertThat(clients.values("connect-offsets")).anyMatch(value -> value.contains("lsn")));
+                worker.await(() -> assertThat(clients.values(OFFSETS)).hasSizeGreaterThan(storedOffsets));
             }
         } finally {
             postgres.stop();
