@@ -34,6 +34,7 @@ final class PartitionFollower {
     private long leaderLogStart;
     private final FollowerReads reads;
     private final OpenTransactionCheck openTransactions;
+    private final LogVerification verification;
     /** A response whose batches are appended once the log has been reset to their base offset; otherwise null. */
     private @Nullable FetchReply awaitingRestart;
 
@@ -42,9 +43,6 @@ final class PartitionFollower {
 
     /** Whether the truncation in flight removes records that the leader lacks. */
     private boolean isDiverging;
-
-    /** Whether the log may be from before an unclean election, and this leader has neither accepted nor reset it. */
-    private boolean isUnverified;
 
     private boolean alarmed;
 
@@ -55,6 +53,7 @@ final class PartitionFollower {
         this.assignment = assignment;
         this.reads = new FollowerReads(config.brokerId(), log, assignment);
         this.openTransactions = new OpenTransactionCheck(config.brokerId(), log);
+        this.verification = new LogVerification(log);
     }
 
     int pendingFetches() {
@@ -67,7 +66,9 @@ final class PartitionFollower {
                 + assignment.partitionEpoch()));
         log.requestFlush(out);
         openTransactions.requireIfNeeded(assignment, mayLoseCommitted());
-        isUnverified = mayLoseCommitted() && openTransactions.mayDropLog(assignment);
+        if (mayLoseCommitted() && openTransactions.mayDropLog(assignment)) {
+            verification.begin();
+        }
         sendFetch(out);
     }
 
@@ -201,8 +202,13 @@ final class PartitionFollower {
      */
     private void onDiverging(FetchReply reply, FetchReply.Diverging diverging, Effects out) {
         if (diverging.leaderEpoch() == FetchReply.Diverging.UNKNOWN) {
-            requireNoLoss(diverging.endOffset());
-            restartLogAt(diverging.endOffset(), reply, out);
+            if (verification.keepsRecordsBelow(diverging.endOffset())) {
+                verification.end();
+                sendFetch(out);
+            } else {
+                requireNoLoss(diverging.endOffset());
+                restartLogAt(diverging.endOffset(), reply, out);
+            }
             return;
         }
         EpochHistory.End own = log.epochs().endOffsetFor(diverging.leaderEpoch(), log.logEndOffset());
@@ -237,12 +243,11 @@ final class PartitionFollower {
 
     /**
      * Resets the log to the offset of the response's producer state. The records below it are obsolete and may differ from the
-     * leader's. An empty log that cannot be verified goes back to the first offset that is only on the leader's disk.
+     * leader's.
      */
     private void restartLogAt(long named, FetchReply reply, Effects out) {
-        long start = Math.max(reply.logStartOffset(), log.tier().endOffset());
-        long offset = cannotBeVerified() ? Math.min(named, start) : named;
-        isUnverified = false;
+        long offset = verification.restartOffset(named, reply.logStartOffset());
+        verification.end();
         out.emit(new Effect.Announce("resets its log to offset " + offset + ", previous log end " + log.logEndOffset()
                 + ", leader's log start " + reply.logStartOffset() + ", leader epoch "
                 + assignment.leaderEpoch()));
@@ -393,7 +398,7 @@ final class PartitionFollower {
         if (!agreesWithLog(reply)) {
             return;
         }
-        isUnverified = false;
+        verification.end();
         leaderHighWatermark = reply.highWatermark();
         leaderLogStart = reply.logStartOffset();
         if (!reply.batches().hasRemaining()) {
@@ -431,7 +436,7 @@ final class PartitionFollower {
                 log.flushedEndOffset(),
                 lastFetchedEpoch(),
                 log.logStartOffset(),
-                reportedHighWatermark(),
+                verification.reportedHighWatermark(),
                 wantsProducers() || openTransactions.isRequired(),
                 reads.pending() > 0,
                 log.arrivals().floorMs()));
@@ -440,20 +445,7 @@ final class PartitionFollower {
     /** Whether this log is empty and has no reliable producer state below it, which the leader must then send (G41). */
     private boolean wantsProducers() {
         return log.logStartOffset() == log.nextOffset()
-                && (cannotBeVerified() || !log.producers().isWhole());
-    }
-
-    /** An empty log has no epoch to compare, but its start and its producer state may belong to records that were lost. */
-    private boolean cannotBeVerified() {
-        return isUnverified && log.lastEpoch().isEmpty() && log.logEndOffset() > 0;
-    }
-
-    /**
-     * The leader trusts the records below this offset if it has deleted its own, and otherwise resets the log. After a quorum
-     * recovery they may be the only copy of what the leader has uploaded, so they stay.
-     */
-    private long reportedHighWatermark() {
-        return isUnverified && !log.tier().mayLackCommits() ? 0 : log.highWatermark();
+                && (verification.lacksEpoch() || !log.producers().isWhole());
     }
 
     /** Read from the log on every fetch, so that no response, even an empty one, can clear it (guard G24). */

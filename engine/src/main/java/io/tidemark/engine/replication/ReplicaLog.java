@@ -38,6 +38,9 @@ final class ReplicaLog {
     /** Whether the truncation in flight resets the log. */
     private boolean restarting;
 
+    /** The leader epoch of the last assignment under which the log had nothing void; unknown, and so the highest, at first. */
+    private int checkedLeaderEpoch = Integer.MAX_VALUE;
+
     private boolean flushing;
     /** When a tick first saw the flush in flight; {@link #NEVER} if there is none or no tick has seen it. */
     private long flushNoticedMs = NEVER;
@@ -247,12 +250,14 @@ final class ReplicaLog {
 
     /**
      * Starts to remove the records that a failback has voided, and returns whether there are any. Every replica does so before
-     * it takes a role, so a log that has a later epoch has none. A crash that undoes the truncation also repeats it.
+     * it takes a role, so a log that has a later epoch has none. A crash that undoes the truncation also repeats it. A log
+     * without an epoch is known to be void only if it was open before the failback; otherwise see {@link LogVerification}.
      */
     boolean dropsVoided(PartitionAssignment assignment, Effects out) {
         transactions.onAccess(assignment.access());
         WriteAccess.Truncation voided = assignment.access().truncation();
-        if (logEndOffset <= voided.offset() || lastEpoch().orElse(Integer.MAX_VALUE) >= voided.leaderEpoch()) {
+        if (logEndOffset <= voided.offset() || lastEpoch().orElse(checkedLeaderEpoch) >= voided.leaderEpoch()) {
+            checkedLeaderEpoch = assignment.leaderEpoch();
             return false;
         }
         out.emit(new Effect.StopFetching());

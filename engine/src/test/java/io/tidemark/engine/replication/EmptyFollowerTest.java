@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A follower's log is empty at offset 100, and has no epoch that shows whether it preceded an unclean election. */
+/** A follower's log is empty at offset 100, and has no epoch that shows whether it preceded an unclean election or a failback. */
 class EmptyFollowerTest {
     private static final ProducerStates.Snapshot PRODUCER =
             new ProducerStates.Snapshot(7, (short) 1, List.of(new ProducerStates.Batch(0, 3, 20)));
@@ -27,7 +27,7 @@ class EmptyFollowerTest {
 
     @Test
     void itTakesTheLeadersProducersIfBothLogsStartAtTheSameOffset() {
-        follower.assign(afterUncleanElection());
+        assertThat(asksForProducers(follower.assign(afterUncleanElection()))).isTrue();
 
         assertThat(follower.reply(producersAt100(1, 100))).contains(new Effect.RestartLog(100, List.of(PRODUCER)));
         assertThat(asksForProducers(follower.truncated(100, 100))).isFalse();
@@ -53,12 +53,54 @@ class EmptyFollowerTest {
     }
 
     @Test
-    void itClaimsThemWhileTheTierMayLackCommits() {
-        ReplicaFixture returning = ReplicaFixture.over(ReplicaFixture.log(100, 120, 120, 3, 100));
-        TierInputs.of(returning.replica).onBounds(new TierBounds(0, 100, 0, true, new EpochHistory()), effect -> {});
+    void itClaimsThemInsteadOfAResetIfARecoveredTierMayLackThem() {
+        ReplicaFixture returning = returningUnderRecoveredTier(90);
 
-        assertThat(fetchIn(returning.assign(afterUncleanElection())).highWatermark())
-                .isEqualTo(120);
+        List<Effect> effects = returning.reply(producersAt100(1, 0));
+
+        assertThat(effects).noneMatch(Effect.RestartLog.class::isInstance);
+        assertThat(fetchIn(effects).highWatermark()).isEqualTo(120);
+    }
+
+    @Test
+    void itIsResetOnceTheRecoveredTierReachesTheLeadersDisk() {
+        assertThat(returningUnderRecoveredTier(100).reply(producersAt100(1, 0)))
+                .contains(new Effect.RestartLog(100, List.of(PRODUCER)));
+    }
+
+    @Test
+    void aFailbackThatItWitnessesTakesItBackToTheForkEvenAsLeader() {
+        follower.assign(assigned().leader(2).isr(1, 2).epochs(3, 3));
+
+        assertThat(follower.assign(afterFailback().leader(1).isr(1, 2))).contains(new Effect.RestartLog(60, null));
+    }
+
+    @Test
+    void aStartFromAfterTheFailbackSurvivesARestartAndAnElection() {
+        assertThat(asksForProducers(follower.assign(afterFailback().isr(1, 2)))).isFalse();
+
+        assertThat(follower.assign(afterFailback().leader(1).isr(1, 2).epochs(6, 6)))
+                .contains(new Effect.AppendEpoch(6))
+                .noneMatch(Effect.RestartLog.class::isInstance);
+    }
+
+    @Test
+    void itCopiesTheLeadersRecordsIfItWasDownDuringAFailback() {
+        assertThat(asksForProducers(follower.assign(afterFailback()))).isTrue();
+
+        assertThat(follower.reply(producersAt100(1, 60))).contains(new Effect.RestartLog(60, null));
+    }
+
+    @Test
+    void anEligibleReplicaAboveTheLeadersEndIsResetOnlyAfterAFailback() {
+        FetchReply outOfRange = new FetchReply(
+                1, ReplicaError.OFFSET_OUT_OF_RANGE, 5, 70, 60, 70, null, List.of(), ByteBuffer.allocate(0));
+        ReplicaFixture other = ReplicaFixture.over(ReplicaFixture.log(100, 100, 100));
+        follower.assign(afterFailback().elr(1));
+        other.assign(assigned().leader(2).isr(2).elr(1).epochs(5, 5));
+
+        assertThat(follower.reply(outOfRange)).contains(new Effect.RestartLog(60, List.of()));
+        assertThat(other.reply(outOfRange)).noneMatch(Effect.RestartLog.class::isInstance);
     }
 
     @Test
@@ -75,6 +117,21 @@ class EmptyFollowerTest {
 
     private static ReplicaFixture.AssignmentBuilder afterUncleanElection() {
         return assigned().leader(2).isr(2).epochs(5, 5).lastUnclean(4);
+    }
+
+    /** An assignment reports a failback as an unclean election too. */
+    private static ReplicaFixture.AssignmentBuilder afterFailback() {
+        return afterUncleanElection().truncation(60, 4);
+    }
+
+    private static ReplicaFixture returningUnderRecoveredTier(long tierEnd) {
+        ReplicaFixture returning = ReplicaFixture.over(ReplicaFixture.log(80, 120, 120, 3, 80));
+        EpochHistory uploaded = new EpochHistory();
+        uploaded.assign(3, 0);
+        TierInputs.of(returning.replica).onBounds(new TierBounds(0, tierEnd, 0, true, uploaded), effect -> {});
+        assertThat(fetchIn(returning.assign(afterUncleanElection())).highWatermark())
+                .isZero();
+        return returning;
     }
 
     private static FetchReply producersAt100(long fetchId, long leaderLogStart) {
