@@ -50,6 +50,7 @@ public final class Truth {
     /** The highest log start offset of each leader epoch's leader. */
     private final TreeMap<Integer, Long> logStarts = new TreeMap<>();
 
+    private boolean wasTiered;
     private long highWatermark;
     private long unseenFrom;
     private long unseenTo;
@@ -157,6 +158,15 @@ public final class Truth {
     /** The offset below which a leader of this or a later epoch has deleted its records, whether or not its followers did. */
     public long deletedEndOffset(int leaderEpoch) {
         return logStarts.tailMap(leaderEpoch).values().stream().reduce(0L, Math::max);
+    }
+
+    public void onTiered() {
+        wasTiered = true;
+    }
+
+    /** Whether the partition has ever had a tier, under which each replica trims its disk on its own. */
+    public boolean wasTiered() {
+        return wasTiered;
     }
 
     /** The first offset that was written after the last unclean election; 0 if there was none. */

@@ -60,6 +60,9 @@ final class CandidateCompleteness implements Invariant {
                 boolean excused = disk.hasUnreportedLoss(key)
                         || (disk.wasRolledBack(key) && partition.unverifiedElr().contains(candidate));
                 String fault = excused ? faultBelowLoss(truth, disk, key) : faultOf(truth, disk.log(key));
+                if (fault == null && !excused) {
+                    fault = faultOfStart(truth, disk.log(key));
+                }
                 if (fault != null) {
                     return "broker " + candidate + " of " + topic.name() + "-" + number + " " + partition + ": "
                             + fault;
@@ -67,6 +70,14 @@ final class CandidateCompleteness implements Invariant {
             }
         }
         return null;
+    }
+
+    /** A log start from before an unclean election must not hide the records that were written after it. */
+    static @Nullable String faultOfStart(Truth truth, @Nullable PartitionLog log) {
+        long highest = Math.max(truth.uncleanStartOffset(), truth.deletedEndOffset(truth.lossEpoch()));
+        return log != null && truth.lossEpoch() >= 0 && !truth.wasTiered() && log.logStartOffset() > highest
+                ? "starts at " + log.logStartOffset() + ", but no leader has deleted the records from " + highest
+                : null;
     }
 
     private static @Nullable String faultBelowLoss(Truth truth, SimDisk disk, PartitionKey key) {

@@ -18,6 +18,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -159,6 +160,9 @@ public final class Oracle implements Witness {
                 onReplica(broker, host, earlier, now);
                 if (now.role() == ReplicaState.Role.LEADER) {
                     truth(host.key()).onLogStart(now.leaderEpoch(), now.logStartOffset());
+                } else if (earlier != null && earlier.role() == ReplicaState.Role.LEADER) {
+                    // It may have trimmed its log before it resigned.
+                    truth(host.key()).onLogStart(earlier.leaderEpoch(), now.logStartOffset());
                 }
             }
         }
@@ -238,6 +242,7 @@ public final class Oracle implements Witness {
             }
         }
         after.topics().values().forEach(this::noteUncleanElections);
+        after.rows(Tiers.TABLE).keySet().forEach(key -> truth(key).onTiered());
         MetadataStep step = new MetadataStep(stage, before, after, command, answer);
         MetadataCoverage.note(stage.world(), step);
         rollbacks.onMetadata(step);
