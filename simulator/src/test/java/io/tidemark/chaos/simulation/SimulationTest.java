@@ -85,6 +85,7 @@ class SimulationTest {
         "6637796, a read completes after its replica was removed",
         "6638700, a leader acknowledges an import in the iteration in which it goes offline",
         "6640068, a power loss leaves an empty log with the start and producers from before an unclean election",
+        "56023940, an overtaken unclean winner reports a divergence that its successor does not have",
         "138763843, an empty follower returns to the lower log start of an uncleanly elected leader",
         "138765188, the winner of an unclean election begins to lead after the winner of the next",
         "1407905953, a rolled-back replica leads after an unclean election that is newer than a follower's checkpoint",

@@ -6,6 +6,7 @@ import io.tidemark.chaos.simulation.cluster.SimConnection;
 import io.tidemark.chaos.simulation.cluster.SimRequests;
 import io.tidemark.chaos.simulation.cluster.Stage;
 import io.tidemark.chaos.simulation.cluster.World;
+import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.engine.request.FetchRequests;
 import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.Responder;
@@ -81,16 +82,17 @@ public final class SimArchiver extends SimClient {
         call.onBroken(this, this::refresh);
         call.toServer(target -> {
             CompletableFuture<FetchedPartition> result = new CompletableFuture<>();
-            FetchRequests.Fetch fetch = ((SimBroker) target)
-                    .requests()
-                    .fetch()
-                    .fetch(SimRequests.from(node()), request, new Completion(result));
+            SimBroker broker = (SimBroker) target;
+            FetchRequests.Fetch fetch =
+                    broker.requests().fetch().fetch(SimRequests.from(node()), request, new Completion(result));
             var unused = result.thenAccept(response -> {
+                ReplicaState answering = broker.stateOf(wanted);
+                int answerEpoch = answering == null ? -1 : answering.leaderEpoch();
                 world().after(0, target, World.TASK, fetch::close);
                 call.toClient(this, () -> {
                     if (call.isOpen()) {
                         call.close();
-                        onResponse(wanted, response);
+                        onResponse(wanted, response, answerEpoch);
                     }
                 });
             });
@@ -110,7 +112,7 @@ public final class SimArchiver extends SimClient {
         }
     }
 
-    private void onResponse(PartitionKey of, FetchedPartition response) {
+    private void onResponse(PartitionKey of, FetchedPartition response, int answerEpoch) {
         if (response.getError() == ErrorCode.ERROR_CODE_OFFSET_OUT_OF_RANGE) {
             if (response.getLogStartOffset() < position && position > stage().keptEndOffset(of, lastEpoch)) {
                 completeUntilMs = 0;
@@ -120,7 +122,9 @@ public final class SimArchiver extends SimClient {
             refresh();
         } else if (response.hasDivergingEpoch()) {
             world().reached("reader diverges");
-            if (position <= stage().keptEndOffset(of, lastEpoch)) {
+            // An unclean winner that the next election overtook may lack records that its successor has.
+            boolean wasOvertaken = answerEpoch > lastEpoch && stage().keptEndOffset(of, answerEpoch) == 0;
+            if (!wasOvertaken && position <= stage().keptEndOffset(of, lastEpoch)) {
                 violated(
                         of,
                         "only an unclean election makes a reader diverge",
