@@ -33,13 +33,13 @@ class HostUpgradeTest {
             sandbox.refused(on(1, "version=next\n" + step("mv -T") + "\n" + step("ln -sfT")));
             sandbox.run(on(1, "test -d /opt/tidemark/lib; test ! -L /opt/tidemark"));
 
-            switchTo(sandbox, 1, "next", "--keep-old-files", "can-stop", "mv -T", "ln -sfT");
+            switchTo(sandbox, 1, "next", "--keep-old-files", "broker can-stop", "mv -T", "ln -sfT");
             assertThat(sandbox.refused(on(1, "version=next\n" + step("--keep-old-files"))))
                     .contains("File exists");
-            switchTo(sandbox, 1, "0.3.0", "can-stop", "ln -sfT");
-            switchTo(sandbox, 1, "next", "can-stop", "mv -T", "ln -sfT");
+            switchTo(sandbox, 1, "0.3.0", "broker can-stop", "ln -sfT");
+            switchTo(sandbox, 1, "next", "broker can-stop", "mv -T", "ln -sfT");
             for (int host : List.of(2, 3)) {
-                switchTo(sandbox, host, "next", "--keep-old-files", "can-stop", "mv -T", "ln -sfT");
+                switchTo(sandbox, host, "next", "--keep-old-files", "broker can-stop", "mv -T", "ln -sfT");
             }
 
             assertThat(sandbox.run(on(1, TOOL.formatted("features upgrade"))))
