@@ -37,7 +37,13 @@ final class Ownership {
             return this;
         }
         Ownership ownership = new Ownership(next);
-        Arrays.setAll(ownership.sinceEpochs, i -> Math.min(sinceEpoch(ownership.sorted[i]), next.memberEpoch()));
+        Arrays.setAll(ownership.sinceEpochs, i -> {
+            PartitionKey key = ownership.sorted[i];
+            // The heartbeat that confirms a revocation can also assign the partition again.
+            boolean wasReleased =
+                    current.revoking().contains(key) && next.assigned().contains(key);
+            return wasReleased ? next.memberEpoch() : Math.min(sinceEpoch(key), next.memberEpoch());
+        });
         return ownership;
     }
 

@@ -112,7 +112,9 @@ class LiveDifferentialTest {
                         "CREDENTIALS:595644 CREDENTIALS:88455 GROUP_CONFIGS:285480",
                         "TXN_INIT:71862 TXN_OFFSETS:273646 TXN_END:515516 TXN_OFFSETS:501319",
                         // No record has a timestamp, and those of the first batch are below -1.
-                        "RECORDS:29685")
+                        "RECORDS:29685",
+                        // A member gets a partition back with the heartbeat that releases it.
+                        "CONSUMER_STORY:323146")
                 .map(LiveDifferentialTest::parse)
                 .toList());
 
