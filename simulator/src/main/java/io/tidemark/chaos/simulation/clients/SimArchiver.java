@@ -122,9 +122,7 @@ public final class SimArchiver extends SimClient {
             refresh();
         } else if (response.hasDivergingEpoch()) {
             world().reached("reader diverges");
-            // An unclean winner that the next election overtook may lack records that its successor has.
-            boolean wasOvertaken = answerEpoch > lastEpoch && stage().keptEndOffset(of, answerEpoch) == 0;
-            if (!wasOvertaken && position <= stage().keptEndOffset(of, lastEpoch)) {
+            if (position <= stage().heldEndOffset(of, lastEpoch, answerEpoch)) {
                 violated(
                         of,
                         "only an unclean election makes a reader diverge",

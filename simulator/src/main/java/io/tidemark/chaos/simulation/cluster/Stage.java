@@ -30,10 +30,15 @@ public interface Stage {
 
     /** The offset below which everything that was committed in a leader epoch is still committed; 0 if that is unknown. */
     default long keptEndOffset(PartitionKey key, int leaderEpoch) {
+        return heldEndOffset(key, leaderEpoch, leaderEpoch);
+    }
+
+    /** See {@link Truth#heldEndOffset}. */
+    default long heldEndOffset(PartitionKey key, int recordEpoch, int leaderEpoch) {
         PartitionImage partition = quorum().image().partition(key);
         return partition == null || oracle().isBeyondBudget(key)
                 ? 0
-                : oracle().truth(key).keptEndOffset(partition.lastUncleanLeaderEpoch(), leaderEpoch);
+                : oracle().truth(key).heldEndOffset(partition.lastUncleanLeaderEpoch(), recordEpoch, leaderEpoch);
     }
 
     /** The offset below which compaction may have removed records in favour of others that were lost later; 0 for none. */

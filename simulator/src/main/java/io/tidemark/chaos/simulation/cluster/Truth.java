@@ -186,6 +186,16 @@ public final class Truth {
         return kept;
     }
 
+    /**
+     * The part of {@link #keptEndOffset} that the leader of one epoch must hold. Nothing is known of an unclean winner that the
+     * next election overtook, which may lack records that its successor has.
+     */
+    public long heldEndOffset(int lastUncleanEpoch, int recordEpoch, int leaderEpoch) {
+        return leaderEpoch > recordEpoch && isUncompared(leaderEpoch)
+                ? 0
+                : keptEndOffset(lastUncleanEpoch, recordEpoch);
+    }
+
     /** A disk lost the records from an offset on, beyond the guarantee. */
     public void lostSilently(long fromOffset) {
         sparedEndOffset = Math.min(sparedEndOffset, fromOffset);

@@ -32,10 +32,7 @@ final class ReadStability implements Invariant {
         }
         Truth truth = step.truth();
         int oldestEpoch = Math.min(step.lastEpoch(), before == null ? Integer.MAX_VALUE : before.leaderEpoch());
-        long kept = Math.min(
-                step.keptEndOffset(Math.min(oldestEpoch, now.leaderEpoch())), step.keptEndOffset(step.lastEpoch()));
-        // The replica's own epoch may be that of an unclean winner that the next election overtook.
-        kept = Math.min(kept, step.keptEndOffset(now.leaderEpoch()));
+        long kept = Math.min(step.keptEndOffset(Math.min(oldestEpoch, now.leaderEpoch())), step.heldEndOffset());
         // A checkpoint may predate the loss; the leader then makes the follower truncate.
         boolean reopensLoss = before == null && !step.isLeader() && truth.losses() > 0 && now.highWatermark() > kept;
         if (step.isGivenUp() || reopensLoss) {

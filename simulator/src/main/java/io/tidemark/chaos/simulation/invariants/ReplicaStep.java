@@ -75,6 +75,11 @@ record ReplicaStep(
         return truth.keptEndOffset(metadata.lastUncleanLeaderEpoch(), leaderEpoch);
     }
 
+    /** {@link Truth#heldEndOffset} for the log's last record and the leader that the replica knows. */
+    long heldEndOffset() {
+        return truth.heldEndOffset(metadata.lastUncleanLeaderEpoch(), lastEpoch(), now.leaderEpoch());
+    }
+
     /** Whether an unclean election was recorded whose loss is not accounted for yet. */
     boolean mayHaveLost() {
         return metadata.lastUncleanLeaderEpoch() > truth.lossEpoch();

@@ -66,6 +66,17 @@ class TruthTest {
     }
 
     @Test
+    void everyLeaderButAnOvertakenWinnerMustHoldWhatWasKept() throws IOException {
+        List.of(1, 3, 5).forEach(truth::electedUncleanly);
+        truth.extend(log(0, 1, 1), 3);
+        truth.lossSettled(5);
+
+        assertThat(IntStream.rangeClosed(1, 6).mapToLong(leader -> truth.heldEndOffset(5, 1, leader)))
+                .containsExactly(3L, 3L, 0L, 0L, 3L, 3L);
+        assertThat(truth.heldEndOffset(5, 5, 4)).as("records of its successor").isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
     void aLogThatReachedTheEpochOfTheLastUncleanElectionSharesEverything() throws IOException {
         assertThat(truth.sharedEndOffset(log(0, 0, 1))).isEqualTo(Long.MAX_VALUE);
     }
