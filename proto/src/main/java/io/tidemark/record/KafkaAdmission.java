@@ -13,6 +13,7 @@ final class KafkaAdmission {
     private final ByteBuffer batch;
     private long largestMs = BatchValidator.TIMESTAMP_MIN_MS;
     private boolean isNumbered = true;
+    private boolean startsAtBaseTimestamp = true;
 
     /** The batch lies between position 0 and the limit. */
     KafkaAdmission(BatchPolicy policy, ByteBuffer batch) {
@@ -30,8 +31,9 @@ final class KafkaAdmission {
         RecordCursor.read(batch, decompressedMaxBytes, cursor -> checkRecords(cursor, nowMs, needsKeys));
         RecordBatch.repairHeader(batch, largestMs);
         Compression stored = Objects.requireNonNullElse(policy.codec(), sent);
-        if (!isNumbered) {
-            return Rewriting.renumber(batch, stored, maxBytes, decompressedMaxBytes);
+        // Kafka encodes the records anew when it changes the codec, and the batch limit applies to that size.
+        if (!isNumbered || (stored != sent && !startsAtBaseTimestamp)) {
+            return Rewriting.reencode(batch, stored, maxBytes, decompressedMaxBytes);
         }
         return stored == sent ? batch : Rewriting.recompress(batch, sent, stored, maxBytes);
     }
@@ -49,6 +51,7 @@ final class KafkaAdmission {
             }
             largestMs = Math.max(largestMs, baseTimestampMs + cursor.timestampDelta);
             isNumbered &= cursor.offsetDelta == index;
+            startsAtBaseTimestamp &= index > 0 || cursor.timestampDelta == 0;
         }
         if (!cursor.isExhausted()) {
             throw new CorruptBatchException("bytes follow the last of the batch's " + count + " records");

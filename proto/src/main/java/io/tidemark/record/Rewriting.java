@@ -11,11 +11,12 @@ import java.nio.channels.WritableByteChannel;
 import java.util.Arrays;
 
 /**
- * Copies a valid batch with another codec or other offset deltas. The records pass as a stream, because no budget covers this
+ * Copies a valid batch with another codec or other deltas. The records pass as a stream, because no budget covers this
  * memory and a small batch can expand to many times the limit.
  */
 final class Rewriting {
     private static final int ATTRIBUTES_AT = 21;
+    private static final int BASE_TIMESTAMP_AT = 27;
     private static final int CODEC_MASK = 0x07;
     private static final int FIRST_CAPACITY_BYTES = 1024;
 
@@ -37,8 +38,11 @@ final class Rewriting {
         return finish(batch, stored, to, maxBytes);
     }
 
-    /** Gives the records the offset deltas 0, 1, 2 and so on. That can lengthen them, so both limits apply again. */
-    static ByteBuffer renumber(ByteBuffer batch, Compression to, int maxBytes, int decompressedMaxBytes) {
+    /**
+     * Gives the records the offset deltas 0, 1, 2 and so on, and counts their timestamps from the first one. That can lengthen
+     * them, so both limits apply again.
+     */
+    static ByteBuffer reencode(ByteBuffer batch, Compression to, int maxBytes, int decompressedMaxBytes) {
         GrowingBytes stored = begin(batch);
         RecordCursor.read(batch, decompressedMaxBytes, cursor -> {
             try (OutputStream out =
@@ -46,13 +50,19 @@ final class Rewriting {
                     WritableByteChannel channel = Channels.newChannel(out)) {
                 GrowingBytes head = new GrowingBytes(0);
                 long plainBytes = 0;
+                long firstDelta = 0;
                 for (int index = 0; index < RecordBatch.count(batch) && stored.size() <= maxBytes; index++) {
                     cursor.advance();
+                    if (index == 0) {
+                        firstDelta = cursor.timestampDelta;
+                        stored.view().putLong(BASE_TIMESTAMP_AT, RecordBatch.baseTimestampMs(batch) + firstDelta);
+                    }
+                    long timestampDelta = cursor.timestampDelta - firstDelta;
                     int fieldBytes = cursor.end - cursor.fieldsAt;
                     head.truncate(0);
-                    head.writeVarint(1 + Varint.sizeOf(cursor.timestampDelta) + Varint.sizeOf(index) + fieldBytes);
+                    head.writeVarint(1 + Varint.sizeOf(timestampDelta) + Varint.sizeOf(index) + fieldBytes);
                     head.write(0);
-                    head.writeVarlong(cursor.timestampDelta);
+                    head.writeVarlong(timestampDelta);
                     head.writeVarint(index);
                     plainBytes += head.size() + fieldBytes;
                     if (to != Compression.NONE && plainBytes > decompressedMaxBytes) {

@@ -56,6 +56,21 @@ class KafkaAdmissionTest {
                 .containsOnlyKeys(0);
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {Long.MIN_VALUE, 0, Long.MAX_VALUE})
+    void aChangeOfCodecCountsTimestampsFromTheFirstRecord(long baseMs) {
+        long[] times = {1_800_000_000_000L, 1_800_000_000_007L, -1};
+        ByteBuffer expected = timed(Compression.NONE, times[0], times);
+
+        for (Compression target : List.of(Compression.NONE, Compression.GZIP)) {
+            ByteBuffer stored = admit(timed(Compression.LZ4, baseMs, times), target, MAX_BYTES);
+            assertThat(admit(stored, Compression.NONE, MAX_BYTES)).isEqualTo(expected);
+        }
+        assertThat(admit(timed(Compression.NONE, baseMs, times), null, MAX_BYTES))
+                .as("with the producer's codec")
+                .isEqualTo(timed(Compression.NONE, baseMs, times));
+    }
+
     @Test
     void aRenumberedBatchMustStillFit() {
         assertThatThrownBy(() -> admit(batch(Compression.ZSTD, 5, 70_000, 0, 0), Compression.NONE, 100_000))
@@ -73,6 +88,25 @@ class KafkaAdmissionTest {
     private static ByteBuffer admit(ByteBuffer batch, @Nullable Compression codec, int maxBytes) {
         return new BatchPolicy(Long.MAX_VALUE, Long.MAX_VALUE, Integer.MAX_VALUE, codec)
                 .admitFromKafka(batch, 1_000, maxBytes, MAX_BYTES, false);
+    }
+
+    private static ByteBuffer timed(Compression codec, long baseMs, long... timestampsMs) {
+        BatchBuilder header = new BatchBuilder(Compression.NONE);
+        GrowingBytes records = new GrowingBytes(0);
+        for (int index = 0; index < timestampsMs.length; index++) {
+            long delta = timestampsMs[index] - baseMs;
+            header.append(Math.max(0, timestampsMs[index]), new byte[0], null, List.of());
+            records.writeVarint(5 + Varint.sizeOf(delta));
+            records.write(0);
+            records.writeVarlong(delta);
+            for (int field : new int[] {index, -1, -1, 0}) {
+                records.writeVarint(field);
+            }
+        }
+        return BatchSurgery.withRecords(
+                header.build(0, -1).putLong(BatchSurgery.BASE_TIMESTAMP_AT, baseMs),
+                codec,
+                BatchSurgery.bytesOf(records.view()));
     }
 
     /** Its header claims a largest timestamp of 5. */

@@ -114,7 +114,9 @@ class LiveDifferentialTest {
                         // No record has a timestamp, and those of the first batch are below -1.
                         "RECORDS:29685",
                         // A member gets a partition back with the heartbeat that releases it.
-                        "CONSUMER_STORY:323146")
+                        "CONSUMER_STORY:323146",
+                        // A batch fits the topic's limit only after its timestamps are encoded anew.
+                        "RECORDS:656214")
                 .map(LiveDifferentialTest::parse)
                 .toList());
 
