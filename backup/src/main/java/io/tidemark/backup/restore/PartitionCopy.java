@@ -34,12 +34,14 @@ final class PartitionCopy {
     private boolean startSent;
     private long records;
     private long bytes;
+    private long discardedFromOffset;
 
     PartitionCopy(TransferPartition partition, LogRange range, long approximateEndOffset) {
         this.partition = partition;
         this.range = range;
         this.logStartOffset = range.startOffset();
         this.approximateEndOffset = approximateEndOffset;
+        this.discardedFromOffset = range.endOffset();
     }
 
     /** The log has its start and the records below this offset already, from tiered storage. */
@@ -75,6 +77,10 @@ final class PartitionCopy {
                 if (RecordBatch.endOffset(batch) > sentEndOffset) {
                     waiting.add(new ArrivedBatch(batch, arrived.arrivalMs()));
                 }
+            } else if (range.select(arrived.batch()) != null) {
+                // Only its time excludes it.
+                long firstOffset = Math.max(range.startOffset(), RecordBatch.baseOffset(arrived.batch()));
+                discardedFromOffset = Math.min(discardedFromOffset, firstOffset);
             }
         }
         if (waiting.size() > before) {
@@ -138,7 +144,13 @@ final class PartitionCopy {
             throw mismatch("its SHA-256 is " + actualHash + " instead of " + expectedHash);
         }
         return new RestoreResult.Partition(
-                partition.partition(), logStartOffset, range.endOffset(), records, bytes, actualHash);
+                partition.partition(),
+                logStartOffset,
+                range.endOffset(),
+                records,
+                bytes,
+                actualHash,
+                discardedFromOffset);
     }
 
     private BackupException mismatch(String difference) {

@@ -15,8 +15,22 @@ public record RestoreResult(RestorePlan plan, SortedMap<String, List<Partition>>
      * A restored log with the offsets {@code [startOffset, endOffset)}.
      *
      * @param sha256 the content hash, which was the same in the backup and in the cluster
+     * @param discardedFromOffset where the records that took effect after the restored time begin: {@code endOffset}, or lower if a
+     *     transaction was still open then. Records that a filter by record time drops do not count.
      */
-    public record Partition(int partition, long startOffset, long endOffset, long records, long bytes, String sha256) {}
+    public record Partition(
+            int partition,
+            long startOffset,
+            long endOffset,
+            long records,
+            long bytes,
+            String sha256,
+            long discardedFromOffset) {
+        /** A log in which no transaction was open at the restored time. */
+        public Partition(int partition, long startOffset, long endOffset, long records, long bytes, String sha256) {
+            this(partition, startOffset, endOffset, records, bytes, sha256, endOffset);
+        }
+    }
 
     /** Records in all partitions, including those that an interrupted attempt had imported. */
     public long records() {

@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -60,6 +61,32 @@ class RestoreTransactionsTest extends TransactionalSource {
                             .limit(1)
                             .toList());
         }
+    }
+
+    @Test
+    void theResultShowsWhereATransactionThatCommittedLaterBegins() {
+        source.backUp();
+        commit(begin(1), source.nowMs());
+        Open open = begin(2);
+        long timeMs = writePlain(0);
+        source.shiftClock(1_000);
+        long commitMs = source.nowMs();
+        commit(open, commitMs);
+        source.backUp();
+
+        assertThat(restoredDebitsAt(timeMs))
+                .extracting(RestoreResult.Partition::discardedFromOffset, RestoreResult.Partition::endOffset)
+                .containsExactly(1L, 3L);
+        assertThat(restoredDebitsAt(commitMs).discardedFromOffset()).isEqualTo(3);
+    }
+
+    private RestoreResult.Partition restoredDebitsAt(long timeMs) {
+        RestoreResult result = Restore.prepare(
+                        source.repository(),
+                        new TargetModel(),
+                        RestoreOptions.defaults().withTime(timeMs))
+                .run();
+        return Objects.requireNonNull(result.topics().get("debits")).get(0);
     }
 
     @Test

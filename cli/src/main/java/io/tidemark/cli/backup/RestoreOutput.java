@@ -129,6 +129,7 @@ record RestoreOutput(Terminal terminal, OutputOptions output) {
                     + " were taken over from the tier, and only each partition's"
                     + " last batch was compared. 'tidemark tier verify' reads them.");
         }
+        openTransactions(result);
         result.plan().omissions().forEach(text -> terminal.line("Incomplete: " + text));
         if (held) {
             terminal.line(
@@ -136,6 +137,25 @@ record RestoreOutput(Terminal terminal, OutputOptions output) {
                             + (result.topics().size() == 1 ? result.topics().firstKey() : "NAME") + "'.");
         }
         nextSteps.forEach(terminal::line);
+    }
+
+    /** Whoever reads the discarded records from the restored ends alone would get parts of these transactions. */
+    private void openTransactions(RestoreResult result) {
+        Table table = new Table("TOPIC", "PARTITION", "FROM", "END");
+        boolean hasRows = false;
+        for (var topic : result.topics().entrySet()) {
+            for (RestoreResult.Partition each : topic.getValue()) {
+                if (each.discardedFromOffset() < each.endOffset()) {
+                    table.row(topic.getKey(), each.partition(), each.discardedFromOffset(), each.endOffset());
+                    hasRows = true;
+                }
+            }
+        }
+        if (hasRows) {
+            terminal.line(
+                    "The discarded records begin below the restored end here, as when a transaction was open at that time:");
+            table.print(terminal);
+        }
     }
 
     private static Report report(RestorePlan plan, @Nullable Totals totals) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.cli.CommandRun;
 import io.tidemark.cli.NetworkClients;
+import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.client.producer.TransactionalProducer;
 import io.tidemark.testkit.EmbeddedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,6 +71,27 @@ class RestoreCommandsTest {
 
             produce("d");
             assertThat(run(0, "consume orders --group billing --max 3").out()).isEqualTo("b\nc\nd\n");
+        }
+    }
+
+    @Test
+    void aTransactionThatWasOpenAtTheRestoredTimeIsListedWithItsFirstOffset() throws IOException {
+        try (EmbeddedCluster cluster = EmbeddedCluster.of(1, Map.of("transaction.state.log.num.partitions", "1"));
+                TransactionalProducer producer =
+                        TransactionalProducer.create(cluster.clientConfig().with("transactional.id", "shop"))) {
+            bootstrap = " --bootstrap-server " + cluster.bootstrapServers();
+            run(0, "topic create orders --partitions 1");
+            produce("a");
+            producer.begin();
+            producer.send(ProducerRecord.of("orders", null, new byte[1])).join();
+            produce("b");
+            String restore = "backup restore --repo %repo --yes --to-time " + System.currentTimeMillis();
+            produce("bad");
+            producer.commit();
+            run(0, "backup run --repo %repo");
+
+            assertThat(run(0, restore + " --rename orders=copy -o json").out()).contains("\"discardedFromOffset\": 1");
+            assertThat(run(0, restore + " --replace").out()).containsPattern("FROM +END\\Rorders +0 +1 +3\\R");
         }
     }
 
