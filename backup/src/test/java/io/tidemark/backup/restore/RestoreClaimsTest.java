@@ -137,6 +137,53 @@ class RestoreClaimsTest extends TransactionalSource {
     }
 
     @Test
+    void norIsOneThatAFailbackSetAsideWhileItIsReadOnly() {
+        commit(begin(1), source.nowMs());
+        credits.name = "debits.diverged.1";
+        source.backUp();
+        assertOmissionUnless(Flag.ALLOW_PARTIAL_TRANSACTIONS, DEBITS, "debits.diverged.1");
+
+        credits.isReadOnly = true;
+        source.backUp();
+
+        assertThat(warnings(DEBITS)).isEmpty();
+    }
+
+    @Test
+    void aDivergedTopicCountsIfNothingTookItsNameOrAnotherOneIsRestored() {
+        commit(begin(1), source.nowMs());
+        credits.name = "credits.diverged.1";
+        credits.isReadOnly = true;
+        source.backUp();
+        assertOmissionUnless(Flag.ALLOW_PARTIAL_TRANSACTIONS, DEBITS, "credits.diverged.1");
+
+        debits.name = "debits.diverged.1";
+        debits.isReadOnly = true;
+        source.create("credits", 1).write(0, 1);
+        source.backUp();
+
+        assertThat(omissions(ALL.withTopics(Pattern.compile("debits.*|credits"))))
+                .singleElement()
+                .asString()
+                .contains("also write to credits.diverged.1");
+    }
+
+    @Test
+    void aTopicThatWasSetAsideIsNamedOnlyIfNoRestoredTopicHasTakenItsName() {
+        RestoreOptions both = ALL.withTopics(Pattern.compile("debits|credits"));
+        writePlain(0);
+        source.backUp();
+        credits.name = TopicNames.replaced("credits", credits.id);
+        source.backUp();
+        assertThat(warnings(both)).singleElement().asString().contains("was named credits.replaced-");
+
+        source.create("credits", 1).write(0, 1);
+        source.backUp();
+
+        assertThat(warnings(both)).isEmpty();
+    }
+
+    @Test
     void transactionsThatAnOlderReleaseDidNotTrackAreAnOmission() {
         source.create("__transaction_state", 1)
                 .configs

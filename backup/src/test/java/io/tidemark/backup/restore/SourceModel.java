@@ -85,6 +85,7 @@ final class SourceModel implements BackupSource {
         String name = "";
         int failingReads;
         boolean isMirror;
+        boolean isReadOnly;
 
         @Nullable
         Long truncatedMs;
@@ -284,7 +285,7 @@ final class SourceModel implements BackupSource {
                         3,
                         topic.configs,
                         topic.inherited,
-                        null,
+                        topic.isReadOnly,
                         topic.isMirror,
                         topic.truncatedMs,
                         null,

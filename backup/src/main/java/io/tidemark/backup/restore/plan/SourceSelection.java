@@ -213,10 +213,11 @@ final class SourceSelection {
             }
             if (ids.contains(topic.id())
                     || names.contains(topic.name())
-                    || (names.contains(name) && catalog.mayHaveExisted(topic, timeMs))) {
+                    || (names.contains(name) && catalog.mayHaveExisted(topic, timeMs))
+                    || (!options.selects(name) && hasSuccessor(topic, names, timeMs))) {
                 continue;
             }
-            String text = options.selects(name)
+            String text = options.selects(name) || !catalog.mayHaveExisted(topic, timeMs)
                     ? "Topic " + name + " is not in the backup at " + Times.format(timeMs) + "; "
                             + coverage(topic, timeMs) + "."
                     : "A matching topic was named " + name + " at " + Times.format(timeMs) + " and is not selected.";
@@ -228,6 +229,16 @@ final class SourceSelection {
                 findings.warning(text);
             }
         }
+    }
+
+    /** Whether the topic had been set aside by then, and the restore has the one that took its name. */
+    private static boolean hasSuccessor(TopicHistory topic, Set<String> restored, long timeMs) {
+        TopicSettings settings = topic.versionAt(timeMs).settings();
+        return (TopicNames.isReplaced(settings.name(), topic.id())
+                        || TopicNames.divergedFrom(settings).isPresent())
+                && topic.versions().stream()
+                        .anyMatch(
+                                version -> restored.contains(version.settings().name()));
     }
 
     /** Whether a pattern selects this name and none of the restored ones. */

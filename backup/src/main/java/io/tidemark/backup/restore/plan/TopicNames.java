@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.restore.plan;
 
+import io.tidemark.backup.catalog.TopicSettings;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The cluster's rules for topic names, so that a plan fails before the first topic is created. */
@@ -10,8 +13,20 @@ public final class TopicNames {
     private static final int LENGTH_MAX = 249;
     private static final int TAG_LENGTH = 8;
     private static final Pattern VALID = Pattern.compile("(?!\\.{1,2}$)[a-zA-Z0-9._-]{1," + LENGTH_MAX + "}");
+    private static final Pattern DIVERGED = Pattern.compile("(.+)\\.diverged\\.\\d+");
 
     private TopicNames() {}
+
+    /** Whether a restore has put another topic in this one's place. */
+    static boolean isReplaced(String name, UUID id) {
+        return name.endsWith(replaced("", id));
+    }
+
+    /** The name under which a read-only topic's records were written, if a failback or a resync has set them aside. */
+    static Optional<String> divergedFrom(TopicSettings settings) {
+        Matcher name = DIVERGED.matcher(settings.name());
+        return settings.readOnly() != null && name.matches() ? Optional.of(name.group(1)) : Optional.empty();
+    }
 
     static boolean isValid(String name) {
         return VALID.matcher(name).matches();

@@ -123,17 +123,21 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
                         .noneMatch(Timeline::hasTransactions)) {
             return;
         }
-        String text = "Applications can repeat the input of their last transactions: the backed-up cluster was a"
-                + " mirror, whose group offsets lag behind its records. A backup of its source restores them exactly.";
+        String text =
+                "Applications can repeat the input of their last transactions: the backed-up cluster was a mirror";
         // A promotion commits the exact offsets.
         boolean seenPromoted = sources.stream()
                 .map(source -> catalog.topic(source.id()).orElseThrow().versionAt(timeMs))
                 .allMatch(version ->
                         version.seenMs() <= timeMs && version.settings().mirror() == null);
         if (seenPromoted) {
-            findings.caveat(text);
+            findings.caveat(
+                    text + " until shortly before that time, and a mirror's group offsets lag behind its records.");
         } else {
-            findings.doubt(text, Flag.ALLOW_MIRROR);
+            findings.doubt(
+                    text
+                            + ", whose group offsets lag behind its records. A backup of its source restores them exactly.",
+                    Flag.ALLOW_MIRROR);
         }
     }
 
@@ -175,7 +179,8 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
         List<String> inputs = new ArrayList<>();
         catalog.topicsAt(timeMs).forEach((name, topic) -> {
             // No application uses a topic that an earlier restore has replaced.
-            if (name.endsWith(TopicNames.replaced("", topic.id()))) {
+            if (TopicNames.isReplaced(name, topic.id())
+                    || isSuperseded(topic.versionAt(timeMs).settings(), sources)) {
                 return;
             }
             boolean isLeftOut = name.equals(TopicSettings.GROUP_OFFSETS)
@@ -195,6 +200,16 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
                             + (others.size() > 1 ? " and " + (others.size() - 1) + " more topics" : "")
                             + ", which this restore leaves out.");
         }
+    }
+
+    /** The topic that took a diverged one's name has its part of every transaction, except those of other diverged topics. */
+    private static boolean isSuperseded(TopicSettings topic, List<Source> sources) {
+        return TopicNames.divergedFrom(topic)
+                        .filter(name -> sources.stream()
+                                .anyMatch(source -> source.settings().name().equals(name)))
+                        .isPresent()
+                && sources.stream().allMatch(source -> TopicNames.divergedFrom(source.settings())
+                        .isEmpty());
     }
 
     /** A copy or a drill of a part has all that was asked for, and no application continues from it. */
