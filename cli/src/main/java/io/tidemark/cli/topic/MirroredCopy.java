@@ -4,6 +4,7 @@ package io.tidemark.cli.topic;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.v1.BackupStatus;
+import io.tidemark.wire.ReservedNames;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,6 +22,8 @@ final class MirroredCopy {
                 return Optional.empty();
             }
             return admin.describeTopics(List.of(topic)).stream()
+                    // Its last receipt is from before a failback or resync set it aside, and that copy has moved on.
+                    .filter(found -> !found.getStatus().getOwner().equals(ReservedNames.DIVERGED_OWNER))
                     .flatMap(found -> mirrored.stream()
                             .filter(status -> status.getTopicId().equals(found.getTopicId())))
                     .map(BackupStatus::getMirror)

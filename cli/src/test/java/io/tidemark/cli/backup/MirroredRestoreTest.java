@@ -161,6 +161,14 @@ class MirroredRestoreTest {
     }
 
     @Test
+    void aTopicThatAFailbackSetAsideHasNoCopy() throws IOException {
+        failOver("kept");
+        run(west, 0, "mirror failback kept --yes");
+
+        assertThat(run(east, 0, "topic delete kept.diverged.1").err()).doesNotContain("keeps its copy");
+    }
+
+    @Test
     @Tag("full")
     void aFailoverDrillOfALinkThatCopiesNothingDoesNotPass() {
         run(west, 0, "mirror create typo --topic odrers --sync-interval 50ms --source " + east.bootstrapServers());
