@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
@@ -183,21 +184,26 @@ final class Client implements AutoCloseable {
     private static @Nullable ApiMessage response(Connection over, ApiMessage request, short version) {
         long startNs = System.nanoTime();
         ApiMessage response = over.receive(ApiKeys.forId(request.apiKey()), version);
-        while (response instanceof ListOffsetsResponseData offsets
-                && isWithheld(offsets)
-                && System.nanoTime() - startNs < AWAIT_NS) {
+        while (isWithheld(response) && System.nanoTime() - startNs < AWAIT_NS) {
             LockSupport.parkNanos(20_000_000);
             over.send(request, version);
-            response = over.receive(ApiKeys.LIST_OFFSETS, version);
+            response = over.receive(ApiKeys.forId(request.apiKey()), version);
         }
         return response;
     }
 
-    private static boolean isWithheld(ListOffsetsResponseData response) {
-        return response.topics().stream()
-                .flatMap(topic -> topic.partitions().stream())
-                .map(partition -> Errors.forCode(partition.errorCode()))
-                .anyMatch(error -> error == Errors.OFFSET_NOT_AVAILABLE || error == Errors.LEADER_NOT_AVAILABLE);
+    private static boolean isWithheld(@Nullable ApiMessage response) {
+        if (response instanceof OffsetForLeaderEpochResponseData ends) {
+            return ends.topics().stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .anyMatch(partition -> partition.errorCode() == Errors.LEADER_NOT_AVAILABLE.code());
+        }
+        return response instanceof ListOffsetsResponseData offsets
+                && offsets.topics().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .map(partition -> Errors.forCode(partition.errorCode()))
+                        .anyMatch(
+                                error -> error == Errors.OFFSET_NOT_AVAILABLE || error == Errors.LEADER_NOT_AVAILABLE);
     }
 
     void record(ApiMessage request, short version, @Nullable ApiMessage response) {

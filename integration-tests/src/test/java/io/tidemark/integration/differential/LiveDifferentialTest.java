@@ -116,7 +116,7 @@ class LiveDifferentialTest {
                         // A member gets a partition back with the heartbeat that releases it.
                         "CONSUMER_STORY:323146",
                         // A batch fits the topic's limit only after its timestamps are encoded anew.
-                        "RECORDS:656214")
+                        "RECORDS:656214 RECORDS:27152")
                 .map(LiveDifferentialTest::parse)
                 .toList());
 
