@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.engine.LiveFiles;
 import io.tidemark.engine.log.chronicle.ChronicleLogStore;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.ProducerFold;
@@ -19,14 +20,11 @@ import io.tidemark.v1.Acks;
 import io.tidemark.v1.ProduceRequest;
 import io.tidemark.v1.ProduceResponse;
 import io.tidemark.v1.ProduceServiceGrpc;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -202,11 +200,7 @@ class ReusedSequencesTest {
     }
 
     private long count(String suffix) {
-        try (Stream<Path> all = Files.walk(directory)) {
-            return all.filter(path -> path.toString().endsWith(suffix)).count();
-        } catch (IOException failed) {
-            throw new AssertionError(failed);
-        }
+        return LiveFiles.endingWith(directory, suffix).size();
     }
 
     /** With another codec and other timestamps than the originals. */

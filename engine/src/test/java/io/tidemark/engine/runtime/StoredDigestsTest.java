@@ -3,6 +3,7 @@ package io.tidemark.engine.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.engine.LiveFiles;
 import io.tidemark.engine.Polling;
 import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.LogConfig;
@@ -20,7 +21,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -190,7 +190,7 @@ class StoredDigestsTest {
 
     /** A file can vanish while the directory is listed. */
     private void awaitDeletion() {
-        Polling.await().ignoreExceptions().until(() -> files(".cq4").size() == 1);
+        Polling.await().until(() -> files(".cq4").size() == 1);
     }
 
     private void restart(boolean savesDigests) throws IOException {
@@ -207,9 +207,7 @@ class StoredDigestsTest {
         return new LogConfig(SEGMENT_BYTES, Long.MAX_VALUE, 1 << 20, savesDigests);
     }
 
-    private List<Path> files(String suffix) throws IOException {
-        try (Stream<Path> all = Files.walk(directory)) {
-            return all.filter(path -> path.toString().endsWith(suffix)).toList();
-        }
+    private List<Path> files(String suffix) {
+        return LiveFiles.endingWith(directory, suffix);
     }
 }
