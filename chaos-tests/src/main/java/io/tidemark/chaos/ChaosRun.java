@@ -114,7 +114,7 @@ final class ChaosRun {
 
     private void exercise(ProcessCluster cluster) throws IOException, InterruptedException {
         Path directory = run.directory();
-        try (CleanupWorkload cleanup = new CleanupWorkload(cluster);
+        try (CleanupWorkload cleanup = new CleanupWorkload(cluster, plan.nemeses());
                 SecurityWorkload security = new SecurityWorkload(cluster);
                 BackupWorkload backup = plan.hasBackup() ? new BackupWorkload(cluster) : null;
                 TransactionWorkload transactional = plan.hasTransactions() ? new TransactionWorkload(cluster) : null;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.cleanup;
 
+import io.tidemark.chaos.fault.Nemesis;
 import io.tidemark.chaos.process.NodePlan;
 import io.tidemark.chaos.process.ProcessCluster;
 import io.tidemark.client.TidemarkException;
@@ -42,20 +43,32 @@ public final class CleanupWorkload implements AutoCloseable {
     private static final Duration WRITE_PAUSE = Duration.ofMillis(300);
 
     private final ProcessCluster cluster;
+    private final ConfigChoices expiringChoices;
     private final ExpectedTable expected = new ExpectedTable();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Future<?>> clients = new ArrayList<>();
     private volatile boolean stopping;
 
-    /** A workload that has not started. */
-    public CleanupWorkload(ProcessCluster cluster) {
+    /** A workload that has not started, for a run that may inject these faults. */
+    public CleanupWorkload(ProcessCluster cluster, List<Nemesis> faults) {
         this.cluster = cluster;
+        this.expiringChoices = expiringChoices(faults);
+    }
+
+    /**
+     * With a minimum ISR of 1, the last leader is the only eligible replica. If it has lost records undetected, it is elected
+     * all the same, and an intact replica goes offline to keep them. Only an operator can heal that.
+     */
+    static ConfigChoices expiringChoices(List<Nemesis> faults) {
+        return faults.stream().anyMatch(Nemesis::losesRecordsUndetected)
+                ? ConfigChoices.EXPIRING.without("min.insync.replicas", "1")
+                : ConfigChoices.EXPIRING;
     }
 
     /** Creates both topics with the run's topic configs, and starts their writers and the config changes. */
     public void start(Map<String, String> runConfigs, long seed) {
         cluster.createTopic(COMPACTED, 1, ConfigChoices.COMPACTED.initial(runConfigs));
-        cluster.createTopic(EXPIRING, 1, ConfigChoices.EXPIRING.initial(runConfigs));
+        cluster.createTopic(EXPIRING, 1, expiringChoices.initial(runConfigs));
         clients.add(threads.submit(() -> write(COMPACTED, expected, new Random(seed))));
         clients.add(threads.submit(() -> write(EXPIRING, new ExpectedTable(), new Random(seed + 1))));
         clients.add(threads.submit(() -> changeConfigs(new Random(seed + 2))));
@@ -81,7 +94,7 @@ public final class CleanupWorkload implements AutoCloseable {
             change(admin, OffsetsTopic.NAME, EAGER_COMPACTION);
             for (int turn = 0; !stopping; turn++) {
                 change(admin, COMPACTED, ConfigChoices.COMPACTED.pick(turn, random));
-                change(admin, EXPIRING, ConfigChoices.EXPIRING.pick(turn, random));
+                change(admin, EXPIRING, expiringChoices.pick(turn, random));
                 LockSupport.parkNanos(CHANGE_PAUSE.toNanos());
             }
         }

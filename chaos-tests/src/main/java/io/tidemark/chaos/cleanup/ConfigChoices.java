@@ -47,6 +47,15 @@ record ConfigChoices(SortedMap<String, List<String>> values) {
         return new ConfigChoices(all);
     }
 
+    /** The same choices, except for one value of one config. */
+    ConfigChoices without(String name, String value) {
+        SortedMap<String, List<String>> rest = new TreeMap<>(values);
+        rest.computeIfPresent(name, (unused, choices) -> choices.stream()
+                .filter(choice -> !choice.equals(value))
+                .toList());
+        return new ConfigChoices(rest);
+    }
+
     Map<String, String> initial(Map<String, String> overrides) {
         Map<String, String> configs = new TreeMap<>();
         values.forEach((name, choices) -> configs.put(name, choices.get(0)));

@@ -22,6 +22,11 @@ public interface Nemesis {
         return false;
     }
 
+    /** Whether it takes records from a replica in a way that the node cannot detect. */
+    default boolean losesRecordsUndetected() {
+        return false;
+    }
+
     /** Injects the fault and returns without waiting for {@link #hold} to elapse. */
     Injury strike(Battlefield field) throws IOException;
 

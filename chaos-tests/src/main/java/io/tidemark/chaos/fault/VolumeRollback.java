@@ -37,6 +37,11 @@ final class VolumeRollback implements Nemesis {
     }
 
     @Override
+    public boolean losesRecordsUndetected() {
+        return !remounts;
+    }
+
+    @Override
     public Injury strike(Battlefield field) throws IOException {
         field.awaitWhole();
         int victim = field.hotLeader();

@@ -3,9 +3,12 @@ package io.tidemark.chaos.cleanup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.chaos.fault.Nemeses;
 import io.tidemark.metadata.control.TopicConfigs;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
@@ -18,6 +21,25 @@ class CleanupWorkloadTest {
         changed.addAll(ConfigChoices.EXPIRING.values().keySet());
 
         assertThat(TopicConfigs.keys()).allMatch(key -> changed.contains(key.name()));
+    }
+
+    @Test
+    void leavesOutOnlyAMinimumIsrOfOneWhenAVolumeRollsBackUndetected() {
+        Map<String, List<String>> rest = new TreeMap<>(ConfigChoices.EXPIRING.values());
+        rest.put("min.insync.replicas", List.of("2", "3"));
+
+        ConfigChoices choices = CleanupWorkload.expiringChoices(Nemeses.named(List.of("kill", "rollback-snapshot")));
+
+        assertThat(choices.values()).isEqualTo(rest);
+    }
+
+    @Test
+    void lowersTheMinimumIsrToOneUnderEveryOtherFault() {
+        ConfigChoices choices = CleanupWorkload.expiringChoices(Nemeses.all().stream()
+                .filter(fault -> !fault.name().equals("rollback-snapshot"))
+                .toList());
+
+        assertThat(choices.values().get("min.insync.replicas")).contains("1");
     }
 
     @Test
