@@ -188,7 +188,6 @@ class StoredDigestsTest {
         log.trimTo(log.logEndOffset() - 1);
     }
 
-    /** A file can vanish while the directory is listed. */
     private void awaitDeletion() {
         Polling.await().until(() -> files(".cq4").size() == 1);
     }
