@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Changes configs, all of a command or none. A new minimum of in-sync replicas or racks is written into each partition's record
- * together with forgetting the candidates for leadership, who were chosen by the old one; while a partition has no
+ * together with forgetting the candidates for leadership, if the ISR can now commit without them; while a partition has no
  * in-sync replica these are all it has, so the change is refused (guard G33). A topic that becomes flushed is marked: what
  * its replicas counted before need not be on their disks. Partitions without a leader get one when
  * unclean elections become allowed.

@@ -128,6 +128,9 @@ public final class FeatureLevel {
     /** When a candidate of a partition below its minimum ISR loses its disk, the replicas that were out of sync become candidates too. */
     public static final int LAGGING_CANDIDATES = 11;
 
+    /** The candidates of a partition outlast a change of its minimum ISR, unless the ISR meets the new one. */
+    public static final int LASTING_CANDIDATES = 11;
+
     /** The highest level that this software supports. */
     public static final int LATEST = OWNED_NAMES;
 

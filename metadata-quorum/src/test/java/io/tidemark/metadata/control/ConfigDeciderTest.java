@@ -15,6 +15,8 @@ import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigDeciderTest {
     private final TestCluster cluster = TestCluster.withPartition(2, 1, 2);
@@ -42,6 +44,45 @@ class ConfigDeciderTest {
 
         assertThat(cluster.p0().leader()).isEqualTo(PartitionImage.NO_LEADER);
         assertThat(cluster.p0().elr()).containsExactly(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 3", "3, 2"})
+    void anIntactReplicaStaysEligibleWhileAChangedMinimumIsNotMet(int from, int to) {
+        TestCluster three = loneLeader(TestCluster.withPartition(from, 0, 1, 2).upgraded(), to);
+
+        three.fence(0);
+        three.ok(three.lossyRegistration(0));
+        three.unfence(0);
+        assertThat(three.p0().leader()).isEqualTo(PartitionImage.NO_LEADER);
+        three.unfence(1);
+
+        assertThat(three.p0().leader()).isEqualTo(1);
+        assertThat(three.p0().lastUncleanLeaderEpoch()).isEqualTo(-1);
+    }
+
+    @Test
+    void aRaisedMinimumLeavesALogToCompareWithOneThatMayHaveRolledBack() {
+        TestCluster three = loneLeader(TestCluster.withPartition(2, 0, 1, 2).upgraded(), 3);
+
+        three.restartKilled(0);
+
+        assertThat(three.p0().awaitsLogComparison()).isTrue();
+        assertThat(three.p0().elr()).containsExactly(0, 1);
+    }
+
+    @Test
+    void aMinimumThatTheLeaderMeetsAloneForgetsTheCandidatesAtTheLatestLevel() {
+        TestCluster three = loneLeader(TestCluster.withPartition(2, 0, 1, 2).upgraded(), 1);
+
+        assertThat(three.p0().elr()).isEmpty();
+    }
+
+    @Test
+    void aRaisedMinimumForgetsTheCandidatesAsReleasedVersionsDoUntilTheUpgrade() {
+        TestCluster three = loneLeader(TestCluster.withPartition(2, 0, 1, 2), 3);
+
+        assertThat(three.p0().elr()).isEmpty();
     }
 
     @Test
@@ -156,6 +197,16 @@ class ConfigDeciderTest {
 
     private CommandAnswer alter(ConfigChange... changes) {
         return cluster.submit(new AlterConfigs(Arrays.asList(changes)));
+    }
+
+    /** Fences broker 2 and then broker 1, and changes the minimum. */
+    private static TestCluster loneLeader(TestCluster three, int minIsr) {
+        three.fence(2);
+        three.fence(1);
+        three.ok(new AlterConfigs(
+                List.of(new ConfigChange(TestCluster.TOPIC, "min.insync.replicas", Integer.toString(minIsr)))));
+        assertThat(three.p0().minIsr()).isEqualTo(minIsr);
+        return three;
     }
 
     private static PartitionImage reassigning(

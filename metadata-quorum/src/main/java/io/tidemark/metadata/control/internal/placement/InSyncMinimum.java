@@ -4,6 +4,7 @@ package io.tidemark.metadata.control.internal.placement;
 import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.control.internal.draft.ClusterDraft;
 import io.tidemark.metadata.control.internal.draft.PartitionDraft;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
 import java.util.List;
@@ -44,9 +45,8 @@ public final class InSyncMinimum {
     }
 
     /**
-     * Writes the configured minimums into a partition's record. If they change, the candidates for leadership that were chosen by
-     * the old ones are forgotten. Under a minimum of racks they stay until the new minimums are met: nothing is committed before
-     * that, and they may be the only copies in another rack (R63).
+     * Writes the configured minimums into a partition's record. The candidates for leadership stay until the ISR meets the new
+     * minimums, because nothing is committed before that (R22). At earlier feature levels, any change forgets them.
      *
      * @return false, without a change, if those candidates are all that the partition has (guard G33)
      */
@@ -60,11 +60,11 @@ public final class InSyncMinimum {
         if (partition.isr.isEmpty()) {
             return false;
         }
-        boolean countsRacks = Math.max(minRacks, partition.minRacks) > 1;
+        boolean keepsCandidates = cluster.before().featureLevel() >= FeatureLevel.LASTING_CANDIDATES;
         partition.minIsr = minIsr;
         partition.minRacks = minRacks;
         RackMinimum.locate(cluster, partition);
-        if (!countsRacks || partition.result().meetsMinimum(partition.isr)) {
+        if (!keepsCandidates || partition.result().meetsMinimum(partition.isr)) {
             partition.elr = List.of();
             partition.lastKnownElr = List.of();
         }
