@@ -49,6 +49,11 @@ public final class CleanupWorkload implements AutoCloseable {
     private final List<Future<?>> clients = new ArrayList<>();
     private volatile boolean stopping;
 
+    /** A workload that has not started, for a run in which no replica loses records undetected. */
+    public CleanupWorkload(ProcessCluster cluster) {
+        this(cluster, List.of());
+    }
+
     /** A workload that has not started, for a run that may inject these faults. */
     public CleanupWorkload(ProcessCluster cluster, List<Nemesis> faults) {
         this.cluster = cluster;
