@@ -167,14 +167,15 @@ public final class Mutants {
                 "g32-dead-replicas-elected",
                 "G32",
                 control("internal.election.LeaderElection", "firstLive", calls("isEligible", true)));
+        String minimum = "internal.placement.InSyncMinimum";
+        Site forgetsCandidates = control(minimum, "adopt", calls("meetsMinimum", true));
+        add("g33-candidates-forgotten-below-the-minimum", "G33", forgetsCandidates);
         add(
                 "g33-candidates-outlive-the-minimum",
                 "G33",
-                control("internal.placement.InSyncMinimum", "adopt", calls("isEmpty", false)));
-        add(
-                "g33-candidates-of-the-old-minimum",
-                "G33",
-                control("internal.placement.InSyncMinimum", "adopt", new Change.KeepsField("elr")));
+                control(minimum, "adopt", calls("isEmpty", false)),
+                forgetsCandidates);
+        add("g33-candidates-of-the-old-minimum", "G33", control(minimum, "adopt", new Change.KeepsField("elr")));
         add(
                 "g30-candidates-outlive-their-replica",
                 "G30",
