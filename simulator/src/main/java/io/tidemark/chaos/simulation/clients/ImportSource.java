@@ -43,4 +43,19 @@ public final class ImportSource {
                 : offset == RecordBatch.baseOffset(original) && RecordBatch.crc(stored) == RecordBatch.crc(original);
         return same && arrivalMs == arrivalMs(offset);
     }
+
+    /**
+     * Whether a stored batch is a second import of one that an unclean election discarded, with a raised time. A replica
+     * that survives the loss keeps the arrival floor of the lost batches, and passes it to its followers when it leads.
+     *
+     * @param approximateEndOffset from the response; it must cover a batch with records
+     * @param lostEndOffset the end of the lost batches; 0 if none was lost at this offset
+     */
+    static boolean isRaisedAfterLoss(ByteBuffer stored, long arrivalMs, long approximateEndOffset, long lostEndOffset) {
+        long offset = RecordBatch.baseOffset(stored);
+        return matches(stored, arrivalMs(offset))
+                && arrivalMs > arrivalMs(offset)
+                && arrivalMs <= arrivalMs(lostEndOffset)
+                && (offset < approximateEndOffset || RecordBatch.count(stored) == 0);
+    }
 }

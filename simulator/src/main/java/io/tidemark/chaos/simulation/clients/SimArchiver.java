@@ -142,7 +142,7 @@ public final class SimArchiver extends SimClient {
             if (checksCompleteness && arrivalMs <= completeUntilMs && !mayLackFloor(of)) {
                 violated(of, "nothing arrives before complete_until_ms", arrivalMs + " after " + completeUntilMs);
             }
-            if (topic.equals(SimImporter.TOPIC) && !ImportSource.matches(batch, arrivalMs)) {
+            if (topic.equals(SimImporter.TOPIC) && !isOfSource(of, batch, arrivalMs, info)) {
                 violated(of, "an imported log equals its source", "arrival time " + arrivalMs);
             }
             position = RecordBatch.endOffset(batch);
@@ -155,6 +155,12 @@ public final class SimArchiver extends SimClient {
             completeUntilMs = info.getCompleteUntilMs();
             completeEpoch = lastEpoch;
         }
+    }
+
+    private boolean isOfSource(PartitionKey of, ByteBuffer batch, long arrivalMs, TransferInfo info) {
+        long lostEndOffset = stage().oracle().truth(of).lostEndOffset(RecordBatch.baseOffset(batch));
+        return ImportSource.matches(batch, arrivalMs)
+                || ImportSource.isRaisedAfterLoss(batch, arrivalMs, info.getApproximateEndOffset(), lostEndOffset);
     }
 
     /** The winner of an unclean election does not know what its predecessor has reported as complete. */

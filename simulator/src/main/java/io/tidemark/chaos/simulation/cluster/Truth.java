@@ -35,6 +35,9 @@ public final class Truth {
     /** Batches that were committed until an unclean election lost them. */
     private final Set<BatchHeader> lost = new HashSet<>();
 
+    /** The end of the offsets that each unclean election lost, by the first of them. */
+    private final TreeMap<Long, Long> lostRanges = new TreeMap<>();
+
     /** The batches that the winner of the last unclean election had above the committed offset. */
     private final Set<BatchHeader> inherited = new HashSet<>();
 
@@ -114,6 +117,12 @@ public final class Truth {
         return losses;
     }
 
+    /** The highest end of all losses, if an unclean election has discarded a committed batch at this offset; otherwise 0. */
+    public long lostEndOffset(long offset) {
+        boolean wasLost = lostRanges.headMap(offset, true).values().stream().anyMatch(end -> offset < end);
+        return wasLost ? lostRanges.values().stream().reduce(0L, Math::max) : 0;
+    }
+
     /**
      * Whether a batch's transaction had a committed abort marker, which an unclean election has lost. A marker that raised the
      * producer epoch does not count, because the producer's next transaction then aborts the batch again.
@@ -148,6 +157,21 @@ public final class Truth {
         if (uncleanEpoch > lossEpoch) {
             lossEpoch = uncleanEpoch;
             keptByUncleanEpoch.put(uncleanEpoch, highWatermark);
+        }
+    }
+
+    /**
+     * The winner of an unclean election cannot be compared below its log start. Leader epochs never fall along a log, so it
+     * has not kept the committed batches there whose epoch is later than that of its first batch.
+     */
+    public void lostBelowLogStart(PartitionLog log, int uncleanEpoch) {
+        long start = log.logStartOffset();
+        if (start < log.logEndOffset()) {
+            int firstEpoch = epochBelow(log, start + 1);
+            batches.stream()
+                    .filter(batch -> batch.baseOffset() < start && batch.leaderEpoch() > firstEpoch)
+                    .findFirst()
+                    .ifPresent(batch -> keptByUncleanEpoch.merge(uncleanEpoch, batch.baseOffset(), Math::min));
         }
     }
 
@@ -344,6 +368,9 @@ public final class Truth {
                 kept.add(batches.get(index[0]++));
             }
         });
+        if (kept.size() < batches.size()) {
+            lostRanges.merge(batches.get(kept.size()).baseOffset(), highWatermark, Math::max);
+        }
         lost.addAll(batches.subList(kept.size(), batches.size()));
         batches.clear();
         batches.addAll(kept);

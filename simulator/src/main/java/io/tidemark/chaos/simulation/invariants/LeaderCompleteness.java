@@ -28,6 +28,10 @@ final class LeaderCompleteness implements Invariant {
             step.truth().cutTo(step.log(), step.metadata().lastUncleanLeaderEpoch());
         }
         step.truth().lossSettled(step.metadata().lastUncleanLeaderEpoch());
-        return mayHaveLost ? step.truth().adopt(step.log(), step.now().highWatermark()) : null;
+        if (!mayHaveLost) {
+            return null;
+        }
+        step.truth().lostBelowLogStart(step.log(), step.metadata().lastUncleanLeaderEpoch());
+        return step.truth().adopt(step.log(), step.now().highWatermark());
     }
 }

@@ -16,13 +16,13 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A loss or a deletion excuses only the producers and offsets that it concerns. Each batch has its own segment. */
 class TruthExcusesTest {
     private final Truth truth = new Truth();
-    private final PartitionLog log = new MemoryLogStore()
-            .open("orders", new UUID(1, 1), 0, new LogConfig(1, 60_000, 1 << 20))
-            .log();
+    private final PartitionLog log = open();
 
     TruthExcusesTest() throws IOException {}
 
@@ -40,6 +40,37 @@ class TruthExcusesTest {
         assertThat(truth.extend(log, 3)).contains("I15", "producer 1");
         append(3, 7, 1);
         assertThat(truth.extend(log, 4)).contains("I15", "producer 3");
+    }
+
+    @Test
+    void onlyOffsetsThatAnElectionDiscardedCountAsLost() throws IOException {
+        for (int sequence = 0; sequence < 3; sequence++) {
+            append(1, sequence, 0);
+        }
+        assertThat(truth.extend(log, 3)).isNull();
+        log.truncateTo(1, 1);
+        truth.cutTo(log, 1);
+
+        assertThat(List.of(0L, 1L, 2L, 3L)).map(truth::lostEndOffset).containsExactly(0L, 3L, 3L, 0L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1", "2, 2", "3, 2"})
+    void batchesBelowTheWinnersLogStartAreLostOnlyIfItsLogContinuesInAnEarlierEpoch(int firstEpoch, long kept)
+            throws IOException {
+        append(1, 0, 0);
+        append(1, 1, 2);
+        assertThat(truth.extend(log, 2)).isNull();
+        PartitionLog winner = open();
+        for (int leaderEpoch : List.of(0, 0, firstEpoch)) {
+            winner.append(batch(winner.logEndOffset(), 2, 0, leaderEpoch), winner.logEndOffset());
+        }
+        winner.trimTo(2);
+
+        truth.lossSettled(4);
+        truth.lostBelowLogStart(winner, 4);
+
+        assertThat(truth.keptEndOffset(4, 2)).isEqualTo(kept);
     }
 
     @Test
@@ -111,10 +142,20 @@ class TruthExcusesTest {
     }
 
     private ByteBuffer append(long producerId, int sequence, int leaderEpoch) throws IOException {
+        return store(batch(log.logEndOffset(), producerId, sequence, leaderEpoch));
+    }
+
+    private static ByteBuffer batch(long offset, long producerId, int sequence, int leaderEpoch) {
         BatchBuilder builder = new BatchBuilder(Compression.NONE);
         builder.producer(producerId, (short) 0, sequence);
         builder.append(1_000, new byte[1], new byte[1], List.of());
-        return store(builder.build(log.logEndOffset(), leaderEpoch));
+        return builder.build(offset, leaderEpoch);
+    }
+
+    private static PartitionLog open() throws IOException {
+        return new MemoryLogStore()
+                .open("orders", new UUID(1, 1), 0, new LogConfig(1, 60_000, 1 << 20))
+                .log();
     }
 
     private ByteBuffer store(ByteBuffer batch) throws IOException {
