@@ -92,10 +92,21 @@ final class HighWatermarkMonotone implements Invariant {
         if (fell
                 && !dropsLostRecords(step, before, tail.lastEpoch)
                 && !wasFailedBack(step, tail.lastEpoch)
+                && !givesUpLostStart(before, now, step.truth().sparedEndOffset())
                 && !tail.mayBeCutTo(now.logEndOffset(), step.broker(), step.metadata())) {
             return "fell without an unclean election: " + step;
         }
         return null;
+    }
+
+    /**
+     * A loss beyond the guarantee makes the leader reuse offsets. A follower without records that starts among them may then
+     * start lower, because one of the new batches can span its start.
+     */
+    static boolean givesUpLostStart(ReplicaState before, ReplicaState now, long sparedEndOffset) {
+        return before.role() == ReplicaState.Role.FOLLOWER
+                && before.logStartOffset() == before.logEndOffset()
+                && now.logStartOffset() >= sparedEndOffset;
     }
 
     /**
