@@ -311,16 +311,29 @@ public final class Oracle implements Witness {
 
     @Override
     public void acknowledged(SimBroker broker, PartitionKey key, ByteBuffer batch, long baseOffset) {
-        int leaderEpoch = -1;
         long endOffset = baseOffset + RecordBatch.lastOffsetDelta(batch) + 1;
-        for (PartitionHost host : broker.hosts()) {
-            if (host.key().equals(key)) {
-                ReplicaState before = last.getOrDefault(broker.node(), Map.of()).get(key);
-                leaderEpoch = before == null ? -1 : before.leaderEpoch();
-            }
-        }
+        int crc = RecordBatch.crc(batch);
+        int leaderEpoch = acknowledgingEpoch(broker, key, baseOffset, crc);
         LeaselessAcks.note(stage, broker, key, leaderEpoch);
-        acknowledged.add(new Acknowledged(key, baseOffset, endOffset, RecordBatch.crc(batch), leaderEpoch));
+        acknowledged.add(new Acknowledged(key, baseOffset, endOffset, crc, leaderEpoch));
+    }
+
+    /**
+     * The leader epoch in which a broker decided to acknowledge a batch. It responds to a retry only after reading the original,
+     * and may resign meanwhile. While its log still holds the batch, the last record shows which history it had led.
+     */
+    private int acknowledgingEpoch(SimBroker broker, PartitionKey key, long baseOffset, int crc) {
+        ReplicaState before = last.getOrDefault(broker.node(), Map.of()).get(key);
+        if (before == null || broker.stateOf(key) == null) {
+            return -1;
+        }
+        PartitionLog log = broker.machine().disk().log(key);
+        if (before.role() == ReplicaState.Role.LEADER || log == null) {
+            return before.leaderEpoch();
+        }
+        boolean isHeld = truth(key).scanned(log).headers().stream()
+                .anyMatch(held -> held.baseOffset() == baseOffset && held.crc() == crc);
+        return isHeld ? Truth.epochBelow(log, log.logEndOffset()) : before.leaderEpoch();
     }
 
     private void checkAcknowledged() {

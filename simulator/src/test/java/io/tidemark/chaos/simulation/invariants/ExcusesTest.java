@@ -20,6 +20,7 @@ import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -36,6 +37,7 @@ class ExcusesTest {
             new SimulationConfig(3, 2, 1, 1, false, true, 600, 450, 5_000, -1, -1, 6_000, 0, 64, false, false, false);
     private static final String EXCUSED = "nothing is reported";
     private static final String READS = "I6 I7 reads show committed records";
+    private static final String ACKS = "I5 what is acknowledged is committed";
     private static final String IN_RANGE = "I7 a reader's position stays in range";
     private static final String FELL = "fell without an unclean election";
 
@@ -57,6 +59,11 @@ class ExcusesTest {
                 new Case("a read below the loss", READS, loss -> loss.serve(loss.key, loss.kept - 1, 0)),
                 new Case("a read after the loss", READS, loss -> loss.serve(loss.key, loss.kept, loss.epoch)),
                 new Case("a read of another partition", READS, loss -> loss.serve(loss.other, loss.kept, 0)),
+                new Case("an acknowledgement from the new history", ACKS, Loss::acknowledgeOnFollower),
+                new Case("an acknowledgement after a truncation", ACKS, loss -> {
+                    loss.truncate(loss.follower(), loss.kept);
+                    loss.acknowledgeOnFollower();
+                }),
                 new Case("a position below the loss", IN_RANGE, loss -> loss.outOfRange(loss.kept, 0)),
                 new Case("a position after the loss", IN_RANGE, loss -> loss.outOfRange(loss.kept + 1, loss.epoch)),
                 new Case("a later end that goes back", "never goes back", loss -> loss.stage
@@ -134,22 +141,42 @@ class ExcusesTest {
 
         /** Serves a batch that nobody wrote. */
         void serve(PartitionKey of, long offset, int leaderEpoch) {
+            stage.oracle().onServedToReader(leader, of, leaderEpoch, List.of(unwritten(offset, leaderEpoch)));
+        }
+
+        /** Acknowledges a batch that nobody wrote, at the first lost offset. */
+        void acknowledgeOnFollower() {
+            stage.oracle().acknowledged(follower(), key, unwritten(kept, 0), kept);
+            stage.oracle().onRound(leader);
+        }
+
+        SimBroker follower() {
+            int node = (leader.node() + 1) % stage.machines().size();
+            SimBroker follower = requireNonNull(stage.machines().get(node).broker());
+            assertThat(requireNonNull(follower.stateOf(key)).logEndOffset()).isGreaterThan(kept);
+            return follower;
+        }
+
+        private static ByteBuffer unwritten(long offset, int leaderEpoch) {
             BatchBuilder batch = new BatchBuilder(Compression.NONE);
             batch.append(1, new byte[1], new byte[1], List.of());
-            stage.oracle().onServedToReader(leader, of, leaderEpoch, List.of(batch.build(offset, leaderEpoch)));
+            return batch.build(offset, leaderEpoch);
         }
 
         void outOfRange(long position, int lastEpoch) {
             stage.oracle().onReaderOutOfRange(key, position, lastEpoch, "out of range");
         }
 
-        void leadWithLogUpTo(long endOffset) {
+        void truncate(SimBroker broker, long endOffset) {
             try {
-                requireNonNull(stage.machines().get(leader.node()).disk().log(key))
-                        .truncateTo(endOffset, -1);
+                requireNonNull(broker.machine().disk().log(key)).truncateTo(endOffset, -1);
             } catch (IOException failed) {
                 throw new UncheckedIOException(failed);
             }
+        }
+
+        void leadWithLogUpTo(long endOffset) {
+            truncate(leader, endOffset);
             stage.oracle().forget(leader.node());
             stage.oracle().onRound(leader);
         }
