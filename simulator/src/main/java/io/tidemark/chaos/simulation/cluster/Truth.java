@@ -162,7 +162,8 @@ public final class Truth {
 
     /**
      * The winner of an unclean election cannot be compared below its log start. Leader epochs never fall along a log, so it
-     * has not kept the committed batches there whose epoch is later than that of its first batch.
+     * has not kept the committed batches there whose epoch is later than that of its first batch. Those that an earlier
+     * election lost do not count again.
      */
     public void lostBelowLogStart(PartitionLog log, int uncleanEpoch) {
         long start = log.logStartOffset();
@@ -170,6 +171,8 @@ public final class Truth {
             int firstEpoch = epochBelow(log, start + 1);
             batches.stream()
                     .filter(batch -> batch.baseOffset() < start && batch.leaderEpoch() > firstEpoch)
+                    .filter(batch -> keptByUncleanEpoch.tailMap(batch.leaderEpoch(), false).values().stream()
+                            .allMatch(kept -> batch.baseOffset() < kept))
                     .findFirst()
                     .ifPresent(batch -> keptByUncleanEpoch.merge(uncleanEpoch, batch.baseOffset(), Math::min));
         }

@@ -74,6 +74,26 @@ class TruthExcusesTest {
     }
 
     @Test
+    void batchesLostBelowALogStartDoNotCountAgainstTheNextElection() throws IOException {
+        append(1, 0, 0);
+        append(1, 1, 2);
+        assertThat(truth.extend(log, 2)).isNull();
+        PartitionLog winner = open();
+        for (int leaderEpoch : List.of(0, 0, 1)) {
+            winner.append(batch(winner.logEndOffset(), 2, 0, leaderEpoch), winner.logEndOffset());
+        }
+        winner.trimTo(2);
+
+        for (int uncleanEpoch : List.of(4, 6)) {
+            truth.lossSettled(uncleanEpoch);
+            truth.lostBelowLogStart(winner, uncleanEpoch);
+        }
+
+        assertThat(truth.keptEndOffset(6, 2)).isEqualTo(1);
+        assertThat(truth.keptEndOffset(6, 4)).isEqualTo(2);
+    }
+
+    @Test
     void aDeletionBeforeTheCommitWasSeenExcusesOnlyWhatWasAppended() throws IOException {
         int crc = RecordBatch.crc(append(1, 0, 0));
         append(2, 7, 0);
