@@ -6,6 +6,7 @@ import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.PartitionTruncation;
 import io.tidemark.v1.TierStatus;
 import java.util.HashMap;
@@ -92,7 +93,7 @@ final class HighWatermarkMonotone implements Invariant {
         if (fell
                 && !dropsLostRecords(step, before, tail.lastEpoch)
                 && !wasFailedBack(step, tail.lastEpoch)
-                && !givesUpLostStart(before, now, step.truth().sparedEndOffset())
+                && !givesUpLostStart(step, before, tail.lastEpoch)
                 && !tail.mayBeCutTo(now.logEndOffset(), step.broker(), step.metadata())) {
             return "fell without an unclean election: " + step;
         }
@@ -100,13 +101,20 @@ final class HighWatermarkMonotone implements Invariant {
     }
 
     /**
-     * A loss beyond the guarantee makes the leader reuse offsets. A follower without records that starts among them may then
-     * start lower, because one of the new batches can span its start.
+     * A loss beyond the guarantee makes the leader reuse offsets. If a new batch spans the start of a follower without records, the
+     * follower starts at that batch. The quorum knows of no loss, so it may still count on that follower.
      */
-    static boolean givesUpLostStart(ReplicaState before, ReplicaState now, long sparedEndOffset) {
+    private static boolean givesUpLostStart(ReplicaStep step, ReplicaState before, int lastEpoch) {
+        long start = step.now().logStartOffset();
         return before.role() == ReplicaState.Role.FOLLOWER
-                && before.logStartOffset() == before.logEndOffset()
-                && now.logStartOffset() >= sparedEndOffset;
+                && lastEpoch < 0
+                && start >= step.truth().sparedEndOffset()
+                && step.truth()
+                        .originals()
+                        .appended()
+                        .all()
+                        .anyMatch(batch -> RecordBatch.baseOffset(batch) == start
+                                && RecordBatch.endOffset(batch) > before.logStartOffset());
     }
 
     /**
