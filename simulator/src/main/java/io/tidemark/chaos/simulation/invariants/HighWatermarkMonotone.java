@@ -119,10 +119,11 @@ final class HighWatermarkMonotone implements Invariant {
 
     /**
      * Whether an unclean election explains the drop. A log that predates the election is truncated to the offset that the
-     * election kept, and only a reset or compaction takes it lower.
+     * election kept, and only a reset or compaction takes it lower. Such a replica cannot tell a later loss beyond the guarantee
+     * from that of the election, so it drops those records too.
      */
     private static boolean dropsLostRecords(ReplicaStep step, ReplicaState before, int lastEpoch) {
-        long kept = step.keptEndOffset(lastEpoch);
+        long kept = Math.min(step.keptEndOffset(lastEpoch), step.truth().sparedEndOffset());
         if (step.metadata().lastUncleanLeaderEpoch() <= lastEpoch || before.logEndOffset() < kept) {
             return false;
         }

@@ -72,7 +72,20 @@ class ExcusesTest {
                 new Case("a later time beyond the end", "offset of a time", loss -> loss.stage
                         .oracle()
                         .onTime(loss.key, 9_999, loss.epoch)),
-                new Case("a later high watermark that falls", FELL, Loss::lowerHighWatermark),
+                new Case("a later high watermark that falls", FELL, loss -> loss.lowerHighWatermark(loss.kept)),
+                new Case("an older log that falls below the election", FELL, loss -> loss.lowerOlderLog(1)),
+                new Case("an older log that falls to a silent loss", EXCUSED, loss -> {
+                    loss.stage.oracle().beyondBudget(loss.key, loss.kept - 1);
+                    loss.lowerOlderLog(1);
+                }),
+                new Case("an older log that falls below a silent loss", FELL, loss -> {
+                    loss.stage.oracle().beyondBudget(loss.key, loss.kept - 1);
+                    loss.lowerOlderLog(2);
+                }),
+                new Case("a later log that falls to a silent loss", FELL, loss -> {
+                    loss.stage.oracle().beyondBudget(loss.key, loss.kept - 1);
+                    loss.lowerHighWatermark(loss.kept - 1);
+                }),
                 new Case("a read beside a partition beyond the guarantee", READS, loss -> {
                     loss.stage.oracle().beyondBudget(loss.key, 0);
                     loss.serve(loss.other, 0, 0);
@@ -181,12 +194,18 @@ class ExcusesTest {
             stage.oracle().onRound(leader);
         }
 
-        void lowerHighWatermark() {
+        /** A log without records from after the election falls below the offset that the election kept. */
+        void lowerOlderLog(int records) {
+            truncate(leader, kept);
+            lowerHighWatermark(kept - records);
+        }
+
+        void lowerHighWatermark(long offset) {
             Invariant invariant = new HighWatermarkMonotone();
             ReplicaState before = requireNonNull(leader.stateOf(key));
             assertThat(invariant.onReplica(step(null, before))).isNull();
-            String fault = invariant.onReplica(step(before, withHighWatermark(before, kept)));
-            stage.world().violated(invariant.name(), String.valueOf(fault));
+            String fault = invariant.onReplica(step(before, withHighWatermark(before, offset)));
+            stage.world().violated(invariant.name(), fault == null ? EXCUSED : fault);
         }
 
         private ReplicaStep step(@Nullable ReplicaState before, ReplicaState now) {
