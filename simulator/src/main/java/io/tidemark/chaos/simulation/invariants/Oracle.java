@@ -209,6 +209,10 @@ public final class Oracle implements Witness {
         if (stage.world().isVerbose() && (before == null || !sameRole(before, now))) {
             stage.world().say("replica " + broker.node() + " " + host.label() + " " + now);
         }
+        if (before != null && now.logStartOffset() > before.logStartOffset() && step.ledMeanwhile()) {
+            // It may have become the leader, trimmed its log and resigned, all in one iteration.
+            step.truth().onLogStart(step.epochLedMeanwhile(), now.logStartOffset());
+        }
         StepCoverage.note(stage.world(), step);
         for (Invariant invariant : isBeyondBudget(host.key()) ? beyondBudget : invariants) {
             report(invariant, invariant.onReplica(step));

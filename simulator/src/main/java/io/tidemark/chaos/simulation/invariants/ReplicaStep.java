@@ -45,17 +45,22 @@ record ReplicaStep(
 
     /** Whether it led in an epoch that began and ended since the previous iteration. One iteration may apply several images. */
     boolean ledMeanwhile() {
+        return epochLedMeanwhile() >= 0;
+    }
+
+    /** The last such epoch; -1 if there was none. */
+    int epochLedMeanwhile() {
         int knownEpoch = before == null ? -1 : before.leaderEpoch();
         for (long index = stage.quorum().image().index(); index >= 0; index--) {
             PartitionImage then = stage.quorum().imageAt(index).partition(key());
             if (then == null || then.leaderEpoch() <= knownEpoch) {
-                return false;
+                return -1;
             }
             if (then.leader() == broker && then.leaderEpoch() <= now.leaderEpoch()) {
-                return true;
+                return then.leaderEpoch();
             }
         }
-        return false;
+        return -1;
     }
 
     /** Whether this step may belong to a log lineage that a recorded unclean election has abandoned. */
