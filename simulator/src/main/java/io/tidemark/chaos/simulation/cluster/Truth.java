@@ -174,7 +174,13 @@ public final class Truth {
                     .filter(batch -> keptByUncleanEpoch.tailMap(batch.leaderEpoch(), false).values().stream()
                             .allMatch(kept -> batch.baseOffset() < kept))
                     .findFirst()
-                    .ifPresent(batch -> keptByUncleanEpoch.merge(uncleanEpoch, batch.baseOffset(), Math::min));
+                    .ifPresent(batch -> {
+                        keptByUncleanEpoch.merge(uncleanEpoch, batch.baseOffset(), Math::min);
+                        forgetSequences(batch.baseOffset(), start);
+                    });
+        } else {
+            // No record shows which history its producer state comes from.
+            forgetSequences(0, start);
         }
     }
 

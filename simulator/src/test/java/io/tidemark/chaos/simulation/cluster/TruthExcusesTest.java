@@ -94,6 +94,38 @@ class TruthExcusesTest {
     }
 
     @Test
+    void onlyAProducerWhoseBatchWasLostBelowTheWinnersLogStartMayRepeatIt() throws IOException {
+        append(1, 0, 0);
+        append(2, 0, 2);
+        assertThat(truth.extend(log, 2)).isNull();
+        PartitionLog winner = open();
+        for (int leaderEpoch : List.of(0, 0, 1)) {
+            winner.append(batch(winner.logEndOffset(), 3, 0, leaderEpoch), winner.logEndOffset());
+        }
+        winner.trimTo(2);
+        truth.lossSettled(4);
+        truth.lostBelowLogStart(winner, 4);
+
+        append(2, 0, 4);
+        assertThat(truth.extend(log, 3)).isNull();
+        append(1, 0, 4);
+        assertThat(truth.extend(log, 4)).contains("I15", "producer 1");
+    }
+
+    @Test
+    void afterAnEmptyWinnerAProducerMayRepeatItsSequenceOnce() throws IOException {
+        append(1, 0, 0);
+        assertThat(truth.extend(log, 1)).isNull();
+        log.trimTo(1);
+        truth.lostBelowLogStart(log, 4);
+
+        append(1, 0, 4);
+        assertThat(truth.extend(log, 2)).isNull();
+        append(1, 0, 4);
+        assertThat(truth.extend(log, 3)).contains("I15", "producer 1");
+    }
+
+    @Test
     void aDeletionBeforeTheCommitWasSeenExcusesOnlyWhatWasAppended() throws IOException {
         int crc = RecordBatch.crc(append(1, 0, 0));
         append(2, 7, 0);
