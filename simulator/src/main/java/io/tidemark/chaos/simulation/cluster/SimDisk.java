@@ -66,7 +66,8 @@ public final class SimDisk implements LogStore {
                 this,
                 world,
                 oracle.truth(key).originals(),
-                end -> oracle.onStable(key, end, "compaction"));
+                end -> oracle.onStable(key, end, "compaction"),
+                () -> oracle.onTrim(this, key));
         logs.put(key, log);
         boolean damaged = flipped.remove(key) && cutAnywhere(opened.log());
         if (damaged) {

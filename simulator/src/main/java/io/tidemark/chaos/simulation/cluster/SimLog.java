@@ -26,11 +26,19 @@ final class SimLog implements PartitionLog {
     private final World world;
     private final OriginalBatches originals;
     private final LongConsumer onStable;
+    private final Runnable onTrim;
     private @Nullable IOException failure;
     private boolean closed;
     private boolean wasAppendedTo;
 
-    SimLog(PartitionLog stored, SimDisk disk, World world, OriginalBatches originals, LongConsumer onStable) {
+    SimLog(
+            PartitionLog stored,
+            SimDisk disk,
+            World world,
+            OriginalBatches originals,
+            LongConsumer onStable,
+            Runnable onTrim) {
+        this.onTrim = onTrim;
         this.onStable = onStable;
         this.originals = originals;
         this.stored = stored;
@@ -167,6 +175,7 @@ final class SimLog implements PartitionLog {
         requireUsable();
         world.reached("effect TrimLog");
         stored.trimTo(logStartOffset);
+        onTrim.run();
     }
 
     @Override

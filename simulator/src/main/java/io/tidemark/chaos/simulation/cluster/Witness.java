@@ -23,6 +23,9 @@ public interface Witness {
     /** A broker's shard completed an event loop iteration. */
     void onRound(SimBroker broker);
 
+    /** A replica has trimmed its log on this disk. */
+    void onTrim(SimDisk disk, PartitionKey key);
+
     /** A broker's process has ended, and its replicas' volatile state is gone. */
     void forget(int node);
 

@@ -92,6 +92,7 @@ final class HighWatermarkMonotone implements Invariant {
         }
         if (fell
                 && !dropsLostRecords(step, before, tail.lastEpoch)
+                && !dropsSilentlyLostRecords(step, before, tail.lastEpoch)
                 && !wasFailedBack(step, tail.lastEpoch)
                 && !givesUpLostStart(step, before, tail.lastEpoch)
                 && !tail.mayBeCutTo(now.logEndOffset(), step.broker(), step.metadata())) {
@@ -119,11 +120,10 @@ final class HighWatermarkMonotone implements Invariant {
 
     /**
      * Whether an unclean election explains the drop. A log that predates the election is truncated to the offset that the
-     * election kept, and only a reset or compaction takes it lower. Such a replica cannot tell a later loss beyond the guarantee
-     * from that of the election, so it drops those records too.
+     * election kept, and only a reset or compaction takes it lower.
      */
     private static boolean dropsLostRecords(ReplicaStep step, ReplicaState before, int lastEpoch) {
-        long kept = Math.min(step.keptEndOffset(lastEpoch), step.truth().sparedEndOffset());
+        long kept = step.keptEndOffset(lastEpoch);
         if (step.metadata().lastUncleanLeaderEpoch() <= lastEpoch || before.logEndOffset() < kept) {
             return false;
         }
@@ -132,6 +132,15 @@ final class HighWatermarkMonotone implements Invariant {
         return wasReset
                 || now.highWatermark() >= kept
                 || step.truth().originals().compactedEndOffset() > kept;
+    }
+
+    /** A follower whose log predates an unclean election cannot tell a later loss beyond the guarantee from that election's. */
+    private static boolean dropsSilentlyLostRecords(ReplicaStep step, ReplicaState before, int lastEpoch) {
+        ReplicaState now = step.now();
+        return lastEpoch < step.metadata().lastUncleanLeaderEpoch()
+                && now.role() == ReplicaState.Role.FOLLOWER
+                && now.logStartOffset() >= before.logStartOffset()
+                && now.highWatermark() >= step.truth().sparedEndOffset();
     }
 
     /**

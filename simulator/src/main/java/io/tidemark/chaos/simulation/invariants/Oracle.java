@@ -3,6 +3,7 @@ package io.tidemark.chaos.simulation.invariants;
 
 import io.tidemark.chaos.simulation.cluster.Machine;
 import io.tidemark.chaos.simulation.cluster.SimBroker;
+import io.tidemark.chaos.simulation.cluster.SimDisk;
 import io.tidemark.chaos.simulation.cluster.SimWrite;
 import io.tidemark.chaos.simulation.cluster.Stage;
 import io.tidemark.chaos.simulation.cluster.Truth;
@@ -27,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks every committed batch, and checks each invariant after every step that can affect it. */
@@ -171,6 +173,19 @@ public final class Oracle implements Witness {
         served.clear();
     }
 
+    /** A replica may become the leader, trim its log and resign within one iteration, which {@link #onRound} would miss. */
+    @Override
+    public void onTrim(SimDisk disk, PartitionKey key) {
+        stage.machines().stream()
+                .filter(machine -> machine.disk().equals(disk))
+                .flatMap(machine -> Stream.ofNullable(machine.broker()))
+                .flatMap(broker -> broker.hosts().stream())
+                .filter(host -> host.key().equals(key))
+                .map(host -> host.replica().state())
+                .filter(state -> state.role() == ReplicaState.Role.LEADER)
+                .forEach(state -> truth(key).onLogStart(state.leaderEpoch(), state.logStartOffset()));
+    }
+
     /**
      * A leader that went offline or was removed reports no high watermark, but may have raised it in its last iteration.
      * Its protocol state still has that value.
@@ -208,10 +223,6 @@ public final class Oracle implements Witness {
         ReplicaStep step = new ReplicaStep(stage, broker.node(), host, log, before, now, truth(host.key()), metadata);
         if (stage.world().isVerbose() && (before == null || !sameRole(before, now))) {
             stage.world().say("replica " + broker.node() + " " + host.label() + " " + now);
-        }
-        if (before != null && now.logStartOffset() > before.logStartOffset() && step.ledMeanwhile()) {
-            // It may have become the leader, trimmed its log and resigned, all in one iteration.
-            step.truth().onLogStart(step.epochLedMeanwhile(), now.logStartOffset());
         }
         StepCoverage.note(stage.world(), step);
         for (Invariant invariant : isBeyondBudget(host.key()) ? beyondBudget : invariants) {

@@ -45,22 +45,17 @@ record ReplicaStep(
 
     /** Whether it led in an epoch that began and ended since the previous iteration. One iteration may apply several images. */
     boolean ledMeanwhile() {
-        return epochLedMeanwhile() >= 0;
-    }
-
-    /** The last such epoch; -1 if there was none. */
-    int epochLedMeanwhile() {
         int knownEpoch = before == null ? -1 : before.leaderEpoch();
         for (long index = stage.quorum().image().index(); index >= 0; index--) {
             PartitionImage then = stage.quorum().imageAt(index).partition(key());
             if (then == null || then.leaderEpoch() <= knownEpoch) {
-                return -1;
+                return false;
             }
             if (then.leader() == broker && then.leaderEpoch() <= now.leaderEpoch()) {
-                return then.leaderEpoch();
+                return true;
             }
         }
-        return -1;
+        return false;
     }
 
     /** Whether this step may belong to a log lineage that a recorded unclean election has abandoned. */

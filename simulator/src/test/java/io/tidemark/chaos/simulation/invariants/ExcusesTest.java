@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.chaos.simulation.Simulation;
 import io.tidemark.chaos.simulation.cluster.SimBroker;
+import io.tidemark.chaos.simulation.cluster.SimDisk;
 import io.tidemark.chaos.simulation.cluster.SimulationConfig;
 import io.tidemark.chaos.simulation.cluster.Stage;
 import io.tidemark.chaos.simulation.cluster.Truth;
@@ -72,20 +73,20 @@ class ExcusesTest {
                 new Case("a later time beyond the end", "offset of a time", loss -> loss.stage
                         .oracle()
                         .onTime(loss.key, 9_999, loss.epoch)),
-                new Case("a later high watermark that falls", FELL, loss -> loss.lowerHighWatermark(loss.kept)),
-                new Case("an older log that falls below the election", FELL, loss -> loss.lowerOlderLog(1)),
-                new Case("an older log that falls to a silent loss", EXCUSED, loss -> {
-                    loss.stage.oracle().beyondBudget(loss.key, loss.kept - 1);
-                    loss.lowerOlderLog(1);
-                }),
-                new Case("an older log that falls below a silent loss", FELL, loss -> {
-                    loss.stage.oracle().beyondBudget(loss.key, loss.kept - 1);
-                    loss.lowerOlderLog(2);
-                }),
-                new Case("a later log that falls to a silent loss", FELL, loss -> {
-                    loss.stage.oracle().beyondBudget(loss.key, loss.kept - 1);
-                    loss.lowerHighWatermark(loss.kept - 1);
-                }),
+                new Case("a later high watermark that falls", FELL, loss -> loss.lower(loss.leader, 0)),
+                new Case("a follower that trims on its own", "no leader has deleted", Loss::trimFollower),
+                new Case(
+                        "an older log that falls below the election",
+                        FELL,
+                        loss -> loss.lowerOlder(loss.follower(), 1)),
+                new Case("an older log that falls to a silent loss", EXCUSED, loss -> loss.loseOneMore()
+                        .lowerOlder(loss.follower(), 1)),
+                new Case("an older log that falls below a silent loss", FELL, loss -> loss.loseOneMore()
+                        .lowerOlder(loss.follower(), 2)),
+                new Case("a leader that falls to a silent loss", FELL, loss -> loss.loseOneMore()
+                        .lowerOlder(loss.leader, 1)),
+                new Case("a later log that falls to a silent loss", FELL, loss -> loss.loseOneMore()
+                        .lower(loss.follower(), 1)),
                 new Case("a read beside a partition beyond the guarantee", READS, loss -> {
                     loss.stage.oracle().beyondBudget(loss.key, 0);
                     loss.serve(loss.other, 0, 0);
@@ -137,7 +138,7 @@ class ExcusesTest {
         final PartitionKey other;
         final int epoch;
         final long kept;
-        private final SimBroker leader;
+        final SimBroker leader;
 
         Loss(Stage stage) {
             this.stage = stage;
@@ -194,29 +195,47 @@ class ExcusesTest {
             stage.oracle().onRound(leader);
         }
 
-        /** A log without records from after the election falls below the offset that the election kept. */
-        void lowerOlderLog(int records) {
-            truncate(leader, kept);
-            lowerHighWatermark(kept - records);
+        void trimFollower() {
+            SimDisk disk = follower().machine().disk();
+            try {
+                requireNonNull(disk.log(key)).trimTo(stage.oracle().truth(key).uncleanStartOffset() + 1);
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
+            stage.oracle().onTrim(disk, key);
+            String fault = new CandidateCompleteness().onCluster(stage);
+            stage.world().violated("I2", fault == null ? EXCUSED : fault);
         }
 
-        void lowerHighWatermark(long offset) {
+        /** The last record that the election kept is lost beyond the guarantee. */
+        Loss loseOneMore() {
+            stage.oracle().beyondBudget(key, kept - 1);
+            return this;
+        }
+
+        /** As {@link #lower}, for a log without records from after the election. */
+        void lowerOlder(SimBroker broker, int records) {
+            truncate(broker, kept);
+            lower(broker, records);
+        }
+
+        /** The high watermark falls to this many records below the offset that the election kept. */
+        void lower(SimBroker broker, int records) {
             Invariant invariant = new HighWatermarkMonotone();
-            ReplicaState before = requireNonNull(leader.stateOf(key));
-            assertThat(invariant.onReplica(step(null, before))).isNull();
-            String fault = invariant.onReplica(step(before, withHighWatermark(before, offset)));
+            ReplicaState before = requireNonNull(broker.stateOf(key));
+            assertThat(invariant.onReplica(step(broker, null, before))).isNull();
+            String fault = invariant.onReplica(step(broker, before, withHighWatermark(before, kept - records)));
             stage.world().violated(invariant.name(), fault == null ? EXCUSED : fault);
         }
 
-        private ReplicaStep step(@Nullable ReplicaState before, ReplicaState now) {
-            PartitionHost host = leader.hosts().stream()
+        private ReplicaStep step(SimBroker broker, @Nullable ReplicaState before, ReplicaState now) {
+            PartitionHost host = broker.hosts().stream()
                     .filter(each -> each.key().equals(key))
                     .findFirst()
                     .orElseThrow();
-            PartitionLog log =
-                    requireNonNull(stage.machines().get(leader.node()).disk().log(key));
+            PartitionLog log = requireNonNull(broker.machine().disk().log(key));
             return new ReplicaStep(
-                    stage, leader.node(), host, log, before, now, stage.oracle().truth(key), partition(stage, key));
+                    stage, broker.node(), host, log, before, now, stage.oracle().truth(key), partition(stage, key));
         }
 
         private static ReplicaState withHighWatermark(ReplicaState of, long offset) {
