@@ -61,11 +61,7 @@ class TruthExcusesTest {
         append(1, 0, 0);
         append(1, 1, 2);
         assertThat(truth.extend(log, 2)).isNull();
-        PartitionLog winner = open();
-        for (int leaderEpoch : List.of(0, 0, firstEpoch)) {
-            winner.append(batch(winner.logEndOffset(), 2, 0, leaderEpoch), winner.logEndOffset());
-        }
-        winner.trimTo(2);
+        PartitionLog winner = trimmedWinner(2, firstEpoch);
 
         truth.lossSettled(4);
         truth.lostBelowLogStart(winner, 4);
@@ -78,11 +74,7 @@ class TruthExcusesTest {
         append(1, 0, 0);
         append(1, 1, 2);
         assertThat(truth.extend(log, 2)).isNull();
-        PartitionLog winner = open();
-        for (int leaderEpoch : List.of(0, 0, 1)) {
-            winner.append(batch(winner.logEndOffset(), 2, 0, leaderEpoch), winner.logEndOffset());
-        }
-        winner.trimTo(2);
+        PartitionLog winner = trimmedWinner(2, 1);
 
         for (int uncleanEpoch : List.of(4, 6)) {
             truth.lossSettled(uncleanEpoch);
@@ -98,11 +90,7 @@ class TruthExcusesTest {
         append(1, 0, 0);
         append(2, 0, 2);
         assertThat(truth.extend(log, 2)).isNull();
-        PartitionLog winner = open();
-        for (int leaderEpoch : List.of(0, 0, 1)) {
-            winner.append(batch(winner.logEndOffset(), 3, 0, leaderEpoch), winner.logEndOffset());
-        }
-        winner.trimTo(2);
+        PartitionLog winner = trimmedWinner(3, 1);
         truth.lossSettled(4);
         truth.lostBelowLogStart(winner, 4);
 
@@ -202,6 +190,16 @@ class TruthExcusesTest {
         builder.producer(producerId, (short) 0, sequence);
         builder.append(1_000, new byte[1], new byte[1], List.of());
         return builder.build(offset, leaderEpoch);
+    }
+
+    /** A log that starts at offset 2, with one batch of that producer and leader epoch. */
+    private static PartitionLog trimmedWinner(long producerId, int firstEpoch) throws IOException {
+        PartitionLog winner = open();
+        for (int leaderEpoch : List.of(0, 0, firstEpoch)) {
+            winner.append(batch(winner.logEndOffset(), producerId, 0, leaderEpoch), winner.logEndOffset());
+        }
+        winner.trimTo(2);
+        return winner;
     }
 
     private static PartitionLog open() throws IOException {

@@ -87,6 +87,8 @@ class ExcusesTest {
                         .lowerOlder(loss.leader, 1)),
                 new Case("a later log that falls to a silent loss", FELL, loss -> loss.loseOneMore()
                         .lower(loss.follower(), 1)),
+                new Case("a log start that falls at a silent loss", FELL, loss -> loss.loseOneMore()
+                        .lowerStart(loss.follower())),
                 new Case("a read beside a partition beyond the guarantee", READS, loss -> {
                     loss.stage.oracle().beyondBudget(loss.key, 0);
                     loss.serve(loss.other, 0, 0);
@@ -221,10 +223,22 @@ class ExcusesTest {
 
         /** The high watermark falls to this many records below the offset that the election kept. */
         void lower(SimBroker broker, int records) {
-            Invariant invariant = new HighWatermarkMonotone();
             ReplicaState before = requireNonNull(broker.stateOf(key));
+            change(broker, before, with(before, before.logStartOffset(), kept - records, before.logEndOffset()));
+        }
+
+        /** The start falls in a log that ends at the silent loss, so that the election took nothing from it. */
+        void lowerStart(SimBroker broker) {
+            long end = kept - 1;
+            truncate(broker, end);
+            ReplicaState state = requireNonNull(broker.stateOf(key));
+            change(broker, with(state, 1, end, end), with(state, 0, end, end));
+        }
+
+        private void change(SimBroker broker, ReplicaState before, ReplicaState now) {
+            Invariant invariant = new HighWatermarkMonotone();
             assertThat(invariant.onReplica(step(broker, null, before))).isNull();
-            String fault = invariant.onReplica(step(broker, before, withHighWatermark(before, kept - records)));
+            String fault = invariant.onReplica(step(broker, before, now));
             stage.world().violated(invariant.name(), fault == null ? EXCUSED : fault);
         }
 
@@ -238,16 +252,16 @@ class ExcusesTest {
                     stage, broker.node(), host, log, before, now, stage.oracle().truth(key), partition(stage, key));
         }
 
-        private static ReplicaState withHighWatermark(ReplicaState of, long offset) {
+        private static ReplicaState with(ReplicaState of, long startOffset, long highWatermark, long endOffset) {
             return new ReplicaState(
                     of.role(),
                     of.leader(),
                     of.leaderEpoch(),
                     of.partitionEpoch(),
-                    of.logStartOffset(),
-                    of.logEndOffset(),
+                    startOffset,
+                    endOffset,
                     of.flushedEndOffset(),
-                    offset,
+                    highWatermark,
                     of.replicas(),
                     of.committedIsr(),
                     of.maximalIsr(),
