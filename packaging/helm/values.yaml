@@ -1,6 +1,6 @@
 # See docs/operations/kubernetes.md.
 
-# Required. No image is published: build one with build/image and push it to your registry.
+# Required. No image is published: build one as docs/operations/containers.md describes, and push it to your registry.
 image: ""
 imagePullPolicy: IfNotPresent
 imagePullSecrets: []

@@ -1,7 +1,7 @@
 {{- /* The rules that values.schema.json cannot express. This file renders no resource. */}}
 {{- $v := .Values }}
 {{- if not $v.image }}
-  {{- fail "image is not set; build one with build/image, push it to your registry and pass --set image=NAME:TAG" }}
+  {{- fail "image is not set; build one as docs/operations/containers.md describes, push it to your registry and pass --set image=NAME:TAG" }}
 {{- end }}
 {{- if not (regexMatch "^[a-z][a-z0-9-]{0,39}$" .Release.Name) }}
   {{- fail "the release name becomes a Service name; start it with a letter, and use at most 40 letters, digits and hyphens" }}
