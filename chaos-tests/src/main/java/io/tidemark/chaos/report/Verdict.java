@@ -63,7 +63,8 @@ public record Verdict(Map<String, List<String>> anomalies, List<String> gaps) {
         if (figures.okShare() < LEAST_OK_SHARE) {
             gaps.add("only " + Math.round(figures.okShare() * 100) + " % of the writes acknowledged");
         }
-        if (electionsExpected && figures.elections() < LEAST_ELECTIONS_PER_MINUTE * minutes) {
+        double faultMinutes = (loadNanos - recoveryNanos(run)) / MINUTE_NANOS;
+        if (electionsExpected && figures.elections() < LEAST_ELECTIONS_PER_MINUTE * faultMinutes) {
             gaps.add("only " + figures.elections() + " elections");
         }
         if (figures.generations() < LEAST_GENERATIONS_PER_MINUTE * minutes) {
@@ -81,6 +82,14 @@ public record Verdict(Map<String, List<String>> anomalies, List<String> gaps) {
             }
         }
         return gaps;
+    }
+
+    /** How long the run waited for replicas to rejoin. It injects no fault in that time, so no leader has to change. */
+    private static long recoveryNanos(RunRecord run) {
+        return run.faults().stream()
+                .filter(fault -> fault.wholeNanos() >= 0)
+                .mapToLong(fault -> fault.wholeNanos() - fault.endNanos())
+                .sum();
     }
 
     /** Whether no property was violated and the run is conclusive. */

@@ -88,6 +88,26 @@ class VerdictTest {
     }
 
     @Test
+    void needsNoElectionsWhileItWaitsForReplicasToRejoin() {
+        FaultRecord slow = healedFrom(0, MINUTE_NANOS / 2);
+
+        assertThat(judge(run(5_000, 0, 3, slow)).isGood()).isTrue();
+        assertThat(judge(run(5_000, 0, 2, slow)).gaps()).containsExactly("only 1 elections");
+        assertThat(judge(run(4_999, 0, 3, slow)).gaps()).containsExactly("only 4999 writes acknowledged");
+    }
+
+    @Test
+    void needsElectionsForTheTimeThatAFaultLasts() {
+        FaultRecord lasting = healedFrom(MINUTE_NANOS / 2, MINUTE_NANOS / 2);
+
+        assertThat(judge(run(5_000, 0, 3, lasting)).gaps()).containsExactly("only 2 elections");
+    }
+
+    private static FaultRecord healedFrom(long endNanos, long wholeNanos) {
+        return new FaultRecord("kill-leader", "nodes [1]", 0, endNanos, wholeNanos, true, "gone", 0);
+    }
+
+    @Test
     void provesNothingWithTooFewGenerationsOrCommitsOfTheGroup() {
         assertThat(judge(run(group(2, 20), 5_000, 0, 4, PROVEN)).gaps()).hasSize(1);
         assertThat(judge(run(group(3, 19), 5_000, 0, 4, PROVEN)).gaps()).hasSize(1);
