@@ -78,6 +78,7 @@ final class ChaosRun {
     private final MachineStalls stalls = new MachineStalls();
     private @Nullable TransactionWorkload transactions;
     private @Nullable QueueWorkload queue;
+    private long clientsStartedNanos;
 
     /** Supplies the data recorded so far, for the report of an aborted run. */
     private Supplier<RunRecord> soFar = () -> RunRecord.of(new History(List.of(), new TreeMap<>()));
@@ -162,14 +163,17 @@ final class ChaosRun {
             left.unreadable().forEach(log -> run.violation(ExternalEvidence.LOGS_CAN_BE_READ, log));
             cleanup.check(line -> run.violation(ExternalEvidence.COMPACTION_KEEPS_LATEST_VALUES, line), run::unproven);
             AtRest rest = new AtRest(TOPIC, left.logs(), members);
-            Conditions conditions = new Conditions(loadEndNanos, stalls.isHeavy() ? stalls.describe() : "");
-            RunRecord record = new RunRecord(history, rest, samples, List.copyOf(faults), conditions);
+            RunRecord record = new RunRecord(history, rest, samples, List.copyOf(faults), conditions(loadEndNanos));
             soFar = () -> record;
             planned.gaps(faults).forEach(run::unproven);
             Verdict verdict = Verdict.of(record, loadNanos, areElectionsExpected());
             verdict.anomalies().forEach((property, found) -> found.forEach(each -> run.violation(property, each)));
             verdict.gaps().forEach(run::unproven);
         }
+    }
+
+    private Conditions conditions(long loadEndNanos) {
+        return new Conditions(loadEndNanos, stalls.isHeavy() ? stalls.describe() : "", clientsStartedNanos);
     }
 
     /** Adds the figures to the summary, and writes {@code report.html}. */
@@ -262,6 +266,7 @@ final class ChaosRun {
             HistoryRecorder recorder)
             throws IOException, InterruptedException {
         workload.start(WRITERS, READERS);
+        clientsStartedNanos = recorder.nowNanos();
         try {
             awaitFlow(workload);
             harm(planned, cleanup, field, recorder);

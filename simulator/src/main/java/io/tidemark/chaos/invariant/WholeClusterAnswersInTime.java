@@ -10,7 +10,8 @@ import java.util.List;
 
 /**
  * No send or poll is slow while the cluster is healthy (L4, L10). Only the part of an operation that overlaps healthy
- * periods counts, however early the operation began.
+ * periods counts, however early the operation began. The time in which the harness still starts clients does not count,
+ * because the first TLS handshakes of cold JVMs saturate a small machine.
  */
 public final class WholeClusterAnswersInTime implements RunInvariant {
     private static final long LIMIT_NANOS = 8_000_000_000L;
@@ -24,8 +25,10 @@ public final class WholeClusterAnswersInTime implements RunInvariant {
         List<String> found = new ArrayList<>();
         for (Operation operation : run.history().operations()) {
             if (operation.function() == Function.SEND || operation.function() == Function.POLL) {
+                long fromNanos =
+                        Math.max(operation.invokedNanos(), run.conditions().clientsStartedNanos());
                 long tookNanos = calm.stream()
-                        .mapToLong(period -> period.shareNanos(operation.invokedNanos(), operation.completedNanos()))
+                        .mapToLong(period -> period.shareNanos(fromNanos, operation.completedNanos()))
                         .sum();
                 if (tookNanos > LIMIT_NANOS) {
                     found.add(operation.place() + " took " + tookNanos / 1_000_000

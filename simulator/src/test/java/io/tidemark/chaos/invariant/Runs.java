@@ -33,6 +33,7 @@ final class Runs {
     private final List<FaultRecord> faults = new ArrayList<>();
     private Histories history = new Histories();
     private long loadEndNanos;
+    private long clientsStartedNanos;
 
     static StoredBatch batch(long offset, int leaderEpoch) {
         return new StoredBatch(offset, offset + 1, leaderEpoch, (int) offset, NOBODY);
@@ -106,9 +107,14 @@ final class Runs {
         return this;
     }
 
+    Runs clientsStarted(long timeNanos) {
+        clientsStartedNanos = timeNanos;
+        return this;
+    }
+
     RunRecord end() {
-        return new RunRecord(
-                history.end(), new AtRest(TOPIC, logs, members), samples, faults, new Conditions(loadEndNanos, ""));
+        Conditions conditions = new Conditions(loadEndNanos, "", clientsStartedNanos);
+        return new RunRecord(history.end(), new AtRest(TOPIC, logs, members), samples, faults, conditions);
     }
 
     /** A node's report on one replica. By default it follows node 1, in the common broker epoch. */
