@@ -21,6 +21,7 @@ public record Verdict(Map<String, List<String>> anomalies, List<String> gaps) {
     private static final int LEAST_ELECTIONS_PER_MINUTE = 3;
     private static final int LEAST_GENERATIONS_PER_MINUTE = 3;
     private static final int LEAST_COMMITS_PER_MINUTE = 20;
+    private static final long USUAL_RECOVERY_NANOS = 30_000_000_000L;
     private static final double MINUTE_NANOS = 60e9;
 
     /**
@@ -63,7 +64,7 @@ public record Verdict(Map<String, List<String>> anomalies, List<String> gaps) {
         if (figures.okShare() < LEAST_OK_SHARE) {
             gaps.add("only " + Math.round(figures.okShare() * 100) + " % of the writes acknowledged");
         }
-        double faultMinutes = (loadNanos - recoveryNanos(run)) / MINUTE_NANOS;
+        double faultMinutes = (loadNanos - slowRecoveryNanos(run)) / MINUTE_NANOS;
         if (electionsExpected && figures.elections() < LEAST_ELECTIONS_PER_MINUTE * faultMinutes) {
             gaps.add("only " + figures.elections() + " elections");
         }
@@ -84,11 +85,10 @@ public record Verdict(Map<String, List<String>> anomalies, List<String> gaps) {
         return gaps;
     }
 
-    /** How long the run waited for replicas to rejoin. It injects no fault in that time, so no leader has to change. */
-    private static long recoveryNanos(RunRecord run) {
+    /** How much longer than usual the run waited for replicas to rejoin. It could inject no fault in that time. */
+    private static long slowRecoveryNanos(RunRecord run) {
         return run.faults().stream()
-                .filter(fault -> fault.wholeNanos() >= 0)
-                .mapToLong(fault -> fault.wholeNanos() - fault.endNanos())
+                .mapToLong(fault -> Math.max(0, fault.recoveryNanos().orElse(0) - USUAL_RECOVERY_NANOS))
                 .sum();
     }
 

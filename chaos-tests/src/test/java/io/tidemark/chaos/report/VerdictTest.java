@@ -88,8 +88,8 @@ class VerdictTest {
     }
 
     @Test
-    void needsNoElectionsWhileItWaitsForReplicasToRejoin() {
-        FaultRecord slow = healedFrom(0, MINUTE_NANOS / 2);
+    void needsFewerElectionsIfReplicasRejoinSlowly() {
+        FaultRecord slow = healedFrom(0, MINUTE_NANOS);
 
         assertThat(judge(run(5_000, 0, 3, slow)).isGood()).isTrue();
         assertThat(judge(run(5_000, 0, 2, slow)).gaps()).containsExactly("only 1 elections");
@@ -97,8 +97,15 @@ class VerdictTest {
     }
 
     @Test
+    void needsElectionsForTheTimeOfAUsualRejoin() {
+        FaultRecord usual = healedFrom(0, MINUTE_NANOS / 2);
+
+        assertThat(judge(run(5_000, 0, 3, usual)).gaps()).containsExactly("only 2 elections");
+    }
+
+    @Test
     void needsElectionsForTheTimeThatAFaultLasts() {
-        FaultRecord lasting = healedFrom(MINUTE_NANOS / 2, MINUTE_NANOS / 2);
+        FaultRecord lasting = healedFrom(MINUTE_NANOS, MINUTE_NANOS);
 
         assertThat(judge(run(5_000, 0, 3, lasting)).gaps()).containsExactly("only 2 elections");
     }

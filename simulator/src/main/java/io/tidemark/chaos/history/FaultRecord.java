@@ -2,6 +2,7 @@
 package io.tidemark.chaos.history;
 
 import java.util.Map;
+import java.util.OptionalLong;
 
 /**
  * A fault that was injected into the cluster.
@@ -37,5 +38,10 @@ public record FaultRecord(
             String evidence,
             int lostDisks) {
         this(fault, targets, startNanos, endNanos, wholeNanos, isProven, evidence, lostDisks, Map.of());
+    }
+
+    /** How long the replicas took to be in sync again after the fault was healed; empty if they never were. */
+    public OptionalLong recoveryNanos() {
+        return wholeNanos < 0 ? OptionalLong.empty() : OptionalLong.of(wholeNanos - endNanos);
     }
 }

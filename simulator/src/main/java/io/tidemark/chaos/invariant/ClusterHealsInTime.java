@@ -5,6 +5,7 @@ import io.tidemark.chaos.history.FaultRecord;
 import io.tidemark.chaos.history.RunRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 
 /** After a fault was undone all replicas are in sync again before long: a cluster that is safe but stuck is no good (L5, L7). */
 public final class ClusterHealsInTime implements RunInvariant {
@@ -17,11 +18,12 @@ public final class ClusterHealsInTime implements RunInvariant {
     public List<String> violations(RunRecord run) {
         List<String> found = new ArrayList<>();
         for (FaultRecord fault : run.faults()) {
-            if (fault.wholeNanos() < 0) {
+            OptionalLong recoveryNanos = fault.recoveryNanos();
+            if (recoveryNanos.isEmpty()) {
                 found.add("never fully replicated after " + fault.fault() + " of " + fault.targets());
-            } else if (fault.wholeNanos() - fault.endNanos() > LIMIT_NANOS) {
-                found.add("whole only " + (fault.wholeNanos() - fault.endNanos()) / 1_000_000 + " ms after "
-                        + fault.fault() + " of " + fault.targets());
+            } else if (recoveryNanos.getAsLong() > LIMIT_NANOS) {
+                found.add("whole only " + recoveryNanos.getAsLong() / 1_000_000 + " ms after " + fault.fault() + " of "
+                        + fault.targets());
             }
         }
         return found;
