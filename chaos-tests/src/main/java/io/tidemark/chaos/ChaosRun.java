@@ -61,7 +61,7 @@ final class ChaosRun {
     private static final int READERS = 2;
     private static final long FLOWING = 100;
     private static final Duration CALM = Duration.ofSeconds(3);
-    /** The fault-free period at the end of the load. It exceeds the response time allowed for a healthy cluster. */
+    /** A fault-free period that exceeds the response time allowed for a healthy cluster. The load ends with one. */
     private static final Duration REST = Duration.ofSeconds(10);
 
     private static final Duration WHOLE = Duration.ofSeconds(90);
@@ -266,7 +266,7 @@ final class ChaosRun {
             HistoryRecorder recorder)
             throws IOException, InterruptedException {
         workload.start(WRITERS, READERS);
-        clientsStartedNanos = recorder.nowNanos();
+        clientsStartedNanos = plan.setup().isSecure() ? recorder.nowNanos() : 0;
         try {
             awaitFlow(workload);
             harm(planned, cleanup, field, recorder);
@@ -324,7 +324,8 @@ final class ChaosRun {
     /** Injects the planned faults one at a time, then further faults until the load time is over. */
     private void harm(PlannedFaults planned, CleanupWorkload cleanup, Battlefield field, HistoryRecorder recorder)
             throws IOException {
-        pause(CALM);
+        // A send that hangs while secured clients start is timed only from here, so it needs time to exceed its limit.
+        pause(plan.setup().isSecure() ? REST : CALM);
         FaultTurns turns = new FaultTurns(planned, plan.load(), random);
         long startNanos = recorder.nowNanos();
         boolean isWhole = true;

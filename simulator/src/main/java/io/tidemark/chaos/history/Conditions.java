@@ -6,7 +6,7 @@ package io.tidemark.chaos.history;
  *
  * @param loadEndNanos when clients were asked to stop, on the history's clock
  * @param stalls a description of the machine stalls that delayed the harness itself; empty if there were none
- * @param clientsStartedNanos when the harness had started all clients, on the history's clock
+ * @param clientsStartedNanos when the harness had started all clients, on the history's clock; 0 if all start at once
  */
 public record Conditions(long loadEndNanos, String stalls, long clientsStartedNanos) {
     /** No machine stalls, and an unknown end of the load. */

@@ -3,6 +3,7 @@ package io.tidemark.chaos.invariant;
 
 import io.tidemark.chaos.history.Operation;
 import io.tidemark.chaos.history.Operation.Function;
+import io.tidemark.chaos.history.Outcome;
 import io.tidemark.chaos.history.RunRecord;
 import io.tidemark.chaos.invariant.CalmPeriods.Period;
 import java.util.ArrayList;
@@ -10,8 +11,8 @@ import java.util.List;
 
 /**
  * No send or poll is slow while the cluster is healthy (L4, L10). Only the part of an operation that overlaps healthy
- * periods counts, however early the operation began. The time in which the harness still starts clients does not count,
- * because the first TLS handshakes of cold JVMs saturate a small machine.
+ * periods counts, however early the operation began. A send that succeeds is not timed while the harness still starts
+ * secured clients, which saturates a small machine.
  */
 public final class WholeClusterAnswersInTime implements RunInvariant {
     private static final long LIMIT_NANOS = 8_000_000_000L;
@@ -25,8 +26,7 @@ public final class WholeClusterAnswersInTime implements RunInvariant {
         List<String> found = new ArrayList<>();
         for (Operation operation : run.history().operations()) {
             if (operation.function() == Function.SEND || operation.function() == Function.POLL) {
-                long fromNanos =
-                        Math.max(operation.invokedNanos(), run.conditions().clientsStartedNanos());
+                long fromNanos = timedFromNanos(operation, run);
                 long tookNanos = calm.stream()
                         .mapToLong(period -> period.shareNanos(fromNanos, operation.completedNanos()))
                         .sum();
@@ -38,6 +38,12 @@ public final class WholeClusterAnswersInTime implements RunInvariant {
             }
         }
         return found;
+    }
+
+    private static long timedFromNanos(Operation operation, RunRecord run) {
+        return operation.function() == Function.SEND && operation.outcome() == Outcome.OK
+                ? Math.max(operation.invokedNanos(), run.conditions().clientsStartedNanos())
+                : operation.invokedNanos();
     }
 
     @Override
