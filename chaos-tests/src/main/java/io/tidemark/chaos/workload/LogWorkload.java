@@ -121,8 +121,7 @@ public final class LogWorkload {
         ClientThreads last = new ClientThreads();
         last.start("last-clients", () -> {
             context.abandoned().closeOlderThan(Duration.ZERO);
-            reader.run();
-            near.run();
+            near.runAfter(reader);
             readOnAsGroup(reader.all());
         });
         last.join(LAST_LIMIT);
