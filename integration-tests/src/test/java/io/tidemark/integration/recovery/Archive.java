@@ -7,9 +7,11 @@ import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.store.MemoryStore;
 import io.tidemark.backup.store.ObjectStore;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 
 /** The backup repository of one side, and what its backups have reported. */
@@ -19,6 +21,9 @@ final class Archive {
 
     /** The restorable points that were reported and not pruned since. */
     final NavigableSet<Long> promises = new TreeSet<>();
+
+    /** The points that were reported by a backup of only the topic {@code a}. */
+    private final Set<Long> promisesOfAPart = new HashSet<>();
 
     /** The times for which a backup may have had only the topic {@code a}. The last may be open. */
     private final List<Window> partial = new ArrayList<>();
@@ -44,8 +49,24 @@ final class Archive {
         partial.replaceAll(times -> new Window(times.firstMs(), Math.min(times.lastMs(), timeMs - 1)));
     }
 
+    /** A backup of a part has reported the last point. */
+    void onPartialDone() {
+        promisesOfAPart.add(promises.last());
+    }
+
     boolean selects(Listing topic, long timeMs) {
-        return topic.family().endsWith("-a") || partial.stream().noneMatch(times -> times.contains(timeMs));
+        return isInEveryBackup(topic) || partial.stream().noneMatch(times -> times.contains(timeMs));
+    }
+
+    /** The points that the backups of this topic have reported. */
+    List<Long> promisesFor(Listing topic) {
+        return promises.stream()
+                .filter(timeMs -> isInEveryBackup(topic) || !promisesOfAPart.contains(timeMs))
+                .toList();
+    }
+
+    private static boolean isInEveryBackup(Listing topic) {
+        return topic.family().endsWith("-a");
     }
 
     ObjectStore store(Fuse fuse) {

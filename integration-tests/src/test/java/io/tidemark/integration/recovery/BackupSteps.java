@@ -141,6 +141,9 @@ final class BackupSteps implements AutoCloseable {
                     }
                 }));
         assertThat(omissions).singleElement().asString().contains(nothing.pattern());
+        if (outcome.equals("done")) {
+            archive.onPartialDone();
+        }
         return outcome;
     }
 

@@ -31,12 +31,18 @@ final class RestoreCheck {
     private final String subject;
 
     RestoreCheck(World world, Archive archive, RestorePlan plan) {
+        this(world, archive, plan, archive.promises.contains(plan.timeMs()) ? plan.timeMs() : 0);
+    }
+
+    /** A backup is known to have read everything up to {@code readMs}, which is at most the restored time. */
+    private RestoreCheck(World world, Archive archive, RestorePlan plan, long readMs) {
         SiteModel model = world.model(archive.side);
-        this.promised = archive.promises.contains(plan.timeMs());
+        this.promised = readMs == plan.timeMs();
         this.world = world;
         this.archive = archive;
         this.plan = plan;
-        this.before = promised ? model.from(plan.timeMs()).get(0) : model.surviving(plan.timeMs());
+        SiteModel.Moment surviving = model.surviving(plan.timeMs());
+        this.before = readMs > surviving.timeMs() ? model.from(readMs).get(0) : surviving;
         this.later = model.from(before.timeMs());
         List<SiteModel.Moment> nearest =
                 model.from(plan.timeMs()).stream().limit(2).toList();
@@ -115,12 +121,29 @@ final class RestoreCheck {
     }
 
     void checkTopic(UUID id, String name, List<Reading> partitions) {
+        Listing listing = new Listing(id, name, partitions.size());
+        RestoreCheck check = promised ? new RestoreCheck(world, archive, plan, readMs(listing)) : this;
+        check.checkLogs(listing, partitions);
+    }
+
+    /** A backup of a part promises nothing for the other topics. Another backup must read those before a rollback. */
+    private long readMs(Listing topic) {
+        SiteModel model = world.model(archive.side);
+        return archive.promisesFor(topic).stream()
+                .filter(timeMs -> timeMs <= plan.timeMs()
+                        || model.isUndone(model.from(timeMs).get(0)))
+                .mapToLong(timeMs -> Math.min(timeMs, plan.timeMs()))
+                .max()
+                .orElse(0);
+    }
+
+    private void checkLogs(Listing listing, List<Reading> partitions) {
+        UUID id = listing.id();
         // The log may then be the one that replaced the tail.
-        boolean truncated = isNamed(name, "may lack records that it held");
+        boolean truncated = isNamed(listing.name(), "may lack records that it held");
         List<Topic> states = later.stream()
                 .flatMap(moment -> Stream.ofNullable(moment.topics().get(id)))
                 .toList();
-        Listing listing = new Listing(id, name, partitions.size());
         Topic held = before.topics().getOrDefault(id, new Topic(listing, List.of()));
         Family family = world.family(listing);
         for (int number = 0; number < Math.max(partitions.size(), held.logs().size()); number++) {

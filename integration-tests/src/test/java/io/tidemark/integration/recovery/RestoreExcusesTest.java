@@ -58,6 +58,42 @@ class RestoreExcusesTest extends InventedWorld {
     }
 
     @Test
+    void aPointOfAPartMayLackWhatARollbackTookFromAnotherTopicBeforeABackupReadIt() {
+        Listing other = new Listing(new UUID(5, 5), "h1-b", 2);
+        List<Entry> log = logs.get(0);
+        put(Side.EAST, other, log.subList(0, 1), List.of());
+        put(Side.EAST, original, log.subList(0, 1), List.of());
+        nextMillisecond();
+        world.model(Side.EAST).snapshot();
+        put(Side.EAST, other, log.subList(0, 2), List.of());
+        long earlierMs = nextMoment();
+        put(Side.EAST, other, log, List.of());
+        put(Side.EAST, original, log, List.of());
+        long partMs = nextMoment();
+        long undoneMs = nextMoment();
+        nextMillisecond();
+        world.rollBack(Side.EAST);
+        east.promises.add(partMs);
+        Reading surviving = serving(log, 0, 0);
+        assertReported(() -> checkFirstPartition(partMs, other, surviving));
+        east.onPartialDone();
+        east.promises.add(nextMoment());
+
+        checkFirstPartition(partMs, other, surviving);
+        assertReported(() -> checkFirstPartition(partMs, other, serving(log, 0)));
+        assertReported(() -> checkFirstPartition(partMs, original, surviving));
+
+        Reading earlier = serving(log, 0, 0, 1);
+        east.promises.add(earlierMs);
+        assertReported(() -> checkFirstPartition(partMs, other, surviving));
+        checkFirstPartition(partMs, other, earlier);
+
+        east.promises.add(undoneMs);
+        assertReported(() -> checkFirstPartition(partMs, other, earlier));
+        checkFirstPartition(partMs, other, serving(log, 0, 0, 1, 2));
+    }
+
+    @Test
     void anOmissionAboutAnotherTopicOrCauseExcusesNoRecord() {
         Reading whole = serving(logs.get(0), 0, 0, 1, 2);
         List<String> others =
@@ -85,7 +121,7 @@ class RestoreExcusesTest extends InventedWorld {
         world.family(original).add(0, trimmed);
         world.family(original).add(1, trimmed);
         put(Side.WEST, mirror, trimmed, trimmed);
-        NotYet.await(() -> NotYet.unless(System.currentTimeMillis() > timeMs, "the next moment must be later"));
+        nextMillisecond();
         world.model(Side.WEST).remember();
         Reading empty = serving(trimmed, 3);
         assertReported(() -> checkTopic(west, mirror, List.of(), empty, serving(logs.get(1), 0, 0, 1, 2)));
@@ -107,6 +143,23 @@ class RestoreExcusesTest extends InventedWorld {
         put(Side.WEST, new Listing(new UUID(5, 5), "h1-b", 2), List.of(), List.of());
         assertThat(BackupSteps.explainsStall(world, Side.WEST, "Partition h1-b-0: behind"))
                 .isFalse();
+    }
+
+    /** The model identifies a moment by its time. */
+    private static void nextMillisecond() {
+        long nowMs = System.currentTimeMillis();
+        NotYet.await(() -> NotYet.unless(System.currentTimeMillis() > nowMs, "the next moment must be later"));
+    }
+
+    private long nextMoment() {
+        nextMillisecond();
+        world.model(Side.EAST).remember();
+        return System.currentTimeMillis();
+    }
+
+    private void checkFirstPartition(long atMs, Listing topic, Reading first) {
+        RestorePlan plan = new RestorePlan(atMs, List.of(), new TreeMap<>(), List.of(), List.of(), List.of());
+        new RestoreCheck(world, east, plan).checkTopic(topic.id(), topic.name(), List.of(first, serving(List.of(), 0)));
     }
 
     private void checkPlan(List<String> problems, List<String> omissions) {
