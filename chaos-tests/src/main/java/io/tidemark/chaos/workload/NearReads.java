@@ -12,6 +12,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads each node's partitions from that node's rack, where it is the only node, so that every in-sync replica is
@@ -19,6 +21,7 @@ import java.util.function.Supplier;
  * confirm the source: while only that consumer is reading, its rack's node serves more than all other nodes.
  */
 final class NearReads {
+    private static final Logger LOG = LoggerFactory.getLogger(NearReads.class);
     private static final String RACK = "client.rack";
     private static final int MOST_READS = 3;
 
@@ -44,18 +47,27 @@ final class NearReads {
 
     /**
      * Reads from every rack after {@code firstRead}. A new leader serves consumers itself until its followers have fetched,
-     * so a read without evidence is repeated if a partition has changed, as after an election of preferred leaders.
+     * so a read without evidence is repeated if one of its partitions has changed, as after an election of preferred leaders.
      */
     void runAfter(Runnable firstRead) {
         Set<Membership> known = new HashSet<>(members.get());
         firstRead.run();
         inSync().forEach((nodeId, partitions) -> {
             Optional<String> doubt = read(nodeId, partitions);
-            for (int reads = 1; doubt.isPresent() && reads < MOST_READS && known.addAll(members.get()); reads++) {
+            for (int reads = 1;
+                    doubt.isPresent() && reads < MOST_READS && known.addAll(membersOf(partitions));
+                    reads++) {
+                LOG.info("Reading again after a change of a partition: {}", doubt.get());
                 doubt = read(nodeId, partitions);
             }
             doubt.ifPresent(unproven::add);
         });
+    }
+
+    private List<Membership> membersOf(List<Integer> partitions) {
+        return members.get().stream()
+                .filter(membership -> partitions.contains(membership.partition()))
+                .toList();
     }
 
     /** By node. With more brokers than replicas, a node lacks some partitions, and others would serve those. */

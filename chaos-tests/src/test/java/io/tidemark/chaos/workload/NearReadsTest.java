@@ -12,7 +12,10 @@ import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import org.junit.jupiter.api.Test;
 
-/** Node 1 leads a partition, and node 2 follows it. The reads are numbered from 1, and 0 is the read from the leaders. */
+/**
+ * Node 1 leads a partition, and node 2 follows it. Another partition, which node 2 lacks, changes during every read. The reads
+ * are numbered from 1, and 0 is the read from the leaders.
+ */
 class NearReadsTest {
     private final Map<Integer, Long> bytes = new TreeMap<>();
     private final List<String> racks = new ArrayList<>();
@@ -33,7 +36,9 @@ class NearReadsTest {
     private List<String> unproven(IntPredicate isRedirected, IntPredicate meetsAnElection) {
         IntConsumer elect = read -> partitionEpoch += meetsAnElection.test(read) ? 1 : 0;
         NearReads reads = new NearReads(
-                () -> List.of(new Membership("chaos", 0, partitionEpoch, List.of(1, 2), List.of(), 2)),
+                () -> List.of(
+                        new Membership("chaos", 0, partitionEpoch, List.of(1, 2), List.of(), 2),
+                        new Membership("chaos", 1, racks.size(), List.of(1), List.of(), 1)),
                 (rack, partitions) -> {
                     racks.add(rack);
                     elect.accept(racks.size());
