@@ -22,8 +22,8 @@ final class Archive {
     /** The restorable points that were reported and not pruned since. */
     final NavigableSet<Long> promises = new TreeSet<>();
 
-    /** The points that were reported by a backup of only the topic {@code a}. */
-    private final Set<Long> promisesOfAPart = new HashSet<>();
+    /** The points that a backup of everything reported. A prune must keep their records for the later points. */
+    private final Set<Long> pointsOfEverything = new HashSet<>();
 
     /** The times for which a backup may have had only the topic {@code a}. The last may be open. */
     private final List<Window> partial = new ArrayList<>();
@@ -49,9 +49,16 @@ final class Archive {
         partial.replaceAll(times -> new Window(times.firstMs(), Math.min(times.lastMs(), timeMs - 1)));
     }
 
-    /** A backup of a part has reported the last point. */
+    /** A backup that was killed early can repeat the point of the one before it. */
+    void onReported(long timeMs) {
+        if (promises.add(timeMs)) {
+            pointsOfEverything.add(timeMs);
+        }
+    }
+
+    /** The last reported point was that of a backup of a part. */
     void onPartialDone() {
-        promisesOfAPart.add(promises.last());
+        pointsOfEverything.remove(promises.last());
     }
 
     boolean selects(Listing topic, long timeMs) {
@@ -59,10 +66,8 @@ final class Archive {
     }
 
     /** The points that the backups of this topic have reported. */
-    List<Long> promisesFor(Listing topic) {
-        return promises.stream()
-                .filter(timeMs -> isInEveryBackup(topic) || !promisesOfAPart.contains(timeMs))
-                .toList();
+    Set<Long> pointsOf(Listing topic) {
+        return Set.copyOf(isInEveryBackup(topic) ? promises : pointsOfEverything);
     }
 
     private static boolean isInEveryBackup(Listing topic) {

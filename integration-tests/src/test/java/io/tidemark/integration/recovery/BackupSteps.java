@@ -200,7 +200,7 @@ final class BackupSteps implements AutoCloseable {
 
     private void promise(Archive archive, BackupProgress progress) {
         if (progress.lastRestorableMs() >= 0) {
-            archive.promises.add(progress.lastRestorableMs());
+            archive.onReported(progress.lastRestorableMs());
             world.note(archive.side + " is restorable to " + progress.lastRestorableMs());
         }
     }

@@ -126,10 +126,13 @@ final class RestoreCheck {
         check.checkLogs(listing, partitions);
     }
 
-    /** A backup of a part promises nothing for the other topics. Another backup must read those before a rollback. */
+    /**
+     * A backup of a part promises nothing for the other topics. Another backup must read those before the rollback, of which a
+     * history has at most one.
+     */
     private long readMs(Listing topic) {
         SiteModel model = world.model(archive.side);
-        return archive.promisesFor(topic).stream()
+        return archive.pointsOf(topic).stream()
                 .filter(timeMs -> timeMs <= plan.timeMs()
                         || model.isUndone(model.from(timeMs).get(0)))
                 .mapToLong(timeMs -> Math.min(timeMs, plan.timeMs()))

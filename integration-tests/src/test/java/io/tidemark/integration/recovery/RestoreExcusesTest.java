@@ -38,7 +38,7 @@ class RestoreExcusesTest extends InventedWorld {
     void aReportedPointMayBeRefusedOnlyIfItNamesEveryTopicAsMissing() {
         List<String> problems = List.of("The backup has no topic");
         checkPlan(problems, List.of());
-        east.promises.add(timeMs);
+        east.onReported(timeMs);
 
         checkPlan(problems, List.of(MISSING));
         assertReported(() -> checkPlan(problems, List.of()));
@@ -73,22 +73,24 @@ class RestoreExcusesTest extends InventedWorld {
         long undoneMs = nextMoment();
         nextMillisecond();
         world.rollBack(Side.EAST);
-        east.promises.add(partMs);
+        east.onReported(partMs);
         Reading surviving = serving(log, 0, 0);
         assertReported(() -> checkFirstPartition(partMs, other, surviving));
         east.onPartialDone();
-        east.promises.add(nextMoment());
+        east.onReported(nextMoment());
 
         checkFirstPartition(partMs, other, surviving);
         assertReported(() -> checkFirstPartition(partMs, other, serving(log, 0)));
         assertReported(() -> checkFirstPartition(partMs, original, surviving));
 
         Reading earlier = serving(log, 0, 0, 1);
-        east.promises.add(earlierMs);
+        east.onReported(earlierMs);
         assertReported(() -> checkFirstPartition(partMs, other, surviving));
         checkFirstPartition(partMs, other, earlier);
+        east.promises.headSet(partMs).clear();
+        assertReported(() -> checkFirstPartition(partMs, other, surviving));
 
-        east.promises.add(undoneMs);
+        east.onReported(undoneMs);
         assertReported(() -> checkFirstPartition(partMs, other, earlier));
         checkFirstPartition(partMs, other, serving(log, 0, 0, 1, 2));
     }
