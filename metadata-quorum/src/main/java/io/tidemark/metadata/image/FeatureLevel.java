@@ -132,7 +132,7 @@ public final class FeatureLevel {
     public static final int LASTING_CANDIDATES = 11;
 
     /** The highest level that this software supports. */
-    public static final int LATEST = OWNED_NAMES;
+    public static final int LATEST = 12;
 
     private FeatureLevel() {}
 
