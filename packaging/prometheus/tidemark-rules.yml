@@ -351,6 +351,15 @@ groups:
           summary: "{{ $labels.instance }} cannot use the store of tiered storage"
           runbook_url: docs/operations/alerts.md#tidemarktierstoredown
 
+      - alert: TidemarkTierDeletionsFailing
+        expr: tidemark_tier_failed_deletions > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot delete the unused objects of {{ $value }} partitions"
+          runbook_url: docs/operations/alerts.md#tidemarktierdeletionsfailing
+
       - alert: TidemarkTierUploadsOverdue
         expr: tidemark_tier_upload_overdue_seconds > 5 * 60
         for: 1m

@@ -120,7 +120,9 @@ public enum FindingCode {
     /** Another cluster uses or owns the objects of a tiered topic, so this one does not delete them. */
     TIER_OBJECTS_SHARED(Severity.WARNING),
     /** A broker's disk or disk quota has no room for a batch of the largest size, so the broker rejects writes. */
-    BROKER_DISK_FULL(Severity.ERROR);
+    BROKER_DISK_FULL(Severity.ERROR),
+    /** A broker cannot delete objects that no topic uses any more, so the store keeps deleted records. */
+    TIER_DELETIONS_FAILING(Severity.WARNING);
 
     private final Severity severity;
 

@@ -3,18 +3,22 @@ package io.tidemark.diagnostics;
 
 import io.tidemark.v1.DescribeReplicasResponse;
 import io.tidemark.v1.ReplicaDescription;
+import io.tidemark.v1.TierDeletionFailure;
 import io.tidemark.v1.TierStatus;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 
 /** Collects what brokers report about tiered topics. No finding counts the store as a backup, because it follows deletions. Pure. */
 final class TierCheckup {
     private static final long OVERDUE_MAX_MS = 300_000;
 
     private final SortedMap<String, Topic> topics = new TreeMap<>();
+    private final SortedMap<Integer, List<TierDeletionFailure>> deletionsByBroker = new TreeMap<>();
 
     private static final class Topic {
         final SortedMap<Integer, String> errorsByBroker = new TreeMap<>();
@@ -26,6 +30,7 @@ final class TierCheckup {
     }
 
     void add(DescribeReplicasResponse report) {
+        deletionsByBroker.put(report.getBrokerId(), report.getTierDeletionFailuresList());
         for (ReplicaDescription replica : report.getReplicasList()) {
             if (!replica.hasTier()) {
                 continue;
@@ -55,7 +60,24 @@ final class TierCheckup {
                 add(Resource.topic(name), topic, findings);
             }
         });
+        deletionsByBroker.forEach((brokerId, failures) -> failures.stream()
+                .filter(failure -> names.isEmpty() || names.contains(failure.getTopic()))
+                .forEach(failure -> findings.add(finding(brokerId, failure))));
         return findings;
+    }
+
+    private static Finding finding(int brokerId, TierDeletionFailure failure) {
+        ByteBuffer id = failure.getTopicId().asReadOnlyByteBuffer();
+        String topic = failure.getTopic().isEmpty()
+                ? "the deleted topic " + new UUID(id.getLong(), id.getLong())
+                : "topic " + failure.getTopic();
+        return new Finding(
+                FindingCode.TIER_DELETIONS_FAILING,
+                Resource.broker(brokerId),
+                "cannot delete the unused objects of " + failure.getPartitionCount() + " partition(s) of " + topic
+                        + ", so the store keeps deleted records, which no remote size counts: " + failure.getReason(),
+                "remove the cause, such as a missing permission to delete or a legal hold; the broker tries again"
+                        + " after remote.log.delete.delay.ms");
     }
 
     private static void add(Resource resource, Topic topic, List<Finding> findings) {

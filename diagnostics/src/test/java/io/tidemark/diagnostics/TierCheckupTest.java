@@ -3,9 +3,11 @@ package io.tidemark.diagnostics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.v1.DescribeReplicasResponse;
 import io.tidemark.v1.ReplicaDescription;
 import io.tidemark.v1.TierContent;
+import io.tidemark.v1.TierDeletionFailure;
 import io.tidemark.v1.TierRecord;
 import io.tidemark.v1.TierStatus;
 import java.util.List;
@@ -44,6 +46,27 @@ class TierCheckupTest {
                 .asString()
                 .contains("topic orders", "2.0 MB local, 5.0 GB remote and 1.0 MB not uploaded", "no backup");
         assertThat(checkup.findings(List.of("plain"))).isEmpty();
+    }
+
+    @Test
+    void failedDeletionsAreWarningsEvenWithoutAReplica() {
+        TierDeletionFailure.Builder failure = TierDeletionFailure.newBuilder()
+                .setTopicId(ByteString.copyFrom(new byte[16]))
+                .setPartitionCount(2)
+                .setReason("access denied");
+        checkup.add(DescribeReplicasResponse.newBuilder()
+                .setBrokerId(1)
+                .addTierDeletionFailures(failure.build())
+                .addTierDeletionFailures(failure.setTopic("orders"))
+                .build());
+
+        assertThat(checkup.findings(List.of()))
+                .allMatch(finding -> finding.severity() == Severity.WARNING)
+                .extracting(Finding::message)
+                .satisfiesExactly(
+                        purged -> assertThat(purged).contains("the deleted topic 00000000-", "access denied"),
+                        trimmed -> assertThat(trimmed).contains("2 partition(s) of topic orders"));
+        assertThat(checkup.findings(List.of("orders"))).hasSize(1);
     }
 
     @Test

@@ -40,6 +40,7 @@ import io.tidemark.engine.runtime.StopReport;
 import io.tidemark.engine.runtime.TopicSettings;
 import io.tidemark.engine.runtime.UntoldReport;
 import io.tidemark.engine.runtime.VolumeStamp;
+import io.tidemark.engine.runtime.internal.tier.TierPort;
 import io.tidemark.engine.transport.AdminService;
 import io.tidemark.engine.transport.DrillService;
 import io.tidemark.engine.transport.EventLoops;
@@ -451,7 +452,11 @@ final class BrokerRole {
         // The free space that a file system reports ignores a disk quota.
         long limitBytes = parts.store().isFullForRecords() ? DiskHeadroom.bytes(totalBytes) : Long.MAX_VALUE;
         return new BrokerSnapshot(
-                parts.clock().wallMs(), Math.min(disk.getUsableSpace(), limitBytes), totalBytes, snapshots());
+                parts.clock().wallMs(),
+                Math.min(disk.getUsableSpace(), limitBytes),
+                totalBytes,
+                snapshots(),
+                TierPort.of(engine.directory()).deletionFailures());
     }
 
     /** Runs the controlled shutdown, and returns when the broker may stop. */

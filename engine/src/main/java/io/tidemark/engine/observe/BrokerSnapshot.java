@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.observe;
 
+import io.tidemark.v1.TierDeletionFailure;
 import java.util.List;
 
 /**
@@ -10,6 +11,16 @@ import java.util.List;
  * @param diskUsableBytes what its logs' disk has left
  * @param diskTotalBytes size of that disk
  * @param partitions its partitions
+ * @param tierDeletionFailures the topics whose unused objects it has failed to delete
  */
 public record BrokerSnapshot(
-        long wallMs, long diskUsableBytes, long diskTotalBytes, List<PartitionSnapshot> partitions) {}
+        long wallMs,
+        long diskUsableBytes,
+        long diskTotalBytes,
+        List<PartitionSnapshot> partitions,
+        List<TierDeletionFailure> tierDeletionFailures) {
+    /** For a broker without a store. */
+    public BrokerSnapshot(long wallMs, long diskUsableBytes, long diskTotalBytes, List<PartitionSnapshot> partitions) {
+        this(wallMs, diskUsableBytes, diskTotalBytes, partitions, List.of());
+    }
+}

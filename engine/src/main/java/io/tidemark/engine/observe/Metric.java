@@ -374,6 +374,15 @@ public enum Metric {
             "The longest time that an upload has been due without success"),
     TIER_UPLOADED_BYTES(Section.TIER, "tidemark_tier_uploaded_bytes_total", "Bytes written to the store"),
     TIER_FETCHED_BYTES(Section.TIER, "tidemark_tier_fetched_bytes_total", "Bytes read from the store"),
+    TIER_FAILED_DELETIONS(
+            Section.TIER,
+            "tidemark_tier_failed_deletions",
+            "Partitions, also of deleted topics, whose unused objects the broker failed to delete at its last attempt"),
+    TIER_STORE_REQUESTS(
+            Section.TIER,
+            "tidemark_tier_store_requests_total",
+            "Requests to the store, without immediate retries. The kind is get, put, list or delete",
+            "kind"),
     TIER_STORE_ERRORS(Section.TIER, "tidemark_tier_store_errors_total", "Requests that the store did not serve");
 
     /** The sections of the reference page. */

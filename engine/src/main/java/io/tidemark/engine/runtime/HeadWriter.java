@@ -15,10 +15,14 @@ final class HeadWriter {
     /** Google Cloud Storage accepts one write a second to the same key. */
     private static final long PAUSE_MS = 1_000;
 
+    private static final long RETRY_MAX_MS = 60_000;
+
     private final PartitionHost host;
     private final TierService service;
     private @Nullable TierContent published;
     private long dueMs = Long.MIN_VALUE;
+    private long trimDueMs = Long.MIN_VALUE;
+    private long pauseMs = PAUSE_MS;
     private boolean wasShared;
     private String error = "";
 
@@ -42,6 +46,12 @@ final class HeadWriter {
         if (nowMs < dueMs || content.equals(published)) {
             return;
         }
+        if (published != null && isOnlyTrimmed(published, content)) {
+            if (nowMs < trimDueMs) {
+                return;
+            }
+            trimDueMs = nowMs + service.paceMs();
+        }
         String prefix = TierKey.prefix(Tiers.id(host.ports.image().get()), host.key);
         TierJob job = tier -> {
             new Head(tier.store(), prefix).publish(content);
@@ -55,11 +65,18 @@ final class HeadWriter {
         }
     }
 
+    /** A mount that misses such a change still reads a root that the row keeps. */
+    private static boolean isOnlyTrimmed(TierContent before, TierContent after) {
+        return before.getRootKey().equals(after.getRootKey())
+                && Tiers.from(before, after.getStartOffset()).equals(after);
+    }
+
     private void onEnd(TierContent content, TierJob.Step step, long nowMs) {
         error = step instanceof TierJob.Failed failed
                 ? "mounts do not get the latest uploads: " + failed.cause().getMessage()
                 : "";
         published = error.isEmpty() ? content : null;
-        dueMs = nowMs + PAUSE_MS;
+        pauseMs = error.isEmpty() ? PAUSE_MS : Math.min(RETRY_MAX_MS, 2 * pauseMs);
+        dueMs = nowMs + pauseMs;
     }
 }

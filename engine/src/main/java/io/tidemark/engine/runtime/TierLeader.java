@@ -11,6 +11,7 @@ import io.tidemark.engine.runtime.internal.tier.UploadJob;
 import io.tidemark.engine.tier.internal.NewerRoots;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierKey;
+import io.tidemark.engine.tier.internal.TierPace;
 import io.tidemark.engine.tier.internal.TierPolicy;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.TopicImage;
@@ -42,6 +43,7 @@ final class TierLeader {
     private final TierInputs core;
     private final int leaderEpoch;
     private final HeadWriter head;
+    private final TierPace pace;
     private @Nullable Running running;
     private boolean needsCheck = true;
     private boolean hasChecked;
@@ -84,6 +86,7 @@ final class TierLeader {
         this.core = core;
         this.leaderEpoch = host.replica.leaderEpoch();
         this.head = new HeadWriter(host, service);
+        this.pace = new TierPace(service::paceMs);
     }
 
     boolean isCurrent() {
@@ -235,6 +238,7 @@ final class TierLeader {
         long waitedMs = backlogSinceMs == NEVER ? 0 : nowMs - backlogSinceMs;
         TierPolicy.Upload upload =
                 policy.upload(host.log(), endOffset, stableOffset, service.space(), host.shard.wallMs(), waitedMs);
+        upload = pace.admit(upload, policy, host.log(), endOffset, service.space(), nowMs);
         dueSinceMs = upload == null ? NEVER : Math.min(dueSinceMs, nowMs);
         return upload;
     }
@@ -256,7 +260,9 @@ final class TierLeader {
             onGap(row, nowMs);
             return null;
         }
-        boolean isSurveyed = oldestVersion == row.getVersion() && publishedStart == content.getStartOffset();
+        boolean isSurveyed = oldestVersion == row.getVersion()
+                && (publishedStart == content.getStartOffset()
+                        || !pace.admitsRoot(content.getStartOffset(), oldest, nowMs));
         if (upload == null && isSurveyed && error.isEmpty()) {
             return null;
         }

@@ -41,6 +41,7 @@ final class SimTier {
     static final TierSetup.Sizes SIZES = new TierSetup.Sizes(24_000, 8_000, 400, 1_500);
 
     static final long DELETE_DELAY_MS = 3_000;
+    static final long PACE_MS = 500;
     private static final long STEP_MICROS = 40_000;
     private static final long SUBMIT_MS = 2_000;
 
@@ -48,11 +49,17 @@ final class SimTier {
     final TierModel model;
     private final Stage stage;
     private final Prng prng;
+    private final long paceMs;
     private final Set<UUID> attached = new HashSet<>();
     private Predicate<SimBroker> hasStore = broker -> true;
     private boolean checks = true;
 
     SimTier(Stage stage) {
+        this(stage, PACE_MS);
+    }
+
+    SimTier(Stage stage, long paceMs) {
+        this.paceMs = paceMs;
         this.stage = stage;
         this.prng = stage.world().prng().fork("tier");
         this.store = new SimStore(prng.fork("store"));
@@ -82,7 +89,7 @@ final class SimTier {
                         && !Tiers.id(broker.image()).isEmpty()
                         && hasStore.test(broker)
                         && attached.add(broker.incarnationId())) {
-                    broker.attachTier(store, SIZES, DELETE_DELAY_MS);
+                    broker.attachTier(store, SIZES, DELETE_DELAY_MS, paceMs);
                 }
             }
             if (checks) {

@@ -62,6 +62,10 @@ final class TieredCluster {
     final SimStore store;
 
     TieredCluster() {
+        this(SimTier.PACE_MS);
+    }
+
+    TieredCluster(long paceMs) {
         stage = Simulation.empty(
                 1,
                 new SimulationConfig(
@@ -83,7 +87,7 @@ final class TieredCluster {
                         false,
                         false),
                 new FaultPlan(List.of()));
-        tier = new SimTier(stage);
+        tier = new SimTier(stage, paceMs);
         store = tier.store;
         await(
                 "the brokers run",

@@ -193,7 +193,7 @@ final class StoreConnection implements AutoCloseable {
     private ObjectStore open() {
         ObjectStore opened = objects;
         if (opened == null) {
-            opened = StoreLocation.open(url(), System.getenv());
+            opened = new CountedStore(StoreLocation.open(url(), System.getenv()), metrics::requested);
             objects = opened;
         }
         opened.list(MarkedStore.MARKERS, null, 1);
@@ -243,7 +243,9 @@ final class StoreConnection implements AutoCloseable {
             RateLimit uploads = new RateLimit(settings.number(ConfigKey.TIER.copyBytesPerS), MonotonicClock::nowMs);
             RateLimit reads = new RateLimit(settings.number(ConfigKey.TIER.fetchBytesPerS), MonotonicClock::nowMs);
             port.attach(
-                    new MeteredStore(store, uploads, reads, metrics), settings.number(ConfigKey.TIER.deleteDelayMs));
+                    new MeteredStore(store, uploads, reads, metrics),
+                    settings.number(ConfigKey.TIER.deleteDelayMs),
+                    settings.number(ConfigKey.LOG_RETENTION_CHECK_INTERVAL_MS));
             metrics.storeResponded(true);
             attached = store;
         }

@@ -4,6 +4,7 @@ package io.tidemark.tier.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.tidemark.backup.store.MemoryStore;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.engine.runtime.internal.tier.TierPort;
 import io.tidemark.engine.runtime.internal.tier.TierSetup;
@@ -11,8 +12,11 @@ import io.tidemark.engine.tier.internal.Heartbeat;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierKey;
 import io.tidemark.engine.tier.internal.TierStore;
+import io.tidemark.v1.TierDeletionFailure;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,15 +39,43 @@ class MeteredStoreTest {
         assertThat(uploads.reserve(0)).as("the queue has only the data object").isEqualTo(1_000);
     }
 
+    @Test
+    void everyPageAndEveryCheckOfTheMarkerIsCounted() throws TierException {
+        SimpleMeterRegistry registry = new SimpleMeterRegistry();
+        TierMetrics metrics = new TierMetrics(registry, new IdlePort(), new TierSetup.Sizes(1, 1, 1, 1));
+        MemoryStore objects = new MemoryStore();
+        objects.createIfAbsent(MarkedStore.MARKERS + "t", new byte[1]);
+        for (int i = 0; i < ObjectStore.PAGE_MAX; i++) {
+            objects.createIfAbsent("t/" + i, new byte[1]);
+        }
+        TierStore store = new MarkedStore(new CountedStore(objects, metrics::requested), "t");
+
+        store.put("t/last", new byte[1]);
+        store.get("t/last");
+        store.list("t/", key -> {});
+        store.delete("t/last");
+
+        assertThat(Stream.of("put", "get", "list", "delete").map(kind -> registry.getMeters().stream()
+                        .filter(meter -> kind.equals(meter.getId().getTag("kind")))
+                        .mapToDouble(meter -> meter.measure().iterator().next().getValue())
+                        .sum()))
+                .containsExactly(1.0, 3.0, 2.0, 1.0);
+    }
+
     private static final class IdlePort implements TierPort {
         @Override
-        public void attach(TierStore store, long deleteDelayMs) {}
+        public void attach(TierStore store, long deleteDelayMs, long paceMs) {}
 
         @Override
         public void explain(String reason) {}
 
         @Override
         public void detach() {}
+
+        @Override
+        public List<TierDeletionFailure> deletionFailures() {
+            return List.of();
+        }
 
         @Override
         public long readBytes() {

@@ -82,7 +82,8 @@ public final class ClusterRequests {
                 .setWallTimeMs(snapshot.wallMs())
                 .setDiskUsableBytes(snapshot.diskUsableBytes())
                 .setDiskTotalBytes(snapshot.diskTotalBytes())
-                .setDiskHeadroomBytes(DiskHeadroom.bytes(Math.max(0, snapshot.diskTotalBytes())));
+                .setDiskHeadroomBytes(DiskHeadroom.bytes(Math.max(0, snapshot.diskTotalBytes())))
+                .addAllTierDeletionFailures(snapshot.tierDeletionFailures());
         snapshot.partitions().stream()
                 .filter(replica ->
                         request.getTopicsCount() == 0 || request.getTopicsList().contains(replica.topic()))

@@ -13,7 +13,11 @@ import org.jspecify.annotations.Nullable;
  * Deletes a partition's objects. A commit adds only objects of its own version, so an object up to a row's version that the row's
  * root does not reach will never be listed again. That holds for a row of any age. Every call blocks.
  */
-public record Garbage(TierStore store, TierTree tree, String tierId) {
+public record Garbage(TierStore store, TierTree tree, String tierId, Deletions deletions) {
+    public Garbage(TierStore store, TierTree tree, String tierId) {
+        this(store, tree, tierId, new Deletions());
+    }
+
     /** Deletes what the row does not need. Nothing is deleted unless its root and pages can be read. */
     public void collect(TierRecord row) throws TierException {
         collect(row, row);
@@ -21,6 +25,7 @@ public record Garbage(TierStore store, TierTree tree, String tierId) {
 
     /** Also keeps what the current row needs, because the root of a lost commit lists objects of earlier versions. */
     public void collect(TierRecord row, TierRecord current) throws TierException {
+        deletions.begin();
         KeySet reached = new KeySet();
         long startOffset = reach(row, reached);
         if (current.getVersion() != row.getVersion()) {
@@ -32,6 +37,7 @@ public record Garbage(TierStore store, TierTree tree, String tierId) {
             delete(prefix(row), isGarbage);
         }
         deleteAdopted(row, startOffset);
+        deletions.end();
     }
 
     /** A deposed leader's write can arrive late, and a closed row has no leader that writes its head. */
@@ -49,7 +55,7 @@ public record Garbage(TierStore store, TierTree tree, String tierId) {
             }
         }
         if (current.getContent().getRootKey().isEmpty()) {
-            store.delete(head.key());
+            deletions.delete(store, head.key());
         } else {
             head.publish(current.getContent());
         }
@@ -83,12 +89,17 @@ public record Garbage(TierStore store, TierTree tree, String tierId) {
 
     /** Deletes every object of a purged topic's partition, and returns whether there was any or one has to wait. */
     public boolean purge(TierRecord row) throws TierException {
-        boolean waits = deleteAdopted(row, Long.MAX_VALUE);
-        if (!owns(row)) {
-            return waits;
+        deletions.begin();
+        boolean found = deleteAdopted(row, Long.MAX_VALUE);
+        if (owns(row)) {
+            String head = new Head(store, prefix(row)).key();
+            if (store.find(head) != null) {
+                deletions.delete(store, head);
+            }
+            found |= delete(prefix(row), key -> true);
         }
-        store.delete(new Head(store, prefix(row)).key());
-        return delete(prefix(row), key -> true) || waits;
+        deletions.end();
+        return found;
     }
 
     /** Why some of a row's garbage is not deleted, and what to do; empty if all of it is. */
@@ -104,7 +115,7 @@ public record Garbage(TierStore store, TierTree tree, String tierId) {
     }
 
     /** A cluster that returns may need the objects under every prefix, because it may have taken some over itself. */
-    private String adoptedHold(TierRecord row) throws TierException {
+    public String adoptedHold(TierRecord row) throws TierException {
         for (String prefix : row.getAdoptedPrefixesList()) {
             Owner owner = adopter(row, prefix);
             String shared = Heartbeat.sharedKey(TierKey.tierId(prefix));
@@ -155,7 +166,7 @@ public record Garbage(TierStore store, TierTree tree, String tierId) {
             TierKey key = TierKey.parse(name);
             if (key != null && key.prefix().equals(prefix) && isGarbage.test(key)) {
                 found[0] = true;
-                store.delete(name);
+                deletions.delete(store, name);
             }
         });
         return found[0];

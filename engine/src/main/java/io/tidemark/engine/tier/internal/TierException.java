@@ -34,6 +34,10 @@ public final class TierException extends Exception {
         return new TierException(Kind.CORRUPT, "the tiered object " + key + " is corrupt: " + reason, null);
     }
 
+    static TierException undeleted(long count, TierException cause) {
+        return new TierException(Kind.UNAVAILABLE, count + " unused object(s) remain: " + cause.getMessage(), cause);
+    }
+
     public Kind kind() {
         return kind;
     }

@@ -71,7 +71,12 @@ public record TierPolicy(
 
     /** Where local retention would start the disk, if the records below {@code upperOffset} were uploaded; 0 for no change. */
     public long localStart(PartitionLog log, Space space, long wallMs, long upperOffset) {
-        long start = expired(log, local, wallMs, upperOffset);
+        return localStart(log, local, space, wallMs, upperOffset);
+    }
+
+    private static long localStart(
+            PartitionLog log, RetentionPolicy retention, Space space, long wallMs, long upperOffset) {
+        long start = expired(log, retention, wallMs, upperOffset);
         return switch (space) {
             case PLENTY -> start;
             case SHORT ->
@@ -93,6 +98,10 @@ public record TierPolicy(
         }
         long dueOffset = localStart(log, space, wallMs, stableOffset);
         long upperOffset = lag == null ? stableOffset : Math.max(dueOffset, expired(log, lag, wallMs, stableOffset));
+        if (waitedMs < local.retentionMs()) {
+            // Records with old timestamps are past the local retention when they arrive.
+            dueOffset = localStart(log, new RetentionPolicy(local.retentionBytes(), -1), space, wallMs, stableOffset);
+        }
         Upload upload = new Upload(waitedMs >= waitMs ? upperOffset : dueOffset, upperOffset);
         return continues(upload, log, endOffset) ? upload : null;
     }

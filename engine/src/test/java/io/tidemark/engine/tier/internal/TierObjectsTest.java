@@ -24,11 +24,13 @@ import io.tidemark.v1.TierRoot;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -44,7 +46,9 @@ class TierObjectsTest {
     private final Garbage garbage = new Garbage(store, tree, "ours");
     private TierRecord row =
             Tiers.row(Map.of(), KEY).toBuilder().setClosed(false).build();
+    private final Set<String> held = new HashSet<>();
     private long keys;
+    private int refusals;
 
     @Test
     void everyOffsetAndTimeIsFoundThroughPages() throws TierException {
@@ -182,6 +186,21 @@ class TierObjectsTest {
         assertThat(objects.keySet()).noneMatch(key -> key.contains("/data-"));
     }
 
+    @Test
+    void passesGiveUpOnRefusalsAndStillReachEveryOtherObject() throws TierException {
+        commit(2 * Deletions.FAILURES_MAX);
+        held.addAll(List.copyOf(objects.keySet()).subList(0, Deletions.FAILURES_MAX + 10));
+
+        assertThatThrownBy(() -> garbage.purge(row)).hasMessageContaining("201 unused");
+        assertThat(refusals).isEqualTo(Deletions.FAILURES_MAX);
+        assertThatThrownBy(() -> garbage.purge(row)).hasMessageContaining("110 unused");
+        assertThat(objects.keySet()).isEqualTo(held);
+
+        held.clear();
+        garbage.purge(row);
+        assertThat(objects).isEmpty();
+    }
+
     private void write(String key, Object text) {
         objects.put(key, text.toString().getBytes(StandardCharsets.UTF_8));
     }
@@ -306,7 +325,11 @@ class TierObjectsTest {
         }
 
         @Override
-        public void delete(String key) {
+        public void delete(String key) throws TierException {
+            if (held.contains(key)) {
+                refusals++;
+                throw TierException.unavailable(key + " is under a legal hold", null);
+            }
             objects.remove(key);
         }
     }

@@ -121,7 +121,7 @@ public final class SimBroker extends SimProcess {
     }
 
     /** Connects the broker to an object store, as its extension would. */
-    public void attachTier(SimStore store, TierSetup.Sizes sizes, long deleteDelayMs) {
+    public void attachTier(SimStore store, TierSetup.Sizes sizes, long deleteDelayMs, long paceMs) {
         Prng keys = new Prng(identity.incarnationId().getLeastSignificantBits());
         TierSetup setup = new TierSetup(
                 new SimPool(this, store::latencyMicros),
@@ -129,7 +129,8 @@ public final class SimBroker extends SimProcess {
                 new SimThread(this, store::latencyMicros),
                 keys::nextLong,
                 sizes,
-                deleteDelayMs);
+                deleteDelayMs,
+                paceMs);
         tier().attach(store.reachedBy(this), setup);
     }
 

@@ -186,7 +186,7 @@ public final class ConfigKey {
             "log.retention.check.interval.ms",
             "60000",
             millis(100, 86_400_000),
-            "Interval between checks for segments to delete.");
+            "Interval between checks for segments to delete, and the least time between a tiered partition's small uploads.");
     public static final Setting<Long> LOG_SCRUB_INTERVAL_MS = ALL.define(
             "log.scrub.interval.ms",
             "3600000",

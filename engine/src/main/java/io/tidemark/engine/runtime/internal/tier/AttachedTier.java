@@ -34,6 +34,8 @@ public final class AttachedTier {
     /** The {@link Garbage#hold} of the partitions that this broker leads. */
     final Map<PartitionKey, String> holds = new ConcurrentHashMap<>();
 
+    final DeletionFailures failures = new DeletionFailures();
+
     private final BlockCache blocks;
     private final int uploadKiB;
     private final Semaphore freeUploadKiB;

@@ -14,6 +14,8 @@ import io.tidemark.metadata.control.internal.tier.TierConfigs;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.v1.TierDeletionFailure;
+import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -41,8 +43,8 @@ public final class TierService implements TierPort {
     }
 
     @Override
-    public void attach(TierStore store, long deleteDelayMs) {
-        attach(store, TierSetup.of(TierSetup.Sizes.of(MemoryLimits.ofJvm()), deleteDelayMs));
+    public void attach(TierStore store, long deleteDelayMs, long paceMs) {
+        attach(store, TierSetup.of(TierSetup.Sizes.of(MemoryLimits.ofJvm()), deleteDelayMs, paceMs));
     }
 
     /** As the other method, with explicit threads and sizes. */
@@ -52,7 +54,7 @@ public final class TierService implements TierPort {
         }
         AttachedTier tier = new AttachedTier(store, setup, clock);
         HeartbeatWriter heartbeats = new HeartbeatWriter(tier, metadata, clock);
-        TierSweeper sweeper = new TierSweeper(tier, identity.brokerId(), metadata, clock, heartbeats::isAlone);
+        TierSweeper sweeper = new TierSweeper(tier, identity.brokerId(), metadata, clock, heartbeats);
         long everyMs = Math.max(100, Math.min(SWEEP_MAX_MS, setup.deleteDelayMs()));
         // The tasks end with their threads.
         Future<?> unused = setup.sweeps().scheduleWithFixedDelay(sweeper, everyMs, everyMs, TimeUnit.MILLISECONDS);
@@ -72,6 +74,12 @@ public final class TierService implements TierPort {
     public String heartbeatFailure() {
         HeartbeatWriter heartbeats = heartbeatWriter;
         return heartbeats == null ? "" : heartbeats.failure();
+    }
+
+    @Override
+    public List<TierDeletionFailure> deletionFailures() {
+        AttachedTier tier = attached;
+        return tier == null ? List.of() : tier.failures.byTopic(metadata.image());
     }
 
     @Override
@@ -108,6 +116,12 @@ public final class TierService implements TierPort {
             throw TierException.unavailable(reason, null);
         }
         return tier;
+    }
+
+    /** The least time between a partition's small writes of one kind. */
+    public long paceMs() {
+        AttachedTier tier = attached;
+        return tier == null ? 0 : tier.setup.paceMs();
     }
 
     public CommitQueue commits() {

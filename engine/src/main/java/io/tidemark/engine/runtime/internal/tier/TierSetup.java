@@ -19,6 +19,7 @@ import java.util.function.LongSupplier;
  * @param reads must run {@link #READ_THREADS} tasks at once
  * @param sweeps must run two tasks at once, so that a long deletion delays no heartbeat
  * @param random never repeats, in this process or another
+ * @param paceMs the least time between a partition's small writes of one kind
  */
 public record TierSetup(
         ExecutorService uploads,
@@ -26,7 +27,8 @@ public record TierSetup(
         ScheduledExecutorService sweeps,
         LongSupplier random,
         Sizes sizes,
-        long deleteDelayMs) {
+        long deleteDelayMs,
+        long paceMs) {
     static final int READ_THREADS = 24;
     private static final int UPLOAD_THREADS = 8;
 
@@ -41,14 +43,15 @@ public record TierSetup(
     }
 
     /** With threads that exist only while they have work. */
-    public static TierSetup of(Sizes sizes, long deleteDelayMs) {
+    public static TierSetup of(Sizes sizes, long deleteDelayMs, long paceMs) {
         return new TierSetup(
                 pool(UPLOAD_THREADS, "tidemark-tier-upload"),
                 pool(READ_THREADS, "tidemark-tier-read"),
                 Executors.newScheduledThreadPool(2, new NamedThreads("tidemark-tier-sweep")),
                 new SecureRandom()::nextLong,
                 sizes,
-                deleteDelayMs);
+                deleteDelayMs,
+                paceMs);
     }
 
     /** The queue holds at most one upload for each partition, and no more reads than there are threads. */

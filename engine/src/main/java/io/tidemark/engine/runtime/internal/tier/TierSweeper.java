@@ -2,7 +2,9 @@
 package io.tidemark.engine.runtime.internal.tier;
 
 import io.tidemark.engine.runtime.Clock;
+import io.tidemark.engine.tier.internal.Deletions;
 import io.tidemark.engine.tier.internal.Garbage;
+import io.tidemark.engine.tier.internal.Heartbeat;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierTree;
 import io.tidemark.metadata.client.MetadataClient;
@@ -21,7 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,26 +47,31 @@ final class TierSweeper implements Runnable {
     private final int brokerId;
     private final MetadataClient metadata;
     private final Clock clock;
-    private final BooleanSupplier isAlone;
+    private final HeartbeatWriter heartbeats;
     private final Map<PartitionKey, Sweep> sweeps = new HashMap<>();
-    private final Map<UUID, Long> purgesDueMs = new HashMap<>();
+    private final Map<UUID, Purge> purges = new HashMap<>();
+
+    /** Of the partitions whose last attempt failed. */
+    private final Map<PartitionKey, Deletions> unfinished = new HashMap<>();
+
     private long nextWarningMs = Long.MIN_VALUE;
 
     private record Sweep(TierRecord row, long dueMs, boolean isDone) {}
 
-    TierSweeper(AttachedTier tier, int brokerId, MetadataClient metadata, Clock clock, BooleanSupplier isAlone) {
+    /** The next attempt, and whether the last one ended without a failure. */
+    private record Purge(long dueMs, boolean wasComplete) {}
+
+    TierSweeper(AttachedTier tier, int brokerId, MetadataClient metadata, Clock clock, HeartbeatWriter heartbeats) {
         this.tier = tier;
         this.brokerId = brokerId;
         this.metadata = metadata;
         this.clock = clock;
-        this.isAlone = isAlone;
+        this.heartbeats = heartbeats;
     }
 
     @Override
     public void run() {
         ClusterImage image = metadata.image();
-        // The garbage of a root is decided from the store, never from a copy that may have outlived it.
-        Garbage garbage = new Garbage(tier.store, new TierTree(tier.store), Tiers.id(image));
         Set<UUID> purged = new TreeSet<>();
         sweeps.keySet().removeIf(key -> !leads(image, key));
         tier.holds.keySet().retainAll(sweeps.keySet());
@@ -73,12 +80,15 @@ final class TierSweeper implements Runnable {
             if (!image.topics().containsKey(key.topicId())) {
                 purged.add(key.topicId());
             } else if (leads(image, key) && !row.getMounted()) {
-                guarded(key, () -> sweep(garbage, key, row));
+                guarded(key, () -> sweep(image, key, row));
             }
         }
         purged.removeIf(topicId -> !isPurgedHere(image, topicId));
-        purgesDueMs.keySet().retainAll(purged);
-        purged.forEach(topicId -> guarded(topicId, () -> purge(garbage, image, topicId)));
+        purges.keySet().retainAll(purged);
+        Predicate<PartitionKey> isSweptHere = key -> leads(image, key) || purged.contains(key.topicId());
+        tier.failures.retain(isSweptHere);
+        unfinished.keySet().removeIf(isSweptHere.negate());
+        purged.forEach(topicId -> guarded(topicId, () -> purge(image, topicId)));
     }
 
     private boolean leads(ClusterImage image, PartitionKey key) {
@@ -94,49 +104,98 @@ final class TierSweeper implements Runnable {
         return !live.isEmpty() && live.get(Math.floorMod(topicId.hashCode(), live.size())) == brokerId;
     }
 
-    private void sweep(Garbage garbage, PartitionKey key, TierRecord row) throws TierException {
+    /** The garbage of a root is decided from the store, never from a copy that may have outlived it. */
+    private Garbage garbage(ClusterImage image, PartitionKey key) {
+        return new Garbage(
+                tier.store, new TierTree(tier.store), Tiers.id(image), unfinished.getOrDefault(key, new Deletions()));
+    }
+
+    private void sweep(ClusterImage image, PartitionKey key, TierRecord row) throws TierException {
         Sweep planned = sweeps.get(key);
         long nowMs = clock.monotonicMs();
         if (planned == null
                 || (planned.isDone
                         && (planned.row.getVersion() != row.getVersion() || nowMs > planned.dueMs + IDLE_MS))) {
             if (planned == null) {
-                tier.holds.put(key, garbage.hold(row));
+                tier.holds.put(key, garbage(image, key).hold(row));
             }
             sweeps.put(key, new Sweep(row, nowMs + tier.setup.deleteDelayMs(), false));
-        } else if (!planned.isDone && nowMs >= planned.dueMs && isAlone.getAsBoolean()) {
+        } else if (!planned.isDone && nowMs >= planned.dueMs && mayDelete(image, List.of(row))) {
             // After a failure, the next sweep starts over with the row of that time.
             sweeps.remove(key);
-            garbage.collect(planned.row, row);
-            String hold = garbage.hold(planned.row);
-            tier.holds.put(key, hold);
-            sweeps.put(
-                    key,
-                    hold.isEmpty()
-                            ? new Sweep(planned.row, planned.dueMs, true)
-                            : new Sweep(row, nowMs + tier.setup.deleteDelayMs(), false));
+            attempt(image, key, garbage -> {
+                garbage.collect(planned.row, row);
+                String hold = garbage.hold(planned.row);
+                tier.holds.put(key, hold);
+                sweeps.put(
+                        key,
+                        hold.isEmpty()
+                                ? new Sweep(planned.row, planned.dueMs, true)
+                                : new Sweep(row, nowMs + tier.setup.deleteDelayMs(), false));
+                return "";
+            });
         }
     }
 
-    private void purge(Garbage garbage, ClusterImage image, UUID topicId) throws TierException {
-        Long dueMs = purgesDueMs.get(topicId);
+    private void purge(ClusterImage image, UUID topicId) {
+        Purge planned = purges.get(topicId);
         // A mount has no objects, and a cluster that has only mounts writes no heartbeats.
         List<TierRecord> rows = Tiers.rowsOf(image.rows(Tiers.TABLE), topicId).stream()
                 .filter(row -> !row.getMounted())
                 .toList();
-        if (!(rows.isEmpty() || isAlone.getAsBoolean()) || (dueMs != null && clock.monotonicMs() < dueMs)) {
+        if ((planned != null && clock.monotonicMs() < planned.dueMs) || !(rows.isEmpty() || mayDelete(image, rows))) {
             return;
         }
-        boolean found = false;
+        boolean[] found = {false};
+        boolean isComplete = true;
         for (TierRecord row : rows) {
-            found |= garbage.purge(row);
+            isComplete &= attempt(image, Tiers.key(row), garbage -> {
+                found[0] |= garbage.purge(row);
+                return garbage.adoptedHold(row);
+            });
         }
-        if (dueMs != null && !found) {
+        if (planned != null && planned.wasComplete && isComplete && !found[0]) {
             ForgetTiers request =
                     ForgetTiers.newBuilder().addTopicIds(Uuids.toBytes(topicId)).build();
             var unused = metadata.submit(new TierCommands.Forget(request), TIMEOUT_MS);
         }
-        purgesDueMs.put(topicId, clock.monotonicMs() + EMPTY_DELAYS * tier.setup.deleteDelayMs());
+        long pauseMs = (isComplete ? EMPTY_DELAYS : 1) * tier.setup.deleteDelayMs();
+        purges.put(topicId, new Purge(clock.monotonicMs() + pauseMs, isComplete));
+    }
+
+    /** A lasting obstacle counts as a failure. The replicas of a tiered topic report a copy of the cluster themselves. */
+    private boolean mayDelete(ClusterImage image, List<TierRecord> rows) {
+        if (heartbeats.isAlone()) {
+            return true;
+        }
+        boolean isTiered = Tiers.of(image, Tiers.key(rows.get(0))) != null;
+        String hold = isTiered ? "" : Heartbeat.hold(Tiers.identity(image));
+        String reason = hold.isEmpty() ? heartbeats.failure() : hold;
+        if (!reason.isEmpty()) {
+            rows.forEach(row -> tier.failures.set(Tiers.key(row), reason));
+        }
+        return false;
+    }
+
+    @FunctionalInterface
+    private interface Attempt {
+        /** Returns why objects have to stay; empty if none do. */
+        String run(Garbage garbage) throws TierException;
+    }
+
+    /** Returns whether it ended without a failure. */
+    private boolean attempt(ClusterImage image, PartitionKey key, Attempt attempt) {
+        Garbage garbage = garbage(image, key);
+        try {
+            tier.failures.set(key, attempt.run(garbage));
+            unfinished.remove(key);
+            return true;
+        } catch (TierException | RuntimeException failed) {
+            tier.failures.set(key, failed instanceof TierException known ? known.getMessage() : failed.toString());
+            unfinished.put(key, garbage.deletions());
+            log(key, failed);
+            return false;
+        }
     }
 
     @FunctionalInterface
@@ -144,17 +203,21 @@ final class TierSweeper implements Runnable {
         void run() throws TierException;
     }
 
+    /** Without this the sweeper would never run again. */
     private void guarded(Object subject, Work work) {
         try {
             work.run();
-        } catch (TierException failed) {
-            if (clock.monotonicMs() >= nextWarningMs) {
-                nextWarningMs = clock.monotonicMs() + WARNING_MS;
-                LOG.warn("Failed to delete the unused objects of {}; retrying later: {}", subject, failed.getMessage());
-            }
-        } catch (RuntimeException fault) {
-            // Without this the sweeper would never run again.
-            LOG.error("Failed to delete the unused objects of {}", subject, fault);
+        } catch (TierException | RuntimeException failed) {
+            log(subject, failed);
+        }
+    }
+
+    private void log(Object subject, Exception failure) {
+        if (failure instanceof RuntimeException) {
+            LOG.error("Failed to delete the unused objects of {}", subject, failure);
+        } else if (clock.monotonicMs() >= nextWarningMs) {
+            nextWarningMs = clock.monotonicMs() + WARNING_MS;
+            LOG.warn("Failed to delete the unused objects of {}; retrying later: {}", subject, failure.getMessage());
         }
     }
 }
