@@ -11,6 +11,7 @@ import io.tidemark.metadata.ratis.QuorumNodeConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -31,15 +32,17 @@ public final class BaselineWriter {
         JsonKeys.printed(checkout).save("json-keys");
         Path directory = Files.createTempDirectory("baseline");
         try {
-            writeData(checkout.resolve("cli/target/tidemark"), directory);
+            var release = new NodeHost.Distribution(checkout.resolve("cli/target/tidemark"));
+            writeData(release, directory);
+            writeSecuredData(release, Files.createDirectory(directory.resolve("secured")));
         } finally {
             Shell.run("rm", "-rf", directory.toString());
         }
     }
 
     /** The source's directory is archived after a graceful shutdown with a transaction open, and the target's after {@code kill -9}. */
-    private static void writeData(Path home, Path directory) throws Exception {
-        try (SampleSites sites = new SampleSites(home, directory)) {
+    private static void writeData(NodeHost.Distribution release, Path directory) throws Exception {
+        try (SampleSites sites = new SampleSites(release, directory)) {
             sites.create();
             SampleTransactions.append(sites.source(), 1);
             sites.append(1);
@@ -47,14 +50,16 @@ public final class BaselineWriter {
             sites.target().stopGracefully();
         }
         List<String> settings = List.of("cluster.id=source", SampleTransactions.SHORT_TIMEOUT);
-        try (SingleNode source =
-                new SingleNode(home, directory.resolve("source"), settings, SampleTransactions.SMALL_HEAP)) {
+        try (SingleNode source = new SingleNode(
+                new NodeHost.Distribution(release.home(), SampleTransactions.SMALL_HEAP),
+                directory.resolve("source"),
+                settings)) {
             SampleTransactions.packIds(source);
             source.stopGracefully();
         }
         takeSnapshot(directory.resolve("source/data"));
         takeSnapshot(directory.resolve("target/data"));
-        try (SampleSites sites = new SampleSites(home, directory)) {
+        try (SampleSites sites = new SampleSites(release, directory)) {
             SampleTransactions.append(sites.source(), 2);
             sites.append(2);
             sites.awaitTransactions();
@@ -67,9 +72,26 @@ public final class BaselineWriter {
                     SampleTransactions.records(sites.source(), "read_uncommitted"));
             sites.source().stopGracefully();
         }
-        archive(directory);
-        try (SampleSites sites = new SampleSites(home, directory)) {
-            SiteOutputs.of(sites, Release.LAST).save("outputs");
+        archive("sites", directory, List.of("source/data", "source/repository", "source/encrypted", "target/data"));
+        try (SampleSites sites = new SampleSites(release, directory)) {
+            SiteOutputs.of(release, sites, Release.LAST).save("outputs");
+        }
+    }
+
+    /** East is archived after a graceful shutdown, and west after {@code kill -9}. Both have a snapshot. */
+    private static void writeSecuredData(NodeHost release, Path directory) throws Exception {
+        try (SecuredSites sites = new SecuredSites(release, directory)) {
+            sites.create();
+            Files.write(Release.LAST.file("tiered.txt"), SampleTier.records(sites.east()));
+            Files.write(Release.LAST.file("secured-access.txt"), sites.access());
+            sites.east().stopGracefully();
+        }
+        takeSnapshot(directory.resolve("east/data"));
+        takeSnapshot(directory.resolve("west/data"));
+        archive("secured-sites", directory, SecuredSites.ARCHIVED);
+        try (SecuredSites sites = new SecuredSites(release, directory)) {
+            Files.write(Release.LAST.file("queue.txt"), SampleQueue.contents(sites.east()));
+            sites.outputs().save("secured-outputs");
         }
     }
 
@@ -83,17 +105,10 @@ public final class BaselineWriter {
         }
     }
 
-    private static void archive(Path directory) throws IOException {
-        Shell.run(
-                "tar",
-                "--sparse",
-                "-czf",
-                Release.LAST.file("sites.tar.gz").toString(),
-                "-C",
-                directory.toString(),
-                "source/data",
-                "source/repository",
-                "source/encrypted",
-                "target/data");
+    private static void archive(String name, Path directory, List<String> members) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                "tar", "--sparse", "-czf", Release.LAST.file(name + ".tar.gz").toString(), "-C", directory.toString()));
+        command.addAll(members);
+        Shell.run(command.toArray(String[]::new));
     }
 }

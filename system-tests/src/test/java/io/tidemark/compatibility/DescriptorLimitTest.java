@@ -57,7 +57,9 @@ class DescriptorLimitTest {
                 "ulimit -n %d && echo $$ > '%s' && exec bash '%s' \"$@\""
                         .formatted(LIMIT, directory.resolve("pid"), launcher));
         SingleNode node = new SingleNode(
-                directory, directory, List.of("cluster.id=descriptor-limit", "broker.stall.timeout.ms=0"));
+                new NodeHost.Distribution(directory),
+                directory,
+                List.of("cluster.id=descriptor-limit", "broker.stall.timeout.ms=0"));
         try (Admin admin = Admin.create(node.config())) {
             admin.createTopic(TOPIC, 1, 1, Map.of("segment.bytes", "1048576", "durability", "flushed"));
         }

@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Data directories written by the releases open intact, and a node on them produces the released outputs. */
 @Timeout(300)
 class ReleasedDataTest {
-    private static final Path HOME = Path.of(System.getProperty("tidemark.home"));
+    static final NodeHost.Distribution CURRENT =
+            new NodeHost.Distribution(Path.of(System.getProperty("tidemark.home")));
 
     @ParameterizedTest
     @ValueSource(strings = {"clean", "killed"})
@@ -30,7 +31,7 @@ class ReleasedDataTest {
         Release.V0_1_0.unpack(name, directory);
         List<String> expected = Release.V0_1_0.lines(name);
 
-        try (SingleNode node = new SingleNode(HOME, directory, List.of("cluster.id=released"));
+        try (SingleNode node = new SingleNode(NodeHost.THIS_JVM, directory, List.of("cluster.id=released"));
                 Producer producer = Producer.create(node.config())) {
             assertThat(SampleData.contents(node)).containsExactlyElementsOf(expected);
             assertThat(producer.send(ProducerRecord.of("plain", null, new byte[1]))
@@ -51,7 +52,7 @@ class ReleasedDataTest {
     void groupsAccessRulesTransactionsAndMirrorTopicsOpen(Release release, @TempDir Path directory) throws IOException {
         release.unpack("sites", directory);
 
-        try (SampleSites sites = new SampleSites(HOME, directory)) {
+        try (SampleSites sites = new SampleSites(NodeHost.THIS_JVM, directory)) {
             assertThat(SampleData.contents(sites.source())).isEqualTo(release.lines("records"));
             assertThat(SampleData.contents(sites.target())).isEqualTo(release.lines("records"));
             assertThat(sites.groupsAndAccess()).containsSubsequence(release.lines("groups-and-access"));
@@ -74,8 +75,8 @@ class ReleasedDataTest {
             throws IOException {
         release.unpack("sites", directory);
 
-        try (SampleSites sites = new SampleSites(HOME, directory)) {
-            assertThat(release.surface("outputs").breaksIn(SiteOutputs.of(sites, release)))
+        try (SampleSites sites = new SampleSites(CURRENT, directory)) {
+            assertThat(release.surface("outputs").breaksIn(SiteOutputs.of(CURRENT, sites, release)))
                     .isEmpty();
         }
     }
@@ -88,7 +89,7 @@ class ReleasedDataTest {
         Shell.run("rm", "-r", site.resolve("data").toString());
         Files.writeString(site.resolve("password"), SampleSites.PASSWORD);
 
-        try (SingleNode node = new SingleNode(HOME, site, List.of("cluster.id=new"))) {
+        try (SingleNode node = new SingleNode(NodeHost.THIS_JVM, site, List.of("cluster.id=new"))) {
             for (String repository : SampleSites.REPOSITORIES) {
                 node.run("backup restore --replace --yes " + repository);
 
@@ -116,7 +117,7 @@ class ReleasedDataTest {
                 "authorizer.mode=enforce",
                 "super.users=User:admin");
 
-        try (SingleNode node = new SingleNode(HOME, site, settings)) {
+        try (SingleNode node = new SingleNode(CURRENT, site, settings)) {
             String topics = node.run("topic list --client-config ssl.ca.location=DIR/node-ca.crt"
                     + " --client-config sasl.username=alice --client-config sasl.password.file=DIR/password");
 

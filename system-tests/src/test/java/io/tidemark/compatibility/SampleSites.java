@@ -34,20 +34,20 @@ final class SampleSites implements AutoCloseable {
     private final SingleNode source;
     private final SingleNode target;
 
-    SampleSites(Path home, Path directory) throws IOException {
-        source = start(home, directory, "source");
+    SampleSites(NodeHost host, Path directory) throws IOException {
+        source = start(host, directory, "source");
         try {
-            target = start(home, directory, "target");
+            target = start(host, directory, "target");
         } catch (IOException | RuntimeException | AssertionError e) {
             source.close();
             throw e;
         }
     }
 
-    private static SingleNode start(Path home, Path parent, String name) throws IOException {
+    private static SingleNode start(NodeHost host, Path parent, String name) throws IOException {
         Path directory = Files.createDirectories(parent.resolve(name));
         Files.writeString(directory.resolve("password"), PASSWORD);
-        return new SingleNode(home, directory, List.of("cluster.id=" + name));
+        return new SingleNode(host, directory, List.of("cluster.id=" + name));
     }
 
     SingleNode source() {

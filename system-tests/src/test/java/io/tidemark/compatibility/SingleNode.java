@@ -15,35 +15,34 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** One node process on a given data directory, on free ports. Closing it is a {@code kill -9}. */
+/** One node on a given data directory, on free ports. Closing it kills it. */
 final class SingleNode implements AutoCloseable {
     static final Duration LIMIT = Duration.ofMinutes(2);
 
     private final List<Integer> ports = FreePorts.take(4);
     private final HttpClient http = HttpClient.newHttpClient();
-    private final Path home;
     private final Path directory;
-    private final String jvmOptions;
-    private final Process process;
+    private final Map<String, String> login;
+    private final NodeHost.Running node;
+
+    SingleNode(NodeHost host, Path directory, List<String> settings) throws IOException {
+        this(host, directory, settings, Map.of());
+    }
 
     /**
      * Starts on {@code directory/data}, which is formatted if it does not exist, and waits for readiness.
      *
      * @param settings added to the configuration; they include {@code cluster.id}
+     * @param login the client settings of every command and client
      */
-    SingleNode(Path home, Path directory, List<String> settings) throws IOException {
-        this(home, directory, settings, "");
-    }
-
-    SingleNode(Path home, Path directory, List<String> settings, String jvmOptions) throws IOException {
-        this.jvmOptions = jvmOptions;
-        this.home = home;
+    SingleNode(NodeHost host, Path directory, List<String> settings, Map<String, String> login) throws IOException {
         this.directory = directory;
+        this.login = login;
         Path config = Files.write(
                 directory.resolve("node.properties"),
                 List.of(
@@ -63,13 +62,11 @@ final class SingleNode implements AutoCloseable {
         if (!Files.exists(directory.resolve("data"))) {
             run("format --config " + config);
         }
-        Path log = directory.resolve("node.log");
-        process = launch(List.of("server", "--config", config.toString(), "--until-input-ends"), log);
-        ProcessCluster.await(
-                "the node is ready",
-                LIMIT,
-                () -> !process.isAlive() || get("/ready").isPresent());
-        assertThat(process.isAlive()).as(Files.readString(log)).isTrue();
+        node = host.start(config);
+        ProcessCluster.await("the node is ready", LIMIT, () -> {
+            node.assertAlive();
+            return get("/ready").isPresent();
+        });
     }
 
     private String address(int port) {
@@ -89,7 +86,11 @@ final class SingleNode implements AutoCloseable {
     }
 
     ClientConfig config() {
-        return ClientConfig.of(address(0));
+        ClientConfig config = ClientConfig.of(address(0));
+        for (var setting : login.entrySet()) {
+            config = config.with(setting.getKey(), setting.getValue());
+        }
+        return config;
     }
 
     /** The body of a page, if its status is 200. */
@@ -115,37 +116,26 @@ final class SingleNode implements AutoCloseable {
     }
 
     /** Starts a command in its own process, which the caller ends. */
-    Process spawn(String command) throws IOException {
-        return launch(words(command), directory.resolve("command.log"));
-    }
-
-    private Process launch(List<String> words, Path log) throws IOException {
-        List<String> line =
-                new ArrayList<>(List.of("bash", home.resolve("tidemark").toString()));
-        line.addAll(words);
-        ProcessBuilder builder = new ProcessBuilder(line);
-        // A killed JVM does not delete the native libraries that it has unpacked.
-        Path temporary = Files.createDirectories(directory.resolve("tmp"));
-        builder.environment()
-                .put("TIDEMARK_JVM_OPTIONS", jvmOptions + " -XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + temporary);
-        return builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    Process spawn(NodeHost.Distribution distribution, String command) throws IOException {
+        return distribution.launch(words(command), directory.resolve("command.log"));
     }
 
     private List<String> words(String command) {
         boolean offline =
                 command.matches("(format|log|cert|config print|cluster new-id|backup (list|verify|prune|repair)).*");
-        return Stream.of((command + (offline ? "" : " --bootstrap-server " + address(0))).split(" "))
+        StringBuilder server = new StringBuilder(" --bootstrap-server " + address(0));
+        login.forEach((key, value) -> server.append(" --client-config " + key + "=" + value));
+        return Stream.of((command + (offline ? "" : server)).split(" "))
                 .map(word -> word.replace("DIR", directory.toString()))
                 .toList();
     }
 
     void stopGracefully() {
-        process.destroy();
-        process.onExit().join();
+        node.stopGracefully();
     }
 
     @Override
     public void close() {
-        process.destroyForcibly().onExit().join();
+        node.kill();
     }
 }

@@ -71,7 +71,7 @@ final class SiteOutputs {
     private SiteOutputs() {}
 
     /** Appends to both clusters, changes them, and stops the source. */
-    static Surface of(SampleSites sites, Release release) throws IOException {
+    static Surface of(NodeHost.Distribution distribution, SampleSites sites, Release release) throws IOException {
         Surface surface = new Surface();
         if (release.hasTransactions()) {
             SampleTransactions.fenceOpen(sites.source());
@@ -90,7 +90,7 @@ final class SiteOutputs {
         Outputs.addCommands(surface, sites.target(), TARGET_COMMANDS);
         Outputs.addCommands(surface, sites.source(), SOURCE_COMMANDS);
         addClients(surface, sites.source());
-        addBackupMetrics(surface, sites.source());
+        addBackupMetrics(surface, distribution, sites.source());
         try (ClusterSource cluster = new ClusterSource(sites.source().config())) {
             surface.of("console routes").addAll(Routes.of(cluster).keySet());
         }
@@ -109,9 +109,11 @@ final class SiteOutputs {
         }
     }
 
-    private static void addBackupMetrics(Surface surface, SingleNode node) throws IOException {
+    private static void addBackupMetrics(Surface surface, NodeHost.Distribution distribution, SingleNode node)
+            throws IOException {
         String address = SingleNode.freeAddress();
-        Process backup = node.spawn("backup run --follow --take-over --repo DIR/repository --metrics " + address);
+        Process backup =
+                node.spawn(distribution, "backup run --follow --take-over --repo DIR/repository --metrics " + address);
         try {
             ProcessCluster.await(
                     "the backup is ready",

@@ -14,11 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node on the last release's data gets a store before its feature level allows tiering. */
+/** A node on the data of 0.3.0 gets a store before its feature level allows tiering. */
 @Tag("full")
 @Timeout(300)
 class TieredUpgradeTest {
-    private static final Path HOME = Path.of(System.getProperty("tidemark.home"));
     private static final List<String> TOPICS = List.of("plain", "trimmed", "debits", "credits");
     private static final String TIERED = " --set remote.storage.enable=true --set local.retention.ms=100";
 
@@ -28,7 +27,7 @@ class TieredUpgradeTest {
         release.unpack("sites", directory);
         List<String> settings = List.of("cluster.id=source", "remote.log.storage.url=" + directory.resolve("store"));
 
-        try (SingleNode node = new SingleNode(HOME, directory.resolve("source"), settings);
+        try (SingleNode node = new SingleNode(ReleasedDataTest.CURRENT, directory.resolve("source"), settings);
                 Admin admin = Admin.create(node.config())) {
             String early = "topic alter plain" + TIERED + " --bootstrap-server " + node.address();
             assertThat(InProcess.run(List.of(early.split(" "))).err()).contains("feature level");

@@ -21,7 +21,7 @@ class HostUpgradeTest {
 
     @Test
     void theNodesRunEachVersionThatTheyAreSwitchedTo(@TempDir Path directory) throws Exception {
-        assertThat(Tools.ROOT.resolve("target/release"))
+        assertThat(Tools.ROOT.resolve("target/release-0.3.0"))
                 .as("the release; run build/install-release")
                 .isDirectory();
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -56,7 +56,7 @@ class HostUpgradeTest {
                 """);
         for (int host = 1; host <= 3; host++) {
             sandbox.run(on(host, """
-                    cp -r "$ROOT/target/release/cli/target/tidemark" /opt/tidemark
+                    cp -r "$ROOT/target/release-0.3.0/cli/target/tidemark" /opt/tidemark
                     useradd --system --home-dir /var/lib/tidemark tidemark
                     install -d -m 700 -o tidemark -g tidemark /var/lib/tidemark
                     mkdir -p /etc/tidemark

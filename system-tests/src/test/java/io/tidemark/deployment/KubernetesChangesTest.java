@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class KubernetesChangesTest {
     private static final String CHART = "packaging/helm";
-    private static final String RELEASED = "\"$ROOT/target/release/packaging/helm\"";
+    private static final String RELEASED = "\"$ROOT/target/release-0.3.0/packaging/helm\"";
     private static final AtomicInteger NAMESPACES = new AtomicInteger();
 
     private static @Nullable Sandbox shared;
@@ -37,7 +37,7 @@ class KubernetesChangesTest {
     @BeforeAll
     static void startControlPlane(@TempDir Path directory) throws IOException, InterruptedException {
         Tools.assumeInstalled();
-        assertThat(Tools.ROOT.resolve("target/release"))
+        assertThat(Tools.ROOT.resolve("target/release-0.3.0"))
                 .as("the release; run build/install-release")
                 .isDirectory();
         shared = Sandbox.forHosts("kubernetes-changes", directory);
