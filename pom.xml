@@ -15,7 +15,6 @@
     <module>proto</module>
     <module>pki</module>
     <module>tls</module>
-    <module>build/style</module>
     <module>metadata-quorum</module>
     <module>engine</module>
     <module>client</module>
@@ -86,14 +85,19 @@
     <palantir-java-format.version>2.80.0</palantir-java-format.version>
     <checkstyle.version>10.26.1</checkstyle.version>
     <lint>-Xlint:all,-processing</lint>
-    <error-prone>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated.* -XepDisableWarningsInGeneratedCode -Xep:DoNotCallSuggester:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup</error-prone>
+    <!-- Sources that Error Prone skips. build/check narrows the lint with it. -->
+    <unlinted.paths>.*/target/generated.*</unlinted.paths>
 
     <!--
-      The gate; the profile "full" overrides these. Short-lived test JVMs do not repay the optimizing compiler.
-      Netty tracks every buffer, but takes a stack trace only when it is allocated.
+      The README's test command; the profiles "ci" and "full" override these. A module has one test JVM, which warms up once,
+      unless its tests mostly wait. Short-lived test JVMs do not repay the optimizing compiler. Netty tracks every buffer, but
+      takes a stack trace only when it is allocated.
     -->
-    <excludedGroups>full</excludedGroups>
-    <test.forks>2</test.forks>
+    <groups>any() | none()</groups>
+    <excludedGroups>ci,full</excludedGroups>
+    <test.forks>1</test.forks>
+    <test.waiting.forks>2</test.waiting.forks>
+    <test.every.case>false</test.every.case>
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms768m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Dio.netty.leakDetection.targetRecords=0 -Dio.netty.leakDetection.trackClose=false</test.jvm>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- Left out of Javadoc. A wildcard after the first matches exactly one level. -->
@@ -222,14 +226,7 @@
           <compilerArgs>
             <arg>${lint}</arg>
             <arg>-Werror</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>${error-prone}</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
-            <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-          </annotationProcessorPaths>
         </configuration>
       </plugin>
       <plugin>
@@ -241,7 +238,7 @@
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <!-- One summary per module, with the failures, in place of two lines per class. -->
           <statelessTestsetInfoReporter implementation="org.apache.maven.plugin.surefire.extensions.SurefireStatelessTestsetInfoReporter"><disable>true</disable></statelessTestsetInfoReporter>
-          <argLine>-Xmx768m ${test.jvm} -Dtidemark.ports.slice=${surefire.forkNumber} ${jvm.opens} ${jvm.native} ${jvm.chronicle} -Dio.netty.leakDetection.level=PARANOID -Djava.awt.headless=true -Djunit.jupiter.execution.timeout.threaddump.enabled=true</argLine>
+          <argLine>-Xmx768m ${test.jvm} -Dtidemark.ci=${test.every.case} -Dtidemark.ports.slice=${surefire.forkNumber} ${jvm.opens} ${jvm.native} ${jvm.chronicle} -Dio.netty.leakDetection.level=PARANOID -Djava.awt.headless=true -Djunit.jupiter.execution.timeout.threaddump.enabled=true</argLine>
         </configuration>
       </plugin>
       <plugin>
@@ -277,7 +274,6 @@
             <licenseHeader><content>// SPDX-License-Identifier: Apache-2.0</content></licenseHeader>
           </java>
         </configuration>
-        <executions><execution><phase>verify</phase><goals><goal>check</goal></goals></execution></executions>
       </plugin>
       <plugin>
         <artifactId>maven-javadoc-plugin</artifactId><version>3.11.2</version>
@@ -305,11 +301,59 @@
       </properties>
     </profile>
     <profile>
-      <!-- Required for a release: adds the tests tagged "full", all repetitions and the Javadoc lint. -->
+      <!-- What .ci/run adds to the README's test command: the static checks, and the tests tagged "ci". -->
+      <id>ci</id>
+      <modules><module>build/style</module></modules>
+      <properties>
+        <excludedGroups>full</excludedGroups>
+        <test.every.case>true</test.every.case>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <!-- The compiler would take the classes of a build without this profile as current, and lint nothing. -->
+              <execution>
+                <id>unlinted-classes</id><phase>initialize</phase><goals><goal>clean</goal></goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset><directory>${project.build.outputDirectory}</directory></fileset>
+                    <fileset><directory>${project.build.testOutputDirectory}</directory></fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne -XepExcludedPaths:${unlinted.paths} -XepDisableWarningsInGeneratedCode -Xep:DoNotCallSuggester:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
+                <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId>
+            <executions><execution><phase>verify</phase><goals><goal>check</goal></goals></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Adds the tests tagged "ci" and "full", all repetitions, the archive and the Javadoc lint. -->
       <id>full</id>
       <properties>
         <excludedGroups/>
-        <test.forks>1</test.forks>
+        <test.waiting.forks>1</test.waiting.forks>
+        <test.every.case>true</test.every.case>
         <test.jvm>-Dtidemark.full=true</test.jvm>
         <maven.javadoc.skip>false</maven.javadoc.skip>
         <archive.skip>false</archive.skip>
@@ -322,16 +366,27 @@
       <properties><archive.skip>false</archive.skip></properties>
     </profile>
     <profile>
-      <!-- For quick local runs: -Pquick leaves out Error Prone, the format, size and javadoc checks, and the archive. -->
+      <!-- Leaves out the archive and the Javadoc lint, which -DskipTests and -Pfull would add. -->
       <id>quick</id>
       <properties>
-        <!-- An argument cannot be empty, so this repeats a default of javac. -->
-        <error-prone>-implicit:class</error-prone>
-        <spotless.check.skip>true</spotless.check.skip>
-        <checkstyle.skip>true</checkstyle.skip>
         <archive.skip>true</archive.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
       </properties>
+    </profile>
+    <profile>
+      <!-- For build/qualify: runs the phase "test" on the classes of an earlier build. -->
+      <id>prebuilt</id>
+      <properties>
+        <enforcer.skip>true</enforcer.skip>
+        <protobuf.skip>true</protobuf.skip>
+        <maven.main.skip>true</maven.main.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin><artifactId>maven-compiler-plugin</artifactId><configuration><skip>true</skip></configuration></plugin>
+          <plugin><artifactId>maven-resources-plugin</artifactId><configuration><skip>true</skip></configuration></plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

@@ -49,7 +49,7 @@
             <!-- These tests check the liveness of real processes, so nothing may compete with them for the processors. -->
             <id>exclusive</id><goals><goal>test</goal></goals>
             <configuration>
-              <groups>exclusive</groups>
+              <groups>exclusive &amp; (${groups})</groups>
               <excludedGroups combine.self="override">${excludedGroups}</excludedGroups>
               <forkCount>1</forkCount>
             </configuration>

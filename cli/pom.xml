@@ -6,6 +6,7 @@
   <name>Tidemark: command line</name>
 
   <properties>
+    <test.forks>${test.waiting.forks}</test.forks>
     <!-- What runs: the launcher, lib/, conf/, data/, docs/. The root launcher starts it from here. -->
     <tidemark.home>${project.build.directory}/tidemark</tidemark.home>
     <assembly.skipAssembly>${archive.skip}</assembly.skipAssembly>

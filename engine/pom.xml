@@ -4,6 +4,7 @@
   <parent><groupId>io.tidemark</groupId><artifactId>tidemark</artifactId><version>0.4.0</version></parent>
   <artifactId>tidemark-engine</artifactId>
   <name>Tidemark: broker engine</name>
+  <properties><test.forks>${test.waiting.forks}</test.forks></properties>
   <dependencies>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-proto</artifactId></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-metadata-quorum</artifactId></dependency>

@@ -4,6 +4,7 @@
   <parent><groupId>io.tidemark</groupId><artifactId>tidemark</artifactId><version>0.4.0</version></parent>
   <artifactId>tidemark-integration-tests</artifactId>
   <name>Tidemark: tests on in-process clusters</name>
+  <properties><test.forks>${test.waiting.forks}</test.forks></properties>
   <dependencies>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-testkit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-backup</artifactId><scope>test</scope></dependency>

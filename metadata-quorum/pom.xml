@@ -5,6 +5,7 @@
   <artifactId>tidemark-metadata-quorum</artifactId>
   <name>Tidemark: metadata quorum</name>
   <properties>
+    <test.forks>${test.waiting.forks}</test.forks>
     <!-- These tests mostly wait for Raft timeouts. -->
     <test.forks>3</test.forks>
   </properties>

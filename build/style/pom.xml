@@ -6,6 +6,7 @@
   <packaging>pom</packaging>
   <name>Tidemark: Checkstyle</name>
   <description>Checks the sources of all modules. As a module of its own it runs beside the build and delays no other.</description>
+  <properties><styled.files>*/src/*/java/**/*.java,docs/**/src/*/java/**/*.java</styled.files></properties>
   <build>
     <plugins>
       <plugin>
@@ -14,7 +15,7 @@
           <configLocation>${maven.multiModuleProjectDirectory}/build/checkstyle.xml</configLocation>
           <violationSeverity>error</violationSeverity>
           <sourceDirectories><sourceDirectory>${maven.multiModuleProjectDirectory}</sourceDirectory></sourceDirectories>
-          <includes>*/src/*/java/**/*.java,docs/**/src/*/java/**/*.java</includes>
+          <includes>${styled.files}</includes>
         </configuration>
         <dependencies>
           <dependency><groupId>com.puppycrawl.tools</groupId><artifactId>checkstyle</artifactId><version>${checkstyle.version}</version></dependency>
