@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -177,6 +178,7 @@ class LiveCommandsTest {
     }
 
     @Test
+    @Tag("ci")
     void perfRecordsShowUpInOffsetsAndSurviveAReplicationFactorChange() {
         run(0, "topic create perf --replication-factor 1");
 

@@ -17,6 +17,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption.DoNotIncludeTests;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
@@ -35,6 +36,7 @@ import java.util.Set;
 
 /** The directions of ARCHITECTURE.md. Each rule is a sentence of it; a broken one fails the build. */
 @AnalyzeClasses(packages = "io.tidemark", importOptions = DoNotIncludeTests.class)
+@ArchTag("ci")
 class ArchitectureTest {
     private static final String GENERATED = "io.tidemark.v1..";
     private static final DescribedPredicate<JavaClass> PURE = resideInAnyPackage(

@@ -84,6 +84,7 @@ class DevCommandTest {
     }
 
     @Test
+    @Tag("ci")
     void aNodeThatFailsToStartLogsTheStackTrace() throws Exception {
         Path data = directory.resolve("data");
         Files.createDirectories(data.resolve("photos"));

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -51,6 +52,7 @@ class EmbeddedClusterTest {
     }
 
     @Test
+    @Tag("ci")
     void aMemberOfAGroupPausesPartitionsAndReadsWithARack() throws Exception {
         try (EmbeddedCluster cluster = EmbeddedCluster.of(3, Map.of("broker.rack", "r1"));
                 Admin admin = Admin.create(cluster.clientConfig());
@@ -84,6 +86,7 @@ class EmbeddedClusterTest {
     }
 
     @Test
+    @Tag("ci")
     void refusesASettingThatNoNodeHas() {
         assertThatThrownBy(() -> EmbeddedCluster.of(1, Map.of("log.retention.yaers", "1")))
                 .isInstanceOf(IllegalStateException.class)
@@ -91,6 +94,7 @@ class EmbeddedClusterTest {
     }
 
     @Test
+    @Tag("ci")
     void refusesWhatMakesNoSenseForItsNodes() {
         assertThatThrownBy(() -> EmbeddedCluster.of(0)).isInstanceOf(IllegalArgumentException.class);
         try (EmbeddedCluster cluster = EmbeddedCluster.of(1)) {
@@ -101,6 +105,7 @@ class EmbeddedClusterTest {
     }
 
     @Test
+    @Tag("ci")
     void theBuilderRefusesClustersThatCannotWork() {
         assertThatThrownBy(EmbeddedCluster.builder().brokers(2)::start).hasMessageContaining("both brokers and voters");
         assertThatThrownBy(EmbeddedCluster.builder().voters(1)::start).hasMessageContaining("both brokers and voters");
@@ -111,6 +116,7 @@ class EmbeddedClusterTest {
     }
 
     @Test
+    @Tag("ci")
     void theBuilderSeparatesRolesAndSettingsSurviveARestart() {
         try (EmbeddedCluster cluster = EmbeddedCluster.builder()
                         .brokers(1)

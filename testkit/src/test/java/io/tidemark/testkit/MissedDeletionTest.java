@@ -12,8 +12,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("ci")
 class MissedDeletionTest {
     @Test
     void aBrokerKeepsNothingOfATopicThatWasDeletedWhileItWasDown() {

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Records that bite, through the whole client and a whole node: each comes back as it was, or is refused and stored nowhere. */
 @Timeout(120)
+@Tag("ci")
 class OddRecordsTest {
     private static final String TOPIC = "odd";
     private static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);

@@ -8,12 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Broker 1 is the only in-sync replica when it loses its disk, and its replacement starts before broker 2. */
 @Timeout(180)
+@Tag("ci")
 class ReplacedDiskTest {
     @Test
     void theRecordsOfTheReplicaThatLaggedSurvive(@TempDir Path directory) throws Exception {

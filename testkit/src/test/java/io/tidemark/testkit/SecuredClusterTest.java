@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("ci")
 class SecuredClusterTest {
     @Test
     void onlyTheAdministratorHasRightsAtFirst() {

@@ -19,12 +19,14 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
+@Tag("ci")
 class TopicChangesUnderAGroupTest {
     private static final EmbeddedCluster CLUSTER = EmbeddedCluster.of(1, Map.of("offsets.topic.num.partitions", "1"));
     private static final Admin ADMIN = Admin.create(CLUSTER.clientConfig());

@@ -22,6 +22,9 @@ import org.junit.jupiter.api.Test;
 
 /** Crashes an operation, or lets another one overtake it, before every store call and after every change. */
 class InterruptionTest {
+    /** The profiles "ci" and "full" take every step. */
+    private static final int STRIDE = Boolean.getBoolean("tidemark.ci") ? 1 : 4;
+
     private final ObjectStore initial = new MemoryStore();
     private final ModelSource source = new ModelSource("east");
 
@@ -96,7 +99,7 @@ class InterruptionTest {
     private void crashAtEveryStep(ObjectStore start, Consumer<ObjectStore> operation) {
         AtomicInteger steps = new AtomicInteger();
         operation.accept(beforeSteps(Stored.copy(start), steps::incrementAndGet));
-        for (int step = 0; step < steps.get(); step++) {
+        for (int step = 0; step < steps.get(); step += STRIDE) {
             ObjectStore store = Stored.copy(start);
             AtomicInteger left = new AtomicInteger(step);
             ObjectStore crashing = beforeSteps(store, () -> {
@@ -119,7 +122,7 @@ class InterruptionTest {
 
     /** Two runs of the other operation write two checkpoints, which deletes the commits before them. */
     private void overtakeAtEveryStep(Consumer<ObjectStore> operation, Consumer<ObjectStore> other) {
-        for (int step = 0; ; step++) {
+        for (int step = 0; ; step += STRIDE) {
             ObjectStore store = Stored.copy(initial);
             AtomicInteger left = new AtomicInteger(step);
             operation.accept(beforeSteps(store, () -> {

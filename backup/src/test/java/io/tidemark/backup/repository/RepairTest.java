@@ -275,6 +275,7 @@ class RepairTest {
     }
 
     @Test
+    @Tag("ci")
     void aNewPassphraseReplacesTheOldOneInBothCopiesWhileAWriterContinues() {
         ObjectStore encrypted = new MemoryStore();
         encrypted.createIfAbsent(

@@ -21,10 +21,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Random histories: at every millisecond that the catalog calls restorable, the repository equals the cluster. */
+@Tag("scaled")
 class BackupHistoryTest {
     private final ObjectStore store = new MemoryStore();
     private final ModelSource source = new ModelSource("east");

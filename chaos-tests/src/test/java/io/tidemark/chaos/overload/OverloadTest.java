@@ -7,19 +7,23 @@ import io.tidemark.chaos.runner.internal.Workload;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine.Command;
 
 /** A small case of every load, on real nodes with the small profile. */
 @Tag("exclusive")
 @Timeout(600)
 class OverloadTest {
-    @ParameterizedTest
-    @ValueSource(ints = {1, 3})
-    void nodesSurviveAndWellBehavedClientsFinish(int nodeCount) throws IOException {
-        RealRuns.assertPasses(new SmallCases(nodeCount));
+    @Test
+    void oneNodeSurvivesAndWellBehavedClientsFinish() throws IOException {
+        RealRuns.assertPasses(new SmallCases(1));
+    }
+
+    @Test
+    @Tag("ci")
+    void threeNodesSurviveAndWellBehavedClientsFinish() throws IOException {
+        RealRuns.assertPasses(new SmallCases(3));
     }
 
     /** The loads that need a cluster of this size share one. */

@@ -65,6 +65,7 @@ class MirroredRestoreTest {
     }
 
     @Test
+    @Tag("ci")
     void aResyncFindsARestoreThatThePausedLinkHasNotSeen() throws IOException {
         mirror("quotes");
         backUp("quotes");
@@ -81,6 +82,7 @@ class MirroredRestoreTest {
     }
 
     @Test
+    @Tag("ci")
     void thePlanRefusesANewNameThatAFailoverHasFenced() throws IOException {
         mirror("fares", "fares.*");
         backUp("fares");
@@ -124,6 +126,7 @@ class MirroredRestoreTest {
     }
 
     @Test
+    @Tag("ci")
     void aRestoreOfTheOldSourceToATimeAfterTheFailoverIsInexact() throws IOException {
         Outage outage = failOver("moved");
 
@@ -161,6 +164,7 @@ class MirroredRestoreTest {
     }
 
     @Test
+    @Tag("ci")
     void aTopicThatAFailbackSetAsideHasNoCopy() throws IOException {
         failOver("kept");
         run(west, 0, "mirror failback kept --yes");

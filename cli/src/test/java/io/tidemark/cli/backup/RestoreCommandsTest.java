@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,6 +76,7 @@ class RestoreCommandsTest {
     }
 
     @Test
+    @Tag("ci")
     void aTransactionThatWasOpenAtTheRestoredTimeIsListedWithItsFirstOffset() throws IOException {
         try (EmbeddedCluster cluster = EmbeddedCluster.of(1, Map.of("transaction.state.log.num.partitions", "1"));
                 TransactionalProducer producer =

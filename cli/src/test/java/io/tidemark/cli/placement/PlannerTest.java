@@ -16,8 +16,10 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("scaled")
 class PlannerTest {
     /** One broker per letter, with that letter as its rack and its position as its id. */
     private static List<BrokerDescription> brokers(String racks) {

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The quorum commands against real nodes, sent through a broker-only node. */
 @Timeout(180)
+@Tag("ci")
 class QuorumOperationsTest {
     private final List<String> written = new ArrayList<>();
 

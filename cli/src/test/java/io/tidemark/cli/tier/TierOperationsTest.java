@@ -82,6 +82,7 @@ class TierOperationsTest {
     }
 
     @Test
+    @Tag("ci")
     void aMountFollowsItsSourceAndChangesNothingInTheStore() throws IOException {
         fill("events");
 

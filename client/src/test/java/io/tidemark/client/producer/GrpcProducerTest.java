@@ -268,6 +268,7 @@ class GrpcProducerTest {
     }
 
     @Test
+    @Tag("ci")
     void goesOnAfterABatchWasGivenUp() throws Exception {
         cluster.createTopic("orders", 1);
         cluster.onProduce((partition, n) -> n <= 1 ? ProduceFault.APPEND_AND_HANG : ProduceFault.NONE);

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -139,6 +140,7 @@ class CompactedTopicTest {
 
     /** Some Kafka clients reach and commit the end of a log only by reading a record there. */
     @Test
+    @Tag("ci")
     void keepsATombstoneAtTheEndOfTheLogUntilTheNextWrite() {
         create("accounts", "delete");
         put("accounts", "a", "");
@@ -152,6 +154,7 @@ class CompactedTopicTest {
     }
 
     @Test
+    @Tag("ci")
     void refusesARecordWithoutAKey() {
         create("accounts", "compact,delete");
         put("accounts", "a", "1");
@@ -161,6 +164,7 @@ class CompactedTopicTest {
     }
 
     @Test
+    @Tag("ci")
     void followsAPolicyThatChanges() {
         create("accounts", "delete");
         put("accounts", "a", "1");

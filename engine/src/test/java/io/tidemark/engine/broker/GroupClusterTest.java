@@ -20,10 +20,12 @@ import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Groups on three whole nodes: members come, read, die and are silent; coordinators die. */
+@Tag("ci")
 class GroupClusterTest {
     private static final List<Integer> ALL = List.of(1, 2, 3);
 

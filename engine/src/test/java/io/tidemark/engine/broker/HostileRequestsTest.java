@@ -37,6 +37,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
  * repeat a run.
  */
 @Timeout(value = 2, unit = TimeUnit.HOURS)
+@Tag("scaled")
 class HostileRequestsTest {
     private static final int CALLS = Integer.getInteger("fuzz.calls", Boolean.getBoolean("tidemark.full") ? 30 : 10);
     private static final long ANSWER_MS = 10_000;

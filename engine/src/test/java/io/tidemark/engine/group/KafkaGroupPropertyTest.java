@@ -16,9 +16,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Clients of both Kafka protocols under lost responses, restarts, pauses and coordinator failovers. */
+@Tag("scaled")
 class KafkaGroupPropertyTest {
     private static final int SEEDS = Boolean.getBoolean("tidemark.full") ? 1_000 : 25;
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** An application deletes its consumed records, as Kafka Streams does in a repartition topic. */
 @Timeout(120)
+@Tag("ci")
 class PurgingApplicationTest {
     private static final TopicPartition PARTITION = new TopicPartition("repartition", 0);
     private static final int TRANSACTIONS = 40;

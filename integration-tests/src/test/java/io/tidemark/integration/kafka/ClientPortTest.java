@@ -115,6 +115,7 @@ class ClientPortTest {
     }
 
     @Test
+    @Tag("ci")
     void aSettingTurnsItOff() throws Exception {
         try (var cluster = EmbeddedCluster.of(1, Map.of("kafka.client.port.enable", "false"));
                 KafkaSocket shared = new KafkaSocket(cluster.bootstrapServers());
@@ -126,6 +127,7 @@ class ClientPortTest {
     }
 
     @Test
+    @Tag("ci")
     void tlsLoginsAndAclsApply() throws Exception {
         try (var cluster =
                         EmbeddedCluster.secure(1, Map.of("kafka.listener", "", "auto.create.topics.enable", "true"));

@@ -102,6 +102,7 @@ class FullVolumeTest {
     }
 
     @Test
+    @Tag("ci")
     void aSegmentSizeThatTheVolumeCapsIsReported() {
         admin.createTopic("capped", 1, 1, Map.of("segment.bytes", "1048577"));
         admin.createTopic("fitting", 1, 1, Map.of("segment.bytes", "1048576"));

@@ -57,6 +57,7 @@ import org.slf4j.LoggerFactory;
 
 /** Kafka's data APIs on one broker. Each test has its own topic, which the broker creates automatically. */
 @Timeout(90)
+@Tag("scaled")
 class KafkaDataTest {
     private static final List<String> CODECS = List.of("none", "gzip", "snappy", "lz4", "zstd");
     private static EmbeddedCluster cluster;

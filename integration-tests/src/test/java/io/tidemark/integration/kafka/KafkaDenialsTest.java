@@ -18,9 +18,11 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which error a caller without any ACL gets when several apply. */
+@Tag("ci")
 class KafkaDenialsTest {
     @Test
     void theDenialOfAGroupPrecedesThatOfATopic() {

@@ -12,11 +12,13 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** franz-go marks no record for commit whose leader epoch is below that of the offset which its group was reset to. */
 @Timeout(120)
+@Tag("ci")
 class KafkaOffsetEpochsTest {
     private static final String TOPIC = "t";
 

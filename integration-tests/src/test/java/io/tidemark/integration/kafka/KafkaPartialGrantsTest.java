@@ -27,9 +27,11 @@ import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which error a caller gets that has ACLs only for the names that start with "own". */
+@Tag("ci")
 class KafkaPartialGrantsTest {
     private static final String OVERLONG = "x".repeat(2_000);
 

@@ -27,6 +27,7 @@ import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
@@ -141,6 +142,7 @@ class KafkaRuntimeSettingsTest {
     }
 
     @Test
+    @Tag("ci")
     void limitsOnConnectionsApplyAtOnceAndOutliveARestart() throws Exception {
         alter(ALL, set(PER_IP, "0"), set(OVERRIDES, "127.0.0.1:1000")).get();
         assertThat(admits("127.0.0.2")).isFalse();
@@ -175,6 +177,7 @@ class KafkaRuntimeSettingsTest {
     }
 
     @Test
+    @Tag("ci")
     void theLimitsInTheBrokersFileDecideWhetherAChangeLocksClientsOut() throws Exception {
         restart(Map.of(PER_IP, "0", OVERRIDES, "127.0.0.1:1000"));
         try {

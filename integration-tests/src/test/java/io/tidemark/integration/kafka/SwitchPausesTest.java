@@ -44,6 +44,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The responses that keep a switchover from holding up a client for longer than it lasts. */
 @Timeout(120)
+@Tag("ci")
 class SwitchPausesTest {
     private static final String TOPIC = "orders";
     private static final Map<String, String> SETTINGS = Map.of("offsets.topic.num.partitions", "1");

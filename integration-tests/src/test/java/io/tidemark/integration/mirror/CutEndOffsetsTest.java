@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The ends that a mirror reports while its cut withholds offsets 2 to 4: a record, its marker and a plain record. */
 @Timeout(180)
+@Tag("ci")
 class CutEndOffsetsTest extends BankSites {
     private static final TopicPartition DEBITS = new TopicPartition("bank-debits", 0);
     private static final org.apache.kafka.common.TopicPartition KAFKA_DEBITS =

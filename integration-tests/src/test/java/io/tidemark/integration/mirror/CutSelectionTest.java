@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Only what a link selects holds back its cut. */
 @Timeout(180)
+@Tag("ci")
 class CutSelectionTest extends BankSites {
     private static final String INPUT = "bank-in";
     private static final String LEDGER = "bank-ledger";

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.v1.TopicAlteration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The cleanup hold follows a topic to its mirror and through every switch. */
 @Timeout(180)
+@Tag("ci")
 class HoldTest {
     @Test
     void aHoldAndItsReleaseFollowTheTopic() {

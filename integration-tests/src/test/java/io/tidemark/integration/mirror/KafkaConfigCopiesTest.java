@@ -17,11 +17,13 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.ConfigResource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Mirrors and backups carry the configs that only Kafka's API can set. */
 @Timeout(120)
+@Tag("ci")
 class KafkaConfigCopiesTest {
     private static final Map<String, String> CONFIGS = Map.of(
             "cleanup.policy", "", "max.message.bytes", "20971520", "compression.type", "zstd", "flush.ms", "1000");

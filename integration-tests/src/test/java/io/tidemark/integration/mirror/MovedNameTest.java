@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A link is created with the name that applications use, and that name then moves to another cluster. */
 @Timeout(180)
+@Tag("ci")
 class MovedNameTest {
     @Test
     void theOldSourceIsFencedAndFailedBackAfterItsNameHasMovedToTheTarget() throws IOException {

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A link carries every topic that is not internal, and names whatever else it leaves behind. */
 @Timeout(180)
+@Tag("ci")
 class OmissionsTest {
     private static final LinkSite SOURCE = new LinkSite(1);
     private static final LinkSite TARGET = new LinkSite(1);

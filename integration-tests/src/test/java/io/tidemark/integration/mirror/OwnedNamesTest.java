@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Clients cannot take the names of a link, on clusters that create topics automatically. The links have no filter. */
 @Timeout(180)
+@Tag("ci")
 class OwnedNamesTest {
     private static final Map<String, String> SETTINGS =
             Map.of("offsets.topic.num.partitions", "1", "auto.create.topics.enable", "true");

@@ -37,6 +37,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AdminClient;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,6 +59,7 @@ class NodeMetricsTest {
     }
 
     @Test
+    @Tag("ci")
     void aSurvivorReportsAnOutageAndOmitsWhatItCannotKnow(@TempDir Path directory) throws Exception {
         start(directory, 1);
         try (Admin admin = Admin.create(client);

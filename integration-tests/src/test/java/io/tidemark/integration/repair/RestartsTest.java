@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What an orchestrator does to nodes: it stops them without looking, replaces their volumes and kills them. */
 @Timeout(240)
+@Tag("ci")
 class RestartsTest {
     private static final Map<String, String> SETTINGS =
             Map.of("controlled.shutdown.safe.wait.ms", "600000", "quorum.auto.replace", "true");

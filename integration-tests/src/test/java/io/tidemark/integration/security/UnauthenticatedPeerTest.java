@@ -39,12 +39,14 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a peer without credentials can hold on a secured node, and that everyone else is served meanwhile. */
 @Timeout(90)
+@Tag("ci")
 class UnauthenticatedPeerTest {
     private static final String CHECK = HealthGrpc.getCheckMethod().getFullMethodName();
     private static final int END_STREAM = 1;

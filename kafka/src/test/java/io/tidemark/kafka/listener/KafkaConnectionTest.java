@@ -368,6 +368,7 @@ class KafkaConnectionTest {
     }
 
     @Test
+    @org.junit.jupiter.api.Tag("scaled")
     void mutatedStreamsInAnyFragmentsLeakNothingAndIntactOnesAreAnswered() {
         byte[] intact = ByteBufUtil.getBytes(Unpooled.copiedBuffer(
                 frame(1, 3, new ApiVersionsRequestData()),
@@ -382,8 +383,7 @@ class KafkaConnectionTest {
                 stream[random.nextInt(200)] = (byte) (random.nextBoolean() ? -1 : random.nextInt());
             }
             EmbeddedChannel channel = connect();
-            int at = 0;
-            while (at < stream.length && channel.isOpen()) {
+            for (int at = 0; at < stream.length && channel.isOpen(); ) {
                 int end = Math.min(stream.length, at + 1 + random.nextInt(20 + at));
                 send(channel, Arrays.copyOfRange(stream, at, end));
                 List.copyOf(started).forEach(Started::respond);

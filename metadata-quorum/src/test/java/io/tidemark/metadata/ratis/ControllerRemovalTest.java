@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The controller's successor removes it, within the caller's one request. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("ci")
 class ControllerRemovalTest {
     @Test
     void throughAFollower(@TempDir Path root) throws Exception {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A voter that finds its log damaged says so and what to do; it never drops what it has voted for. */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
+@Tag("ci")
 class DamagedLogTest {
     /** Ratis begins each segment with "RaftLog1". */
     private static final int HEADER_BYTES = 8;

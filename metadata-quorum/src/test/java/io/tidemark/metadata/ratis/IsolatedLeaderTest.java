@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader without its majority, and a division that is taken from under its node. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("ci")
 class IsolatedLeaderTest {
     /** Ratis looks whether it still leads only when it has had nothing to do for a while. */
     @ParameterizedTest

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A voter that wrote entries down and went away before it could say so. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("ci")
 class LostAcknowledgementTest {
     /** Where Ratis has handed a follower's entries to its log and not answered yet. */
     private static final String APPENDED = "RaftServerImpl.appendEntries.logComplete";

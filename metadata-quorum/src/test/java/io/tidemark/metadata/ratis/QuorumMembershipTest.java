@@ -128,6 +128,7 @@ class QuorumMembershipTest {
     }
 
     @Test
+    @Tag("ci")
     void aVoterThatIsRemovedVotesNoMoreAndTheOthersGoOn(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root)) {
             RemoteMetadataClient client = quorum.client();
@@ -232,6 +233,7 @@ class QuorumMembershipTest {
     }
 
     @Test
+    @Tag("ci")
     void leadershipIsHandedToTheVoterAskedFor(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root)) {
             int target = quorum.anyFollower();
@@ -241,6 +243,7 @@ class QuorumMembershipTest {
     }
 
     @Test
+    @Tag("ci")
     void theFeatureLevelIsRaisedOnlyWhenEveryVoterIsKnownToSupportIt(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root)) {
             int controller = quorum.activeController();
@@ -264,6 +267,7 @@ class QuorumMembershipTest {
     }
 
     @Test
+    @Tag("ci")
     void whatMakesNoSenseIsRefusedInOneLine(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root)) {
             ControllerEndpoint controller =

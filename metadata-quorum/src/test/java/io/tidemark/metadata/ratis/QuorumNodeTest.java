@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +60,7 @@ class QuorumNodeTest {
     }
 
     @Test
+    @Tag("ci")
     void fencesABrokerWhoseProcessIsGoneLongBeforeItsLeaseEnds(@TempDir Path root) throws Exception {
         TestQuorum slow = new TestQuorum(root).tuned(config -> config.withSessionTimeout(30_000));
         try (TestQuorum quorum = slow) {
@@ -74,6 +76,7 @@ class QuorumNodeTest {
     }
 
     @Test
+    @Tag("ci")
     void fencesASilentBrokerOnlyWhenItsLeaseEnds(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root)) {
             RemoteMetadataClient client = quorum.client();
@@ -106,6 +109,7 @@ class QuorumNodeTest {
     }
 
     @Test
+    @Tag("ci")
     void fencesBrokersWhoseLeasesEndTogetherInOneEntry(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root);
                 TestBroker first = new TestBroker(1, quorum).join();

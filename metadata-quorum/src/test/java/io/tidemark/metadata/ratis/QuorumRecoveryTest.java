@@ -134,6 +134,7 @@ class QuorumRecoveryTest {
     }
 
     @Test
+    @Tag("ci")
     void aWipedVoterRefusesToStart(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root)) {
             quorum.stop(1);
@@ -146,6 +147,7 @@ class QuorumRecoveryTest {
     }
 
     @Test
+    @Tag("ci")
     void aVoterWithAnEmptyVoteFileRefusesToStart(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root)) {
             quorum.stop(1);
@@ -159,6 +161,7 @@ class QuorumRecoveryTest {
     }
 
     @Test
+    @Tag("ci")
     void aFirstStartThatWasCutShortMayFoundAgain(@TempDir Path root) throws Exception {
         TestQuorum quorum = new TestQuorum(root);
         try (quorum) {
@@ -174,6 +177,7 @@ class QuorumRecoveryTest {
     }
 
     @Test
+    @Tag("ci")
     void aDiskThatForgotWithWhomItBeganRefusesToStart(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root)) {
             quorum.stop(1);
@@ -192,6 +196,7 @@ class QuorumRecoveryTest {
     }
 
     @Test
+    @Tag("ci")
     void anInterruptedThreadStopsAVoterCompletely(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = new TestQuorum(root, 1)) {
             quorum.startAll();
@@ -206,6 +211,7 @@ class QuorumRecoveryTest {
     }
 
     @Test
+    @Tag("ci")
     void aPortInUseIsSaidInOneLine(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root)) {
             QuorumNodeConfig clash = quorum.config(1);

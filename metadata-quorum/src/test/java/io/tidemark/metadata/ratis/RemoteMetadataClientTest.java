@@ -96,6 +96,7 @@ class RemoteMetadataClientTest {
     }
 
     @Test
+    @Tag("ci")
     void aStaleIncarnationGetsAnError(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root);
                 TestBroker broker = new TestBroker(1, quorum).join()) {
@@ -108,6 +109,7 @@ class RemoteMetadataClientTest {
     }
 
     @Test
+    @Tag("ci")
     void aBrokerCompletesAControlledShutdown(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root);
                 TestBroker broker = new TestBroker(1, quorum).join();
@@ -127,6 +129,7 @@ class RemoteMetadataClientTest {
     }
 
     @Test
+    @Tag("ci")
     void onlyTheControllerSubmitsItsOwnCommands(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root)) {
             CommandAnswer answer = submit(quorum.client(), new FenceBrokers(List.of(new BrokerLife(1, 1))));
@@ -135,6 +138,7 @@ class RemoteMetadataClientTest {
     }
 
     @Test
+    @Tag("ci")
     void aClientOfAnotherClusterIsRefused(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root);
                 RemoteMetadataClient stranger =
@@ -146,6 +150,7 @@ class RemoteMetadataClientTest {
     }
 
     @Test
+    @Tag("ci")
     void aControllerThatLostItsQuorumStopsAndCommandsEndInTime(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root)) {
             int controller = quorum.activeController();
@@ -165,6 +170,7 @@ class RemoteMetadataClientTest {
     }
 
     @Test
+    @Tag("ci")
     void withoutAnyNodeNothingHangsAndClosingLeavesNoThread() throws Exception {
         List<Endpoint> nobody = FreeEndpoints.take(2);
         RemoteMetadataClient client = RemoteMetadataClient.connect("c1", nobody);

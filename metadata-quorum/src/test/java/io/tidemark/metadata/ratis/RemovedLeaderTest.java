@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * timeout, and requests can still reach it.
  */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("ci")
 class RemovedLeaderTest {
     @Test
     @Tag("full")

@@ -12,12 +12,14 @@ import io.tidemark.metadata.remote.RemoteMetadataClient;
 import io.tidemark.v1.ErrorCode;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node of another cluster listens at the address of a former voter. */
 @Timeout(90)
+@Tag("ci")
 class ReusedAddressTest {
     @Test
     void aBrokerThatLooksForItsControllerTakesNoAnswerFromAnotherCluster(@TempDir Path root) throws Exception {

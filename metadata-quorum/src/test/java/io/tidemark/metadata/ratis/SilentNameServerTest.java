@@ -12,6 +12,7 @@ import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** The voters listen on another address than the system gives their name, so a lookup that bypasses the test's fails. */
 @Isolated
 @Timeout(120)
+@Tag("ci")
 class SilentNameServerTest {
     private static final String HOST = "localhost";
     private static final String ADDRESS = "127.0.0.2";

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
+@Tag("ci")
 class VoterMoveTest {
     @Test
     void theOthersFindAVoterThatMovedWithoutBeingReconfigured(@TempDir Path root) throws Exception {

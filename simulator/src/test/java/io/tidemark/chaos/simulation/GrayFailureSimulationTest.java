@@ -43,6 +43,7 @@ class GrayFailureSimulationTest {
 
     @ParameterizedTest
     @CsvSource({"DISK_HANG, 0, STALLED", "DISK_HANG, 1, STALLED", "HALF_OPEN, 0, UNREACHABLE"})
+    @Tag("ci")
     void writesResumeAndTheBrokerStaysDemotedUntilItWorks(Fault.Kind kind, int variant, Demotion.State expected) {
         run(List.of(new Fault(FAULT_AT_MS, kind, 1, variant, FAULT_MS)));
 

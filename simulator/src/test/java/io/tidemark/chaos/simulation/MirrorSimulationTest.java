@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+@Tag("scaled")
 class MirrorSimulationTest {
     private static final String TORN = "readers see whole transactions";
 

@@ -27,9 +27,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Producers retry their batches and reuse their sequences, while the batches are trimmed and compacted and replicas fail. */
+@Tag("scaled")
 class ReusedSequencesSimulationTest {
     private static final PartitionKey KEY = new PartitionKey(new UUID(1, 1), 0);
     private static final int RUNS = Integer.getInteger("reuse.runs", Boolean.getBoolean("tidemark.full") ? 100 : 4);

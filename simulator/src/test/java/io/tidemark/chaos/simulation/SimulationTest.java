@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("scaled")
 class SimulationTest {
     private static final Path KEPT = Path.of("src", "test", "resources", "simulation");
     /** What the build runs; {@code -Dsimulation.seeds=2000} for more, and {@link SimulationMain} for long campaigns. */
@@ -72,6 +73,7 @@ class SimulationTest {
         "1749965403, a reader learns of a new leader from an out-of-range response",
         "1968850955, a reader returns to a deposed leader whose successor has more of the reader's epoch"
     })
+    @Tag("ci")
     void aRareLegalHistoryIsAccepted(long seed, String history) {
         List<String> output = new ArrayList<>();
         Campaign campaign = new Campaign(true, output::add);

@@ -32,6 +32,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.AnnotatedElementContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Recovers a copy of a log before each of its writes, fsyncs, renames and deletions: as a killed process leaves it, and as power
  * failures do. {@code -Dlog.cuts=20} tries more random power failures at each point.
  */
+@Tag("scaled")
 class CrashPointTest {
     private static final int RANDOM_CUTS = Integer.getInteger("log.cuts", Boolean.getBoolean("tidemark.full") ? 6 : 1);
     private static final String KILL = "a kill";

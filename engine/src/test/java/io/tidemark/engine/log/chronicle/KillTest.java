@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the one that was written there last, none that was promised is missing but for compaction's sake, and the log opens soon.
  */
 @Timeout(value = 2, unit = TimeUnit.HOURS)
+@Tag("scaled")
 public class KillTest {
     private static final int KILLS = Integer.getInteger("log.kills", Boolean.getBoolean("tidemark.full") ? 25 : 2);
     private static final long START_SECONDS_MAX = 60;

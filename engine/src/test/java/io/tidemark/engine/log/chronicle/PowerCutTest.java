@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * are new may be missing. {@code -Dlog.powercuts=200} for more.
  */
 @Timeout(value = 2, unit = TimeUnit.HOURS)
+@Tag("scaled")
 class PowerCutTest {
     private static final int CUTS = Integer.getInteger("log.powercuts", Boolean.getBoolean("tidemark.full") ? 25 : 3);
     private static final int PAGE_BYTES = 4096;

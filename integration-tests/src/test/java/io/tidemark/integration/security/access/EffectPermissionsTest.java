@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** An indirect way to delete, expose or redirect records needs the permission of the direct one. */
 @Timeout(90)
+@Tag("ci")
 class EffectPermissionsTest {
     private static final List<String> ALL_BUT_DELETE = List.of("TOPIC:ALL", "!TOPIC:DELETE");
 

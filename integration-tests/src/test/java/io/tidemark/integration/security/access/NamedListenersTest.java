@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each listener has its own addresses, certificate and rules, on both protocols. */
 @Timeout(180)
+@Tag("ci")
 class NamedListenersTest {
     private static final String PASSWORD = "a password of some length";
     private static final Pattern ADDRESS = Pattern.compile("(localhost|127\\.0\\.0\\.1)\\W+(?:port\\W+)?(\\d+)");

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * anything that its ACLs deny. {@code -Daccess.first=N -Daccess.seeds=COUNT} chooses the seeds of the long run.
  */
 @Timeout(300)
+@Tag("ci")
 class RandomAccessTest {
     private static final int CALIBRATION_ROUNDS_MAX = 40;
 
