@@ -20,12 +20,17 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class QualifyTest {
     private static final String ONE_INVALID = "echo 2 runs: 1 good, 0 with anomalies, 1 invalid, 0 broken off";
-    private static final String TWO_PARTS = "first - tests one/*\nrest - tests *\n";
+    private static final String TWO_PARTS = "first - no tests one/*\nrest - no tests *\n";
 
-    /** Reports one test for each selected class, with $RESULT inside, runs $AFTER, and ends without a newline as Maven does. */
+    /** Builds, and runs $BUILD. Or reports one test for each selected class, with $RESULT inside, runs $AFTER, and ends without a newline as Maven does. */
     private static final String MAVEN = """
             #!/usr/bin/env bash
             echo "mvn $*"
+            if [[ $* == *-DskipTests* ]]; then
+                echo built >>../builds
+                mkdir -p cli/target/tidemark one/target && touch cli/target/tidemark/tidemark && eval "$BUILD"
+                exit
+            fi
             mkdir -p one/target/surefire-reports
             [[ $* =~ -Dtest=([^ ]+) ]] && for class in ${BASH_REMATCH[1]//,/ }; do
                 printf '  <testcase name="a">\\n    %s\\n' "$RESULT" >"one/target/surefire-reports/TEST-$class.xml"
@@ -33,6 +38,7 @@ class QualifyTest {
             eval "$AFTER" && printf '\\e[0m'
             """;
 
+    private static final String FULL = "@Tag(\"full\")";
     private static final String FAILURE = "RESULT=<failure message=\"lost\"/>";
 
     @TempDir
@@ -45,11 +51,20 @@ class QualifyTest {
         write("repo/build/qualify", script.replace("limit_seconds=1800", "limit_seconds=${LIMIT:-1800}"));
         write("repo/build/qualify-parts", parts);
         write("repo/.gitignore", "target/\n");
-        write("repo/one/src/test/java/a/OneTest.java", "");
-        write("repo/two/src/test/java/a/TwoTest.java", "");
-        write("repo/two/src/test/java/a/ThreeTest.java", "");
+        write("repo/one/src/test/java/a/OneTest.java", FULL);
+        write("repo/two/src/test/java/a/TwoTest.java", FULL);
+        write("repo/two/src/test/java/a/ThreeTest.java", FULL);
         write("repo/chaos-tests/chaos", "#!/usr/bin/env bash\necho \"chaos $*\"\neval \"$CHAOS\"\n");
         write("bin/mvn", MAVEN);
+        commit();
+    }
+
+    private void change(String file) throws IOException {
+        write("repo/" + file, FULL + "changed");
+        commit();
+    }
+
+    private void commit() throws IOException {
         Shell.run(
                 "sh",
                 "-ec",
@@ -117,23 +132,78 @@ class QualifyTest {
         assertThat(output)
                 .contains("rest 002 passed", "2 tests", "is qualified")
                 .doesNotContain(" 003 ");
-        assertThat(kept("001-first/log")).contains("-pl one ", "-Dtest=a.OneTest ");
+        assertThat(kept("001-first/log")).contains("-pl one ", "-Dtest=a.OneTest ", "-Dgroups=full | scaled");
         assertThat(kept("002-rest/log")).contains("-pl two ", "-Dtest=a.ThreeTest,a.TwoTest ");
     }
 
     @Test
-    void aBuildPassesWithTheNumberOfItsModules() throws Exception {
-        write("repo/pom.xml", "<module>one</module>\n<module>two</module>\n");
-        commit("build - build\nall - tests *\n");
+    void aFailedBuildRunsNoPart() throws Exception {
+        commit(TWO_PARTS);
 
-        qualify("build");
+        assertThat(qualify("BUILD=false")).isEqualTo(2);
 
-        assertThat(output).containsPattern("build 001 passed .* 2 modules");
+        assertThat(output).contains("the build failed").doesNotContain("passed");
+    }
+
+    @Test
+    void aChangeVoidsOnlyTheEvidenceThatDependsOnIt() throws Exception {
+        commit("first - no tests one/*/One* +docs/examples\nrest - no tests *\n");
+        assertThat(qualify()).isZero();
+
+        change("docs/guide.md");
+        assertThat(qualify("--report")).isZero();
+
+        for (String input :
+                List.of("one/src/test/java/a/OneTest.java", "one/src/test/resources/a", "docs/examples/a")) {
+            change(input);
+            assertThat(qualify("--report")).isEqualTo(1);
+            assertThat(output).as(input).contains("first - missing").doesNotContain("rest - missing");
+            assertThat(qualify()).isZero();
+        }
+
+        change("two/src/main/java/a/Product.java");
+        assertThat(qualify("--report")).isEqualTo(1);
+        assertThat(output).contains("first - missing", "rest - missing");
+    }
+
+    @Test
+    void aCorrectedTestClearsItsFailureByPassingWithTheSameSeed() throws Exception {
+        commit("all - no tests *\n");
+        qualify(FAILURE);
+
+        change("one/src/test/java/a/OneTest.java");
+        assertThat(qualify()).isZero();
+
+        assertThat(output).contains("all 001 failed", "(other inputs)", "all 002 passed");
+        assertThat(seedOf("002-all")).isEqualTo(seedOf("001-all"));
+    }
+
+    @Test
+    void aFailingSeedOfASearchStandsUntilThatSeedPassesACorrectedCheck() throws Exception {
+        commit("all - no tests *\nfaults no - chaos campaign\n");
+        String good = "CHAOS=echo 1 runs: 1 good";
+        assertThat(qualify()).isZero();
+
+        assertThat(qualify("--search", "CHAOS=echo 1 runs: 0 good, 1 with anomalies; exit 1"))
+                .isEqualTo(1);
+        String seed = seedOf("002-faults");
+        assertThat(qualify("--search", "--seed", seed, good)).isZero();
+        assertThat(qualify()).isEqualTo(1);
+
+        change("chaos-tests/src/main/Checker.java");
+        qualify("--search", good);
+        assertThat(qualify()).isEqualTo(1);
+        qualify("--search", "--seed", seed, good);
+        assertThat(qualify()).isZero();
+    }
+
+    private String seedOf(String attempt) throws IOException {
+        return kept(attempt + "/start").split(" ", -1)[1];
     }
 
     @Test
     void aRerunDoesNotEraseAFailure() throws Exception {
-        commit("all - tests *\n");
+        commit("all - no tests *\n");
 
         assertThat(qualify(FAILURE, "AFTER=exit 1")).isEqualTo(1);
         assertThat(qualify("all")).isEqualTo(1);
@@ -144,7 +214,7 @@ class QualifyTest {
 
     @Test
     void aSkippedTestOrAClassThatRanNothingIsNoPass() throws Exception {
-        commit("all - tests *\nempty - tests *\n");
+        commit("all - no tests *\nempty - no tests *\n");
 
         qualify("RESULT=<skipped type=\"Aborted\"><![CDATA[Aborted: Assumption failed: run build/install-kafka");
         assertThat(qualify("all", "AFTER=echo >one/target/surefire-reports/TEST-a.TwoTest.xml"))
@@ -165,7 +235,7 @@ class QualifyTest {
         assertThat(qualify("--report")).isEqualTo(2);
         assertThat(output).contains("differs from its commit");
 
-        commit("first - tests one/*\n");
+        commit("first - no tests one/*\n");
         assertThat(qualify()).isEqualTo(2);
         assertThat(output).contains("two/src/test/java/a/TwoTest.java");
     }
@@ -191,6 +261,7 @@ class QualifyTest {
         assertThat(kept("001-first/log")).doesNotContain("foreign");
         assertThat(kept("002-rest/log")).contains("\nown\n");
         assertThat(kept("003-rest/log")).doesNotContain("foreign");
+        assertThat(Files.readAllLines(directory.resolve("builds"))).hasSize(2);
     }
 
     @Test
@@ -205,18 +276,20 @@ class QualifyTest {
 
     @Test
     void aShortenedCampaignShowsItsAmountAndDoesNotQualify() throws Exception {
-        commit("all - tests *\nseeds 15 simulate --swarm\n");
+        commit("all - no tests *\nseeds 15 30 simulate --swarm\n");
 
         assertThat(qualify("--minutes", "2", "CHAOS=echo 100 seeds done; echo 123 seeds, 0 failed"))
                 .isEqualTo(1);
 
-        assertThat(output).contains("all 001 passed").containsPattern("seeds 002 shortened .* 123 seeds \\d+ needs 15");
+        assertThat(output)
+                .contains("all 001 passed")
+                .containsPattern("seeds 002 shortened .* 123 seeds \\d+ \\w+ needs 15");
         assertThat(kept("002-seeds/log")).containsPattern("chaos simulate --minutes 2 --first \\d+ --swarm");
     }
 
     @Test
     void aLongSoakGetsItsMinutesAndALaterLimit() throws Exception {
-        commit("all - tests *\nleaks 60 chaos soak --churn\n");
+        commit("all - no tests *\nleaks 60 60 chaos soak --churn\n");
 
         qualify("leaks", "CHAOS=echo 1 runs: 1 good; xargs -0 </proc/$(cut -d\" \" -f4 /proc/$PPID/stat)/cmdline");
 
@@ -227,7 +300,7 @@ class QualifyTest {
 
     @Test
     void anInvalidChaosRunMayBeRepeatedButAnAnomalyIsFinal() throws Exception {
-        commit("all - tests *\nfaults - chaos campaign\n");
+        commit("all - no tests *\nfaults - - chaos campaign\n");
 
         qualify("faults", "CHAOS=echo Commit 1; " + ONE_INVALID + "; exit 1");
         qualify("faults", "CHAOS=echo 2 runs: 0 good, 1 with anomalies, 1 invalid, 0 broken off; exit 1");
@@ -238,7 +311,7 @@ class QualifyTest {
 
     @Test
     void anInvalidChaosRunDoesNotExcuseARunnerThatCrashesLater() throws Exception {
-        commit("all - tests *\nfaults - chaos campaign\n");
+        commit("all - no tests *\nfaults - - chaos campaign\n");
 
         qualify("faults", "CHAOS=" + ONE_INVALID + "; echo java.lang.OutOfMemoryError; exit 1");
 
