@@ -90,15 +90,16 @@
 
     <!--
       The README's test command; the profiles "ci" and "full" override these. A module has one test JVM, which warms up once,
-      unless its tests mostly wait. Short-lived test JVMs do not repay the optimizing compiler. Netty tracks every buffer, but
-      takes a stack trace only when it is allocated.
+      unless its tests mostly wait or other modules wait for it. Short-lived test JVMs do not repay the optimizing compiler. Netty takes a buffer's stack
+      trace only when it is allocated.
     -->
     <groups>any() | none()</groups>
     <excludedGroups>ci,full</excludedGroups>
     <test.forks>1</test.forks>
     <test.waiting.forks>2</test.waiting.forks>
-    <test.every.case>false</test.every.case>
+    <test.checks>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.checks>
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms768m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Dio.netty.leakDetection.targetRecords=0 -Dio.netty.leakDetection.trackClose=false</test.jvm>
+    <all.test.checks>-Dtidemark.ci=true -Dio.netty.leakDetection.level=PARANOID</all.test.checks>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- Left out of Javadoc. A wildcard after the first matches exactly one level. -->
     <internal.packages>*.internal:*.internal.*:*.internal.*.*</internal.packages>
@@ -238,7 +239,7 @@
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <!-- One summary per module, with the failures, in place of two lines per class. -->
           <statelessTestsetInfoReporter implementation="org.apache.maven.plugin.surefire.extensions.SurefireStatelessTestsetInfoReporter"><disable>true</disable></statelessTestsetInfoReporter>
-          <argLine>-Xmx768m ${test.jvm} -Dtidemark.ci=${test.every.case} -Dtidemark.ports.slice=${surefire.forkNumber} ${jvm.opens} ${jvm.native} ${jvm.chronicle} -Dio.netty.leakDetection.level=PARANOID -Djava.awt.headless=true -Djunit.jupiter.execution.timeout.threaddump.enabled=true</argLine>
+          <argLine>-Xmx768m ${test.jvm} ${test.checks} -Dtidemark.ports.slice=${surefire.forkNumber} ${jvm.opens} ${jvm.native} ${jvm.chronicle} -Djava.awt.headless=true -Djunit.jupiter.execution.timeout.threaddump.enabled=true</argLine>
         </configuration>
       </plugin>
       <plugin>
@@ -306,7 +307,7 @@
       <modules><module>build/style</module></modules>
       <properties>
         <excludedGroups>full</excludedGroups>
-        <test.every.case>true</test.every.case>
+        <test.checks>${all.test.checks}</test.checks>
       </properties>
       <build>
         <plugins>
@@ -353,7 +354,7 @@
       <properties>
         <excludedGroups/>
         <test.waiting.forks>1</test.waiting.forks>
-        <test.every.case>true</test.every.case>
+        <test.checks>${all.test.checks}</test.checks>
         <test.jvm>-Dtidemark.full=true</test.jvm>
         <maven.javadoc.skip>false</maven.javadoc.skip>
         <archive.skip>false</archive.skip>

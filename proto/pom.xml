@@ -5,6 +5,7 @@
   <artifactId>tidemark-proto</artifactId>
   <name>Tidemark: contract and record format</name>
   <properties>
+    <test.forks>${test.waiting.forks}</test.forks>
     <!-- Generated code is compiled here too. -->
     <lint>-Xlint:all,-processing,-cast,-rawtypes,-unchecked,-deprecation,-serial</lint>
   </properties>

@@ -4,6 +4,7 @@
   <parent><groupId>io.tidemark</groupId><artifactId>tidemark</artifactId><version>0.4.0</version></parent>
   <artifactId>tidemark-system-tests</artifactId>
   <name>Tidemark: system tests</name>
+  <properties><test.forks>${test.waiting.forks}</test.forks></properties>
   <dependencies>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-chaos-tests</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-cli</artifactId><scope>test</scope></dependency>

@@ -29,9 +29,11 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Groups as people meet them: consumers and commands against a whole node. */
+@Tag("ci")
 class GroupCommandsTest {
     private static final int PARTITIONS = 4;
 

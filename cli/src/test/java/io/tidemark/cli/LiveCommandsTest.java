@@ -165,6 +165,7 @@ class LiveCommandsTest {
     }
 
     @Test
+    @Tag("ci")
     void aResetFileIsValidatedFilteredAndClamped() throws IOException {
         fill("reset", 10);
         Files.writeString(file, "reset,0,999\nrest,0,5\n");

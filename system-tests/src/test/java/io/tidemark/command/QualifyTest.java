@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code build/qualify} in a small repository, with scripts in place of Maven and the chaos runner. */
 @Timeout(120)
+@Tag("ci")
 class QualifyTest {
     private static final String ONE_INVALID = "echo 2 runs: 1 good, 0 with anomalies, 1 invalid, 0 broken off";
     private static final String TWO_PARTS = "first - no tests one/*\nrest - no tests *\n";

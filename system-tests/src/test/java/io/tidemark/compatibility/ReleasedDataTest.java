@@ -11,12 +11,15 @@ import io.tidemark.client.producer.ProducerRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Data directories written by the releases open intact, and a node on them produces the released outputs. */
@@ -25,8 +28,14 @@ class ReleasedDataTest {
     static final NodeHost.Distribution CURRENT =
             new NodeHost.Distribution(Path.of(System.getProperty("tidemark.home")));
 
+    /** The last release, and with the profiles "ci" and "full" every one that has sites. */
+    static Set<Release> sampled() {
+        return EnumSet.range(Boolean.getBoolean("tidemark.ci") ? Release.V0_2_0 : Release.LAST, Release.LAST);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"clean", "killed"})
+    @Tag("ci")
     void servesEveryRecordAndAcceptsMore(String name, @TempDir Path directory) throws IOException {
         Release.V0_1_0.unpack(name, directory);
         List<String> expected = Release.V0_1_0.lines(name);
@@ -48,7 +57,7 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EXCLUDE, names = "V0_1_0")
+    @MethodSource("sampled")
     void groupsAccessRulesTransactionsAndMirrorTopicsOpen(Release release, @TempDir Path directory) throws IOException {
         release.unpack("sites", directory);
 
@@ -82,7 +91,7 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EXCLUDE, names = "V0_1_0")
+    @MethodSource("sampled")
     void repositoriesRestoreIntoANewCluster(Release release, @TempDir Path directory) throws IOException {
         release.unpack("sites", directory);
         Path site = directory.resolve("source");

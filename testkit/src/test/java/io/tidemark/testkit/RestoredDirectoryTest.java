@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Broker 1 is restored to 100 of 200 acknowledged records, and starts before the intact broker 2. */
 @Timeout(180)
+@Tag("ci")
 class RestoredDirectoryTest {
     private final SplitCluster cluster;
     private final Path backup;

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The requests of an operation follow its job, not the age of the repository. */
 @Timeout(60)
+@Tag("ci")
 class RepositoryCostTest {
     private final ObjectStore store = new MemoryStore();
     private final Queue<String> calls = new ConcurrentLinkedQueue<>();

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An application deletes its consumed records before the backup reads them, again and again. */
+@Tag("ci")
 class ManyGapsTest {
     private final ObjectStore store = new MemoryStore();
     private final ModelSource source = new ModelSource("east");

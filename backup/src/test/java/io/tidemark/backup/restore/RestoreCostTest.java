@@ -16,9 +16,11 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A restore reads only the indexes that it needs, once. Each backup run here writes one index. */
+@Tag("ci")
 class RestoreCostTest {
     private static final RestoreOptions BUSY = RestoreOptions.defaults().withTopics(Pattern.compile("busy"));
     private static final RestoreOptions SMALL = RestoreOptions.defaults().withTopics(Pattern.compile("small"));

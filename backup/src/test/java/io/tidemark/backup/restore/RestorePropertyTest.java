@@ -60,6 +60,7 @@ class RestorePropertyTest {
 
     @ParameterizedTest
     @MethodSource("repairSeeds")
+    @Tag("ci")
     void afterALostPackIsRepairedARestoreIsRefusedOrEqualsTheModel(int seed) {
         Random random = new Random(seed * 7919L);
         SourceModel source = new SourceModel(seed);

@@ -19,9 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A leader that has been replaced without knowing it still serves reads from its older log. */
+@Tag("ci")
 class DeposedLeaderTest {
     private final ObjectStore store = new MemoryStore();
     private final ModelSource source = new ModelSource("east");

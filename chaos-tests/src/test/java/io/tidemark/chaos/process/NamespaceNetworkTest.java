@@ -3,7 +3,10 @@ package io.tidemark.chaos.process;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import org.junit.jupiter.api.Tag;
+
 /** Runs the contract on network namespaces. Skipped without root. */
+@Tag("ci")
 class NamespaceNetworkTest extends NetworkContract {
     @Override
     Network network() {

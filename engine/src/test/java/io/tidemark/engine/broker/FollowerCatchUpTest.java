@@ -23,10 +23,12 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A follower copies whatever its leader stores, on real log files. Broker 1 leads and broker 3 leaves and returns. */
+@Tag("ci")
 class FollowerCatchUpTest {
     private static final String TOPIC = "accounts";
     private static final String TWO_MEGABYTES = "x".repeat(2_000_000);

@@ -18,10 +18,12 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Topics that were created while the cluster had one broker become durable once it has three. */
+@Tag("ci")
 class GrowingClusterTest {
     private final LocalBrokers brokers = new LocalBrokers(30_000);
 

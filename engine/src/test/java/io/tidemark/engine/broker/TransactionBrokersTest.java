@@ -61,6 +61,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Grants and markers between three brokers, while brokers, topics and the coordinators' state disappear. */
+@Tag("ci")
 class TransactionBrokersTest {
     private static final List<Integer> ALL = List.of(1, 2, 3);
     private static final Map<String, String> SETTINGS = Map.of(

@@ -51,10 +51,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real listener whose fetch and receive pools hold 1 MiB each. */
+@Tag("ci")
 class ServerLimitsTest extends ListenerFixture {
     private final CompletableFuture<Void> blocking = new CompletableFuture<>();
     private final CompletableFuture<Void> unblocked = new CompletableFuture<>();

@@ -50,6 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
+@Tag("ci")
 class ImportTest {
     private static final String OWNER = "restore:test";
     private static final long FAR = 5_000_000_000L;

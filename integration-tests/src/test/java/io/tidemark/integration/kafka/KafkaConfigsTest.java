@@ -30,6 +30,7 @@ import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Topic configs that are set through Kafka's API: how they are read back, and their effects. */
 @Timeout(60)
+@Tag("ci")
 class KafkaConfigsTest {
     private static final EmbeddedCluster CLUSTER = EmbeddedCluster.of(
             1, Map.of("log.retention.check.interval.ms", "100", "broker.session.timeout.ms", "30000"));

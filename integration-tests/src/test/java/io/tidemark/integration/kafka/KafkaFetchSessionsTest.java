@@ -32,6 +32,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Incremental fetch sessions. A long poll lasts as long as the socket's timeout, so one that misses its record fails. */
 @Timeout(120)
+@Tag("ci")
 class KafkaFetchSessionsTest {
     private static final int PARTITIONS = 8;
     private static final int LONG_MS = 60_000;

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +55,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * a producer, {@code h} has kept the second of its two records, and {@code g} is a gap of 2^32 offsets and a placeholder.
  */
 @Timeout(90)
+@Tag("ci")
 class KafkaGapsTest {
     private static final String OWNER = "restore:test";
     private static final int KAFKA_PYTHON = 4;

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Producers of which a leader has no state, and the listing of those that it has. Each test has its own topic. */
 @Timeout(90)
+@Tag("ci")
 class KafkaProducersTest {
     private static final long TIMESTAMP_MS = System.currentTimeMillis();
     private static EmbeddedCluster cluster;

@@ -11,11 +11,13 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A cluster whose other brokers have yet to register must not give Kafka clients topics with fewer copies than configured. */
 @Timeout(90)
+@Tag("ci")
 class KafkaReplicationFactorTest {
     @Test
     void aConfiguredDefaultIsLoweredOnlyForNativeClients() throws Exception {

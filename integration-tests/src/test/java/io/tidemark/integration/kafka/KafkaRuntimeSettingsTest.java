@@ -38,6 +38,7 @@ import org.slf4j.LoggerFactory;
 /** What Kafka's tools read from and change on a running broker. */
 @Timeout(90)
 @Execution(ExecutionMode.SAME_THREAD)
+@Tag("ci")
 class KafkaRuntimeSettingsTest {
     private static final EmbeddedCluster CLUSTER = EmbeddedCluster.of(1);
     private static final Admin ADMIN = Admin.create(Map.of("bootstrap.servers", CLUSTER.bootstrapServers()));
@@ -142,7 +143,6 @@ class KafkaRuntimeSettingsTest {
     }
 
     @Test
-    @Tag("ci")
     void limitsOnConnectionsApplyAtOnceAndOutliveARestart() throws Exception {
         alter(ALL, set(PER_IP, "0"), set(OVERRIDES, "127.0.0.1:1000")).get();
         assertThat(admits("127.0.0.2")).isFalse();
@@ -177,7 +177,6 @@ class KafkaRuntimeSettingsTest {
     }
 
     @Test
-    @Tag("ci")
     void theLimitsInTheBrokersFileDecideWhetherAChangeLocksClientsOut() throws Exception {
         restart(Map.of(PER_IP, "0", OVERRIDES, "127.0.0.1:1000"));
         try {

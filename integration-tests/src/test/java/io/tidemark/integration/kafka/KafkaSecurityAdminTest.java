@@ -41,9 +41,11 @@ import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Kafka's admin client manages ACLs, passwords and quotas on a secured cluster. */
+@Tag("ci")
 class KafkaSecurityAdminTest {
     private static final String RATE = "producer_byte_rate";
     private static final EmbeddedCluster CLUSTER = EmbeddedCluster.secure(1);

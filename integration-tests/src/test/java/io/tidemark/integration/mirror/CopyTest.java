@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(180)
+@Tag("ci")
 class CopyTest {
     private static final long PRODUCER_ID = 7;
     private static EmbeddedCluster source;

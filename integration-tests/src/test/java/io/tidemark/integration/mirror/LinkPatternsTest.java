@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Links between two single-node clusters, through the public API. */
 @Timeout(120)
+@Tag("ci")
 class LinkPatternsTest {
     private static LinkSite east;
     private static LinkSite west;

@@ -34,6 +34,7 @@ import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The console's routes on a secured cluster. */
@@ -78,6 +79,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("ci")
     void browsesRecordsFromEitherEndAnOffsetOrATime() {
         assertThat(offsets("")).hasSize(50).startsWith(119, 119, 118).endsWith(95);
         assertThat(offsets("partition=0&from=oldest")).hasSize(50).startsWith(0).endsWith(49);
@@ -88,6 +90,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("ci")
     void anOpenTransactionShowsInTheLastStableOffsetAndNotAmongTheRecords() {
         ADMIN.source.admin().createTopic("held", 1, 1, Map.of());
         try (TransactionalProducer producer = TransactionalProducer.create(
@@ -104,6 +107,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("ci")
     void aGroupBehindAnOpenTransactionShowsBothEndsAndNamesIt() {
         ADMIN.source.admin().createTopic("stuck", 1, 1, Map.of());
         try (TransactionalProducer producer = TransactionalProducer.create(CLUSTER.clientConfig()
@@ -130,6 +134,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("ci")
     void aSearchReturnsEveryMatchOnceInBoundedSteps() {
         assertThat(found("")).hasSize(2 * RECORDS).doesNotHaveDuplicates();
         assertThat(found("firstOffset=7&lastOffset=8")).containsExactly("0/7", "0/8", "1/7", "1/8");
@@ -166,6 +171,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("ci")
     void theGroupListCountsNoLagAfterTheLastCommittedRecord() {
         ADMIN.source.admin().createTopic("ended", 1, 1, Map.of());
         try (TransactionalProducer producer = TransactionalProducer.create(CLUSTER.clientConfig()

@@ -21,11 +21,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The values under Kafka's names follow what clients do. */
 @Timeout(120)
+@Tag("ci")
 class KafkaNamesTest {
     private static final String TOPICS = "kafka_server_brokertopicmetrics_";
     private static final String ORDERS = "_total{topic=\"orders\"}";

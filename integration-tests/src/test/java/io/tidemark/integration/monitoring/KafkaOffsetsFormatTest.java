@@ -33,11 +33,13 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Kafka's consumer reads the offsets topic, as a lag monitor does. */
 @Timeout(120)
+@Tag("ci")
 class KafkaOffsetsFormatTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final TopicPartition OFFSETS = new TopicPartition(OFFSETS_TOPIC, 0);

@@ -18,11 +18,13 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The lag that the admin client, and therefore the command and the console, report. */
 @Timeout(120)
+@Tag("ci")
 class TrueLagTest {
     private static final EmbeddedCluster CLUSTER = EmbeddedCluster.of(
             1, Map.of("offsets.topic.num.partitions", "1", "transaction.state.log.num.partitions", "1"));

@@ -9,11 +9,13 @@ import java.util.Arrays;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogBase;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
+@Tag("ci")
 class CacheEvictionTest {
     @Test
     void aVoterStopsAlthoughAnEvictionStartsWhileItsLogCloses(@TempDir Path root) throws Exception {

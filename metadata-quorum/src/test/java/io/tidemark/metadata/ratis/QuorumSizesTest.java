@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Quorums of one voter and of five. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("ci")
 class QuorumSizesTest {
     @Test
     void oneVoterDecidesAlone(@TempDir Path root) throws Exception {

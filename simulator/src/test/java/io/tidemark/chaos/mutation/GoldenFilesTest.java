@@ -13,6 +13,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -49,6 +50,7 @@ class GoldenFilesTest {
 
     @ParameterizedTest
     @MethodSource("guards")
+    @Tag("ci")
     void everyFileOfAGuardFailsWithoutIt(Map.Entry<String, List<String>> guard)
             throws IOException, ReflectiveOperationException {
         List<String> told = new ArrayList<>();

@@ -78,6 +78,7 @@ class QueueSimulationTest {
     }
 
     @Test
+    @Tag("ci")
     void aRecordWhoseAbortWasLostIsExcusedButNotTheOthersOfThatPartition() {
         Simulation.Outcome outcome = QueueSimulation.run(364731390, false, false);
         assertThat(outcome.violation()).isNull();

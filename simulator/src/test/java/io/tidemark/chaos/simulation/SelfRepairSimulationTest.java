@@ -34,6 +34,7 @@ class SelfRepairSimulationTest {
     private static final int SEEDS = Integer.getInteger("simulation.seeds", 200);
 
     @Test
+    @Tag("ci")
     void aSampleOfSeedsBreaksNoInvariant() {
         assertThat(run(3)).contains("balancer starts or changes a move");
     }

@@ -47,7 +47,7 @@ class SimulationTest {
 
     @Test
     void aSampleOfTheCommonScheduleBreaksNoInvariant() {
-        assertThat(run(false, 16)).isNotEmpty();
+        assertThat(run(false, Boolean.getBoolean("tidemark.ci") ? 16 : 8)).isNotEmpty();
     }
 
     @Test
@@ -124,6 +124,7 @@ class SimulationTest {
 
     @ParameterizedTest
     @MethodSource("kept")
+    @Tag("ci")
     void whatOnceBrokeDoesNotBreakAgain(String file) throws IOException {
         Replay replay = Replay.parse(Files.readAllLines(KEPT.resolve(file)));
 

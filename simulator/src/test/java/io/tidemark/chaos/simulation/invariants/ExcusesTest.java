@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Invents faults after an unclean election has lost records of one partition. Each must be reported, unless it concerns that
  * partition, the lost offsets and a leader epoch before the election.
  */
+@Tag("ci")
 class ExcusesTest {
     private static final SimulationConfig CONFIG =
             new SimulationConfig(3, 2, 1, 1, false, true, 600, 450, 5_000, -1, -1, 6_000, 0, 64, false, false, false);
