@@ -11,26 +11,36 @@ import io.tidemark.client.producer.ProducerRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Data directories written by the releases open intact, and a node on them produces the released outputs. */
 @Timeout(300)
 class ReleasedDataTest {
-    private static final Path HOME = Path.of(System.getProperty("tidemark.home"));
+    static final NodeHost.Distribution CURRENT =
+            new NodeHost.Distribution(Path.of(System.getProperty("tidemark.home")));
+
+    /** The last release, and with the profiles "ci" and "full" every one that has sites. */
+    static Set<Release> sampled() {
+        return EnumSet.range(Boolean.getBoolean("tidemark.ci") ? Release.V0_2_0 : Release.LAST, Release.LAST);
+    }
 
     @ParameterizedTest
     @ValueSource(strings = {"clean", "killed"})
+    @Tag("ci")
     void servesEveryRecordAndAcceptsMore(String name, @TempDir Path directory) throws IOException {
         Release.V0_1_0.unpack(name, directory);
         List<String> expected = Release.V0_1_0.lines(name);
 
-        try (SingleNode node = new SingleNode(HOME, directory, List.of("cluster.id=released"));
+        try (SingleNode node = new SingleNode(NodeHost.THIS_JVM, directory, List.of("cluster.id=released"));
                 Producer producer = Producer.create(node.config())) {
             assertThat(SampleData.contents(node)).containsExactlyElementsOf(expected);
             assertThat(producer.send(ProducerRecord.of("plain", null, new byte[1]))
@@ -47,11 +57,11 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EXCLUDE, names = "V0_1_0")
+    @MethodSource("sampled")
     void groupsAccessRulesTransactionsAndMirrorTopicsOpen(Release release, @TempDir Path directory) throws IOException {
         release.unpack("sites", directory);
 
-        try (SampleSites sites = new SampleSites(HOME, directory)) {
+        try (SampleSites sites = new SampleSites(NodeHost.THIS_JVM, directory)) {
             assertThat(SampleData.contents(sites.source())).isEqualTo(release.lines("records"));
             assertThat(SampleData.contents(sites.target())).isEqualTo(release.lines("records"));
             assertThat(sites.groupsAndAccess()).containsSubsequence(release.lines("groups-and-access"));
@@ -74,21 +84,21 @@ class ReleasedDataTest {
             throws IOException {
         release.unpack("sites", directory);
 
-        try (SampleSites sites = new SampleSites(HOME, directory)) {
-            assertThat(release.surface("outputs").breaksIn(SiteOutputs.of(sites, release)))
+        try (SampleSites sites = new SampleSites(CURRENT, directory)) {
+            assertThat(release.surface("outputs").breaksIn(SiteOutputs.of(CURRENT, sites, release)))
                     .isEmpty();
         }
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EXCLUDE, names = "V0_1_0")
+    @MethodSource("sampled")
     void repositoriesRestoreIntoANewCluster(Release release, @TempDir Path directory) throws IOException {
         release.unpack("sites", directory);
         Path site = directory.resolve("source");
         Shell.run("rm", "-r", site.resolve("data").toString());
         Files.writeString(site.resolve("password"), SampleSites.PASSWORD);
 
-        try (SingleNode node = new SingleNode(HOME, site, List.of("cluster.id=new"))) {
+        try (SingleNode node = new SingleNode(NodeHost.THIS_JVM, site, List.of("cluster.id=new"))) {
             for (String repository : SampleSites.REPOSITORIES) {
                 node.run("backup restore --replace --yes " + repository);
 
@@ -116,7 +126,7 @@ class ReleasedDataTest {
                 "authorizer.mode=enforce",
                 "super.users=User:admin");
 
-        try (SingleNode node = new SingleNode(HOME, site, settings)) {
+        try (SingleNode node = new SingleNode(CURRENT, site, settings)) {
             String topics = node.run("topic list --client-config ssl.ca.location=DIR/node-ca.crt"
                     + " --client-config sasl.username=alice --client-config sasl.password.file=DIR/password");
 

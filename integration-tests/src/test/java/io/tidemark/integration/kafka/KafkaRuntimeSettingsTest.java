@@ -27,6 +27,7 @@ import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
@@ -37,6 +38,7 @@ import org.slf4j.LoggerFactory;
 /** What Kafka's tools read from and change on a running broker. */
 @Timeout(90)
 @Execution(ExecutionMode.SAME_THREAD)
+@Tag("ci")
 class KafkaRuntimeSettingsTest {
     private static final EmbeddedCluster CLUSTER = EmbeddedCluster.of(1);
     private static final Admin ADMIN = Admin.create(Map.of("bootstrap.servers", CLUSTER.bootstrapServers()));
