@@ -28,4 +28,33 @@ public record Move(String topic, int partition, PartitionRecord record) {
                 .filter(record.getIsrList()::contains)
                 .count();
     }
+
+    /** The brokers that keep the move from completing: the new replicas or, once those are in sync, the ones that stay. */
+    List<Integer> awaited() {
+        List<Integer> absent = record.getReplicasList().stream()
+                .filter(id -> !record.getIsrList().contains(id)
+                        && !record.getRemovingList().contains(id))
+                .toList();
+        List<Integer> added =
+                absent.stream().filter(record.getAddingList()::contains).toList();
+        boolean isComplete = record.getAddingCount() == 0 && record.getRemovingCount() == 0;
+        return isComplete ? List.of() : added.isEmpty() ? absent : added;
+    }
+
+    /** What the move waits for, and why. */
+    String waitsFor() {
+        List<Integer> awaited = awaited();
+        if (awaited.isEmpty()) {
+            return "replicas in as many racks as min.insync.racks requires; choose other brokers";
+        }
+        String joining = "brokers " + awaited + " to join the ISR";
+        if (caughtUp() < record.getAddingCount()) {
+            return joining;
+        }
+        if (record.getAddingCount() < record.getRemovingCount()) {
+            return joining + ", because the replication factor falls";
+        }
+        return joining + ", because the remaining ISR would be below min.insync.replicas or min.insync.racks, or the"
+                + " cluster's feature level is below 12";
+    }
 }

@@ -27,7 +27,7 @@ public final class MoveText {
         }
     }
 
-    /** Prints the reassignments in progress, each with the number of new replicas that are in sync. */
+    /** Prints the reassignments in progress, each with the number of new replicas that are in sync and what it waits for. */
     public static void underWay(Terminal terminal, OutputOptions output, List<Move> moves) {
         if (output.isJson()) {
             terminal.json(Map.of("moves", moves.stream().map(MoveText::json).toList()));
@@ -35,7 +35,7 @@ public final class MoveText {
             terminal.line("No move is under way.");
         } else {
             moves.forEach(move -> terminal.line(line(move) + "  In sync: " + move.caughtUp() + " of "
-                    + move.record().getAddingCount() + " new"));
+                    + move.record().getAddingCount() + " new  Waiting for: " + move.waitsFor()));
         }
     }
 
@@ -81,7 +81,8 @@ public final class MoveText {
                 record.getAddingList(),
                 record.getRemovingList(),
                 record.getThrottleBytesPerS() > 0 ? record.getThrottleBytesPerS() : null,
-                record.getIsrList());
+                record.getIsrList(),
+                move.awaited());
     }
 
     private record MoveJson(
@@ -91,7 +92,8 @@ public final class MoveText {
             List<Integer> adding,
             List<Integer> removing,
             @Json.OmitNull @Nullable Long throttleBytesPerSecond,
-            List<Integer> isr) {}
+            List<Integer> isr,
+            List<Integer> waitingFor) {}
 
     private record PlannedJson(String topic, int partition, List<Integer> replicas) {
         static PlannedJson of(Reassignment move) {

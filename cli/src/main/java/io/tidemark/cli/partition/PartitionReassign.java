@@ -99,7 +99,9 @@ final class PartitionReassign implements Callable<Integer> {
                         "Validate and print the reassignments of a JSON file, in Kafka's format or from '--plan -o json'.")
         private @Nullable Path file;
 
-        @Option(names = "--verify", description = "List reassignments in progress. Exits with 1 if there are any.")
+        @Option(
+                names = "--verify",
+                description = "List reassignments in progress and what they wait for. Exits with 1 if there are any.")
         private boolean verify;
     }
 

@@ -107,6 +107,7 @@ class PartitionCommandTest {
         CommandRun some = CommandRun.of(cluster, "partition", "reassign", "--verify");
         assertThat(some.exitCode()).isEqualTo(1);
         assertThat(some.out()).contains("Partition: 1").contains("In sync: 0 of 1 new");
+        assertThat(some.out()).contains("Waiting for: brokers [3] to join the ISR");
         assertThat(CommandRun.of(cluster, "partition", "reassign", "--verify", "-o", "json")
                         .out())
                 .contains("\"adding\"");

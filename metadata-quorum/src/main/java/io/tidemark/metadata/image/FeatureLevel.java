@@ -131,6 +131,9 @@ public final class FeatureLevel {
     /** The candidates of a partition outlast a change of its minimum ISR, unless the ISR meets the new one. */
     public static final int LASTING_CANDIDATES = 11;
 
+    /** A reassignment can complete while a replica that it neither adds nor removes is out of sync. */
+    public static final int MOVES_PAST_ABSENT_REPLICAS = 12;
+
     /** The highest level that this software supports. */
     public static final int LATEST = 12;
 

@@ -4,6 +4,7 @@ package io.tidemark.metadata.control.internal.cluster;
 import io.tidemark.metadata.command.ClusterCommand.UpgradeFeatures;
 import io.tidemark.metadata.control.Decision;
 import io.tidemark.metadata.control.internal.draft.ClusterDraft;
+import io.tidemark.metadata.control.internal.placement.Reassignment;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.v1.ErrorCode;
@@ -47,6 +48,10 @@ public final class FeatureUpgrade {
                             + "; rename that topic, or delete it without a grace period");
         }
         cluster.setFeatureLevel(command.level());
+        if (present < FeatureLevel.MOVES_PAST_ABSENT_REPLICAS
+                && command.level() >= FeatureLevel.MOVES_PAST_ABSENT_REPLICAS) {
+            Reassignment.completeAllReady(cluster);
+        }
         return cluster.done();
     }
 }

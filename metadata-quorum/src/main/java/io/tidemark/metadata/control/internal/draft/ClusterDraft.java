@@ -208,6 +208,11 @@ public final class ClusterDraft {
         clusterId = id;
     }
 
+    /** The feature level, which this command may have raised. */
+    public int featureLevel() {
+        return featureLevel == null ? image.featureLevel() : featureLevel;
+    }
+
     public void setFeatureLevel(int level) {
         featureLevel = level == image.featureLevel() ? null : level;
     }

@@ -22,7 +22,8 @@ import java.util.List;
 
 /**
  * Reassigns partitions (KIP-455). During a reassignment, a partition has both its old and its new replicas. It
- * completes once all target replicas are in sync, without counting those that leave (guard G44). Removing a replica
+ * completes once all target replicas are in sync, without counting those that leave (guard G44). Unless it lowers the
+ * replication factor, the added ones suffice if the remaining ISR can commit (as in KAFKA-19975). Removing a replica
  * raises the leader epoch, which fences that replica even if it is added again.
  *
  * <p>Min ISR does not change until the end, so that empty new replicas cannot stop writes.
@@ -150,6 +151,25 @@ public final class Reassignment {
         return partition.racksCovered(staying) < partition.racksCovered(partition.isr);
     }
 
+    /** Whether the ISR ends no smaller than it would be without the move, and meets the minimums that apply afterwards. */
+    private static boolean keepsRedundancy(
+            PartitionDraft partition, List<Integer> staying, TopicConfigs configs, int targetSize) {
+        return staying.containsAll(partition.adding)
+                && partition.adding.size() >= partition.removing.size()
+                && staying.size() >= Math.min(configs.minInSyncReplicas(), targetSize)
+                && partition.racksCovered(staying) >= RackMinimum.of(configs, targetSize);
+    }
+
+    /** Ends the reassignments that a higher feature level lets complete. */
+    public static void completeAllReady(ClusterDraft cluster) {
+        cluster.forEachPartition((key, partition) -> {
+            PartitionDraft draft = new PartitionDraft(partition);
+            if (!cluster.isDeleted(key.topicId()) && completeIfReady(cluster, key, draft)) {
+                cluster.put(key, draft);
+            }
+        });
+    }
+
     /** Ends the partition's reassignment if it may; whether it did. */
     public static boolean completeIfReady(ClusterDraft cluster, PartitionKey key, PartitionDraft partition) {
         if (partition.adding.isEmpty() && partition.removing.isEmpty()) {
@@ -157,12 +177,14 @@ public final class Reassignment {
         }
         List<Integer> target = BrokerIds.without(partition.replicas, partition.removing);
         List<Integer> staying = BrokerIds.without(partition.isr, partition.removing);
-        // All that stay are in sync, so they make up any minimum.
-        if (!staying.containsAll(target)) {
+        TopicConfigs configs = cluster.configs(key.topicId());
+        // If all that stay are in sync, they make up any minimum.
+        if (!staying.containsAll(target)
+                && !(cluster.featureLevel() >= FeatureLevel.MOVES_PAST_ABSENT_REPLICAS
+                        && keepsRedundancy(partition, staying, configs, target.size()))) {
             return false;
         }
         // A broker may have registered in another rack since the move began.
-        TopicConfigs configs = cluster.configs(key.topicId());
         if (RackMinimum.problem(cluster.before(), configs, false, target) != null) {
             return false;
         }

@@ -60,6 +60,55 @@ class ReassignmentTest {
     }
 
     @Test
+    void aMoveEndsWhileAReplicaThatItLeavesAloneIsDown() {
+        cluster.ok(new UpgradeFeatures(FeatureLevel.LATEST));
+        cluster.fence(2);
+        reassign(3, 1, 2);
+
+        cluster.alterIsr(0, 1, 3);
+
+        assertThat(cluster.p0().replicas()).containsExactly(3, 1, 2);
+        assertThat(cluster.p0().isr()).containsExactlyInAnyOrder(1, 3);
+    }
+
+    @Test
+    void belowLevel12SuchAMoveWaitsAndTheUpgradeEndsIt() {
+        cluster.ok(new UpgradeFeatures(11));
+        cluster.fence(2);
+        reassign(3, 1, 2);
+        cluster.alterIsr(0, 1, 3);
+        assertThat(cluster.p0().removing()).containsExactly(0);
+
+        cluster.ok(new UpgradeFeatures(12));
+
+        assertThat(cluster.p0().replicas()).containsExactly(3, 1, 2);
+    }
+
+    @Test
+    void aMoveWaitsForTheReplicasThatItsMinimumNeeds() {
+        cluster.ok(new UpgradeFeatures(FeatureLevel.LATEST));
+        cluster.fence(1);
+        cluster.fence(2);
+        reassign(3, 1, 2);
+
+        cluster.alterIsr(0, 3);
+
+        assertThat(cluster.p0().removing()).containsExactly(0);
+    }
+
+    @Test
+    void aMoveToFewerReplicasWaitsForAllOfThem() {
+        cluster.ok(new UpgradeFeatures(FeatureLevel.LATEST));
+        reassign(0, 1, 2, 3);
+        cluster.alterIsr(0, 1, 2, 3);
+        cluster.fence(2);
+
+        reassign(0, 1, 2);
+
+        assertThat(cluster.p0().removing()).containsExactly(3);
+    }
+
+    @Test
     void aReplicaOfAnAbandonedMoveIsNoLongerEligibleG30() {
         reassign(0, 3, 4);
         cluster.alterIsr(0, 3);
