@@ -4,6 +4,7 @@ package io.tidemark.engine.log;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Opens the logs of one data directory. Different partitions may be opened from different threads at the same time. */
@@ -35,6 +36,16 @@ public interface LogStore extends AutoCloseable {
      */
     default void onRestWanted(Consumer<StoredLog> listener) {
         // Logs hold no files.
+    }
+
+    /**
+     * Registers a listener for open logs that turn out to be corrupt or to lack a file, whichever operation finds that. It is
+     * called once for each open log, with a one-line description.
+     *
+     * @param listener called on any thread; does not block
+     */
+    default void onDamage(BiConsumer<StoredLog, String> listener) {
+        // Only the operations that fail report corruption.
     }
 
     /** Whether appends are refused for lack of disk space, or soon will be. */

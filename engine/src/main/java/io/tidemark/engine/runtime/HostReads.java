@@ -228,7 +228,7 @@ final class HostReads {
 
     private LogSlice readHot(long offset, int maxBytes, long upperOffset) throws IOException {
         LogSlice slice = offset < log.logStartOffset() ? null : recent.read(offset, maxBytes, upperOffset);
-        return slice == null ? log.read(offset, maxBytes, upperOffset) : slice;
+        return slice == null ? log.readVerified(offset, maxBytes, upperOffset) : slice;
     }
 
     /** Runs on a log thread. */

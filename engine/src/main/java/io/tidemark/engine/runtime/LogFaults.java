@@ -3,6 +3,7 @@ package io.tidemark.engine.runtime;
 
 import io.tidemark.disk.internal.FileFaults;
 import io.tidemark.engine.log.DamagedLogException;
+import io.tidemark.engine.log.LogFailedException;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.internal.Shortage;
 import io.tidemark.engine.replication.ReplicaError;
@@ -46,6 +47,9 @@ final class LogFaults {
             damaged(found);
             return null;
         }
+        if (failure instanceof LogFailedException && failure.getCause() instanceof DamagedLogException lost) {
+            changeIsBarred(lost);
+        }
         return Shortage.caused(failure) ? null : stop(failure);
     }
 
@@ -66,11 +70,7 @@ final class LogFaults {
 
     /** Reports corruption that blocked a change the replica waits for. The replica always stops. */
     void changeIsBarred(DamagedLogException found) {
-        deliver((host, nowMs) -> {
-            if (!stops(host, found, nowMs)) {
-                host.accept(stop(found), nowMs);
-            }
-        });
+        deliver((host, nowMs) -> host.stopForRepair(String.valueOf(found.getMessage()), nowMs));
     }
 
     /** Rejects a read on the shard thread and notifies the host. */

@@ -37,6 +37,17 @@ final class LogRecovery {
         return whole ? fold.states() : fold.states().asPartOfAll();
     }
 
+    /** Whether a replica can start on a corrupt log that is still open. */
+    static boolean isUsable(PartitionLog log) {
+        try {
+            log.flush();
+            log.fold(new ProducerFold());
+            return true;
+        } catch (IOException | RuntimeException unusable) {
+            return false;
+        }
+    }
+
     /** The arrival time of the last batch; 0 if there is none or it is unreadable. Throws only for a shortage. */
     static long lastArrivalMs(PartitionLog log) throws IOException {
         long endOffset = log.logEndOffset();

@@ -19,6 +19,7 @@ import io.tidemark.engine.tier.internal.TierPolicy;
 import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.Tiers;
@@ -165,26 +166,30 @@ public final class PartitionDirectory {
 
     /** A reassignment took the replica away in the leader epoch; its files stay for now. */
     void unassign(PartitionKey key, int leaderEpoch) {
-        if (assignments.remove(key) != null) {
+        Assigned last = assignments.remove(key);
+        if (last != null) {
             leave(key, log -> logs.close(key, log));
-            removed.onRemoved(key, leaderEpoch, clock.monotonicMs());
+            removed.onRemoved(key, leaderEpoch, last.assignment.leaderEpoch(), clock.monotonicMs());
         }
     }
 
     /** Schedules the deletion of logs from earlier incarnations whose partitions are now assigned to other brokers. */
     void noteUnclaimed(ClusterImage image) {
-        for (PartitionKey key : logs.unclaimed()) {
-            TopicImage topic = image.topics().get(key.topicId());
-            if (topic != null && key.partition() < topic.partitions().size()) {
-                int leaderEpoch = topic.partitions().get(key.partition()).leaderEpoch();
-                removed.onRemoved(key, leaderEpoch, clock.monotonicMs());
-            }
-        }
+        logs.noteUnclaimed(image, removed, clock.monotonicMs());
     }
 
-    /** Deletes the files of replicas that were taken away, where the image still says so. */
+    /** Deletes the files of replicas that were taken away, where the image still says so and shows another copy. */
     void deleteRemoved(ClusterImage image) {
-        for (PartitionKey key : removed.takeDue(image, clock.monotonicMs())) {
+        long nowMs = clock.monotonicMs();
+        for (PartitionKey key : removed.takeDoubtful(image, nowMs)) {
+            tasks.run(key, () -> {
+                if (!assignments.containsKey(key)) {
+                    logs.quarantineRemoved(image, key);
+                    ports.highWatermarks().forget(key);
+                }
+            });
+        }
+        for (PartitionKey key : removed.takeDue(image, nowMs)) {
             tasks.run(key, () -> deleteRemoved(key));
         }
     }
@@ -222,6 +227,7 @@ public final class PartitionDirectory {
 
     /** Handles corruption in an open log: the replica stops, unless no other is in sync. Any thread. */
     void onDamage(PartitionKey key, String detail) {
+        ports.damaged().note(key, detail);
         shardFor(key).deliver(key, (host, nowMs) -> host.damaged(detail, nowMs));
     }
 
@@ -230,10 +236,24 @@ public final class PartitionDirectory {
         for (PartitionKey key : ports.damaged().takeRepairable(image)) {
             Assigned assigned = assignments.get(key);
             if (assigned != null) {
-                LOG.info("Reopening the log of {} without its corrupt part, which is refetched from the leader", key);
-                close(key, log -> logs.close(key, log));
+                PartitionImage partition = image.partition(key);
+                close(key, log -> closeForRepair(key, log, partition != null && partition.hasLeader()));
                 tasks.run(key, () -> open(key, assigned.topic));
             }
+        }
+    }
+
+    /** If every in-sync replica has left as corrupt, the records behind the corruption have no other copy. */
+    private void closeForRepair(PartitionKey key, @Nullable PartitionLog log, boolean hasLeader) throws IOException {
+        if (!hasLeader && log != null && LogRecovery.isUsable(log)) {
+            LOG.warn("No replica of {} is in sync, so its corrupt log returns to service unchanged", key);
+            return;
+        }
+        LOG.info("Reopening the log of {} without its corrupt part, which is refetched from the leader", key);
+        try {
+            logs.close(key, log);
+        } finally {
+            ports.damaged().onClosed(key);
         }
     }
 
@@ -289,12 +309,7 @@ public final class PartitionDirectory {
         if (now.isEmpty()) {
             LOG.info("Broker {} serves the clients of all its partitions again", brokerId);
         } else {
-            LOG.warn(
-                    "Broker {} has no lease and its peers are silent, so it sends away the clients of {} partitions that it"
-                            + " leads and {} that it follows; check the network between the nodes",
-                    brokerId,
-                    now.led().size(),
-                    now.followed().size());
+            LOG.warn("Broker {} {}", brokerId, now.describe());
             shards.deliverToAll(PartitionHost::onWithdrawal);
         }
     }
@@ -425,6 +440,7 @@ public final class PartitionDirectory {
             HostTier.update(host, service, assigned.tier, assigned.topic, nowMs);
         }
         host.accept((r, now, out) -> r.onAssignment(assigned.assignment, now, out), nowMs);
+        host.checkKnownDamage(nowMs);
         if (ports.logEnds()
                 .isCompared(assigned.topic.partitions().get(host.key().partition()))) {
             // The election waits for this report; housekeeping only repeats it.

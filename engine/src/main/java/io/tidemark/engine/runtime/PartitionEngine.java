@@ -130,6 +130,7 @@ public final class PartitionEngine {
                         parts.clock(), new RemovedReplicas(parts.identity().brokerId())),
                 topic -> configOf(topic, topics, settings.replication()));
         directory.useTiers(new TierService(parts.identity(), metadata, topics, parts.clock()));
+        store.onDamage((log, detail) -> onDamage(log.topicId(), log.partition(), detail));
         store.onRestWanted(log -> directory.rest(new PartitionKey(log.topicId(), log.partition())));
         tracker = new AssignmentTracker(parts.identity().brokerId(), directory, parts.metrics());
         housekeeping = new Housekeeping(threads, directory, hints, topics, metadata::image, parts.clock());

@@ -49,6 +49,8 @@ public final class PartitionHost extends HostEffects {
     private boolean draining;
     /** Log corruption only once: readers keep hitting it when no other replica can take over. */
     private boolean damageLogged;
+
+    private boolean awaitsRepair;
     /** The lease state last passed to the replica, which initially assumes a valid lease. */
     private boolean replicaLease = true;
 
@@ -308,19 +310,42 @@ public final class PartitionHost extends HostEffects {
         if (offlineReason != null) {
             return true;
         }
+        noteDamage(detail);
+        if (!ports.damaged().isHeldElsewhere(state().committedIsr())) {
+            return false;
+        }
+        stopForRepair(detail, nowMs);
+        return true;
+    }
+
+    /** Stops a corrupt replica, unless that has happened already, and has it repaired once nothing relies on it. */
+    void stopForRepair(String detail, long nowMs) {
+        if (awaitsRepair) {
+            return;
+        }
+        awaitsRepair = true;
+        noteDamage(detail);
+        ReplicaState state = replica.state();
+        String reason = "corruption found: " + detail;
+        accept((r, now, out) -> r.onLogFailed(reason, now, out), nowMs);
+        ports.damageFound(key, state.leaderEpoch(), state.committedIsr(), reason);
+    }
+
+    /** The only copy of a corrupt log stops as soon as another replica is in sync. */
+    void checkKnownDamage(long nowMs) {
+        String detail = ports.damaged().knownOf(key);
+        if (detail != null) {
+            damaged(detail, nowMs);
+        }
+    }
+
+    private void noteDamage(String detail) {
+        ports.damaged().note(key, detail);
         if (!damageLogged) {
             damageLogged = true;
             LOG.warn("The local replica of {} is corrupt: {}", label(), detail);
             ports.metrics().damageFound();
         }
-        ReplicaState state = state();
-        if (!ports.damaged().isHeldElsewhere(state.committedIsr())) {
-            return false;
-        }
-        String reason = "corruption found: " + detail;
-        accept((r, now, out) -> r.onLogFailed(reason, now, out), nowMs);
-        ports.damageFound(key, state.leaderEpoch(), state.committedIsr(), reason);
-        return true;
     }
 
     /** Passes a leader's response to the replica, once its digests are stored. */

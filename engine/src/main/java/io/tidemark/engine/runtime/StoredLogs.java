@@ -9,6 +9,7 @@ import io.tidemark.engine.log.LogStore.OpenedLog;
 import io.tidemark.engine.log.LogStore.StoredLog;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.internal.Shortage;
+import io.tidemark.engine.runtime.internal.replica.RemovedReplicas;
 import io.tidemark.engine.runtime.internal.replica.ShortageWait;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
@@ -211,6 +212,38 @@ public final class StoredLogs {
     /** Logs that no assignment has taken up. */
     List<PartitionKey> unclaimed() {
         return List.copyOf(unclaimed.keySet());
+    }
+
+    /**
+     * Schedules the removal of the logs that are assigned elsewhere. One with a later leader epoch than the image's is quarantined,
+     * since the metadata may have lost the change that put it here.
+     */
+    void noteUnclaimed(ClusterImage image, RemovedReplicas removed, long nowMs) {
+        unclaimed.forEach((key, stored) -> {
+            PartitionImage partition = image.partition(key);
+            if (partition == null) {
+                return;
+            }
+            PartitionLog log = open.get(key);
+            int lastEpoch = log == null ? -1 : lastEpoch(log);
+            boolean isEmpty = log != null && log.logStartOffset() == log.logEndOffset();
+            if (lastEpoch > partition.leaderEpoch() && !isEmpty) {
+                quarantine(key, stored, "is newer than the metadata that assigns it to other brokers");
+            } else {
+                removed.onRemoved(key, partition.leaderEpoch(), isEmpty ? Integer.MAX_VALUE : lastEpoch, nowMs);
+            }
+        });
+    }
+
+    /** Quarantines the log of a reassigned replica whose successors may have lost its records. */
+    void quarantineRemoved(ClusterImage image, PartitionKey key) {
+        String topic = Objects.requireNonNull(image.topics().get(key.topicId())).name();
+        failed.remove(key);
+        postponed.remove(key);
+        quarantine(
+                key,
+                new StoredLog(topic, key.topicId(), key.partition()),
+                "was reassigned, but an unclean election may have lost its records on the other brokers");
     }
 
     /** @param log the open log; null to look it up here */

@@ -124,7 +124,7 @@ class HostLogTest {
         return (PartitionLog) Proxy.newProxyInstance(
                 PartitionLog.class.getClassLoader(), new Class<?>[] {PartitionLog.class}, (self, method, arguments) -> {
                     rests += method.getName().equals("rest") ? 1 : 0;
-                    reads += method.getName().equals("read") ? 1 : 0;
+                    reads += method.getName().equals("readVerified") ? 1 : 0;
                     if (method.getName().equals("truncateTo")) {
                         whileCutting.run();
                     }

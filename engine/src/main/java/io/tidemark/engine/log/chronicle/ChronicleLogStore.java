@@ -20,6 +20,7 @@ import io.tidemark.engine.log.chronicle.internal.log.OpenLogLimit;
 import io.tidemark.engine.log.chronicle.internal.log.StoreParts;
 import io.tidemark.engine.log.chronicle.internal.recovery.Recovery;
 import io.tidemark.engine.log.chronicle.internal.segment.Manifest;
+import io.tidemark.engine.log.chronicle.internal.segment.MissingFiles;
 import io.tidemark.engine.log.chronicle.internal.space.PortableSpace;
 import io.tidemark.engine.log.chronicle.internal.space.ProcessLimits;
 import io.tidemark.engine.log.chronicle.internal.space.SpaceReserve;
@@ -40,6 +41,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -63,6 +65,7 @@ public final class ChronicleLogStore implements LogStore {
     private final OpenLogLimit awake;
     private final DeletedLogs deleted;
     private @Nullable Scrubber scrubber;
+    private volatile BiConsumer<StoredLog, String> damageListener = (log, detail) -> {};
     private final ConcurrentHashMap<LogIdentity, Opening> open = new ConcurrentHashMap<>();
     /** The directory of each known log, which saves searching thousands of directories for a renamed or deleted one. */
     private final ConcurrentHashMap<LogIdentity, Path> places = new ConcurrentHashMap<>();
@@ -152,8 +155,8 @@ public final class ChronicleLogStore implements LogStore {
     }
 
     private static FileChannel lock(Path directory) throws IOException {
-        FileChannel channel =
-                FileChannel.open(directory.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileChannel channel = FileChannel.open(
+                directory.resolve(MissingFiles.STORE_LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
             if (channel.tryLock() != null) {
                 return channel;
@@ -179,6 +182,8 @@ public final class ChronicleLogStore implements LogStore {
             places.put(identity, path);
             Recovery recovery = recover(place);
             recovery.state().rest();
+            recovery.state()
+                    .onDamage(detail -> damageListener.accept(new StoredLog(topic, topicId, partition), detail));
             ChronicleLog log = new ChronicleLog(place, config, recovery, awake, () -> open.remove(identity));
             opening.log = log;
             Recovery.Outcome outcome = recovery.outcome();
@@ -229,8 +234,13 @@ public final class ChronicleLogStore implements LogStore {
         awake.onRestWanted(listener);
     }
 
+    @Override
+    public void onDamage(BiConsumer<StoredLog, String> listener) {
+        damageListener = listener;
+    }
+
     /**
-     * Starts verifying sealed segments in the background, and reports corruption to the listener.
+     * Starts verifying segments in the background, and reports corruption to the listener.
      *
      * @param bytesPerSecond read rate limit
      * @param restMs pause before each pass over all logs, milliseconds

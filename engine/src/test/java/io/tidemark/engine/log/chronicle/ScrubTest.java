@@ -204,6 +204,13 @@ class ScrubTest {
     }
 
     @Test
+    void verifiesTheSegmentThatTakesAppends() throws IOException {
+        files.fill(1);
+        damage(files.files().segments().lastKey(), 0);
+        assertThat(scrub()).hasSize(1);
+    }
+
+    @Test
     void reportsASegmentThatIsGone() throws IOException {
         Files.delete(files.files().segment(2));
         assertThat(scrub()).singleElement().asString().contains("cannot be read");

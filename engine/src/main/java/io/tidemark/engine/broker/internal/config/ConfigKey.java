@@ -191,7 +191,7 @@ public final class ConfigKey {
             "log.scrub.interval.ms",
             "3600000",
             millis(100, Long.MAX_VALUE),
-            "Delay between passes that verify the checksums of all sealed segments.");
+            "Delay between passes that verify the checksums of all segments.");
     public static final Setting<Long> PRODUCER_ID_EXPIRATION_MS = ALL.define(
             "producer.id.expiration.ms",
             "86400000",

@@ -91,7 +91,7 @@ public record TimeLookup(PartitionLog log, MirrorCuts.Visibility visibility, lon
         if (visibility.voids().isEmpty()) {
             return false;
         }
-        try (LogSlice slice = log.read(offset, 1, Long.MAX_VALUE)) {
+        try (LogSlice slice = log.readVerified(offset, 1, Long.MAX_VALUE)) {
             return slice.buffers().stream().anyMatch(this::isVoid);
         }
     }

@@ -23,6 +23,9 @@ public final class DamagedReplicas {
     private final Map<PartitionKey, Found> damaged = new ConcurrentHashMap<>();
     private final Map<PartitionKey, Integer> attempts = new ConcurrentHashMap<>();
 
+    /** The corruption of each open log, also of one that stays in service because it is the only copy. */
+    private final Map<PartitionKey, String> known = new ConcurrentHashMap<>();
+
     /** The leader epoch in which corruption was found, and whether another replica was in sync then. */
     private record Found(int leaderEpoch, boolean isHeldElsewhere) {}
 
@@ -45,8 +48,24 @@ public final class DamagedReplicas {
         }
     }
 
+    /** Records that an open log is corrupt. */
+    public void note(PartitionKey key, String detail) {
+        known.putIfAbsent(key, detail);
+    }
+
+    /** What is corrupt in the partition's open log; null if nothing is known. */
+    public @Nullable String knownOf(PartitionKey key) {
+        return known.get(key);
+    }
+
+    /** The log was closed, so its next open drops the corrupt part. */
+    public void onClosed(PartitionKey key) {
+        known.remove(key);
+    }
+
     /** Forgets a partition that has left this broker. */
     public void forget(PartitionKey key) {
+        known.remove(key);
         damaged.remove(key);
         attempts.remove(key);
     }

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Replicas that a reassignment took away from this broker: their files are deleted after a delay, and only if the image
  * says then, in the leader epoch of the removal or a later one, that the partition exists and is not assigned here
- * (guard G45). Thread-safe.
+ * (guard G45). They stay until another replica is in sync. Thread-safe.
  */
 public final class RemovedReplicas {
     public static final long DELAY_MS = 60_000;
@@ -20,16 +20,16 @@ public final class RemovedReplicas {
     private final int brokerId;
     private final Map<PartitionKey, Removal> removals = new ConcurrentHashMap<>();
 
-    /** When and in which leader epoch the replica was removed. */
-    private record Removal(int leaderEpoch, long sinceMs) {}
+    /** When and in which leader epoch the replica was removed, and the last one in which it is known to have been here. */
+    private record Removal(int leaderEpoch, int heldInEpoch, long sinceMs) {}
 
     public RemovedReplicas(int brokerId) {
         this.brokerId = brokerId;
     }
 
     /** The image does not assign the partition to this broker any more. */
-    public void onRemoved(PartitionKey key, int leaderEpoch, long nowMs) {
-        removals.putIfAbsent(key, new Removal(leaderEpoch, nowMs));
+    public void onRemoved(PartitionKey key, int leaderEpoch, int heldInEpoch, long nowMs) {
+        removals.putIfAbsent(key, new Removal(leaderEpoch, heldInEpoch, nowMs));
     }
 
     /** The partition is assigned to this broker, or was deleted. */
@@ -37,15 +37,29 @@ public final class RemovedReplicas {
         removals.remove(key);
     }
 
-    /** Takes out the removals whose delay is over; those that the image does not confirm are only forgotten. */
+    /** Takes out the removals that are due; those that the image does not confirm are only forgotten. */
     public List<PartitionKey> takeDue(ClusterImage image, long nowMs) {
+        return take(image, nowMs, false);
+    }
+
+    /** As {@link #takeDue}, for the logs that must be kept, because an unclean election may have lost their records elsewhere. */
+    public List<PartitionKey> takeDoubtful(ClusterImage image, long nowMs) {
+        return take(image, nowMs, true);
+    }
+
+    private List<PartitionKey> take(ClusterImage image, long nowMs, boolean doubtful) {
         List<PartitionKey> due = new ArrayList<>();
         removals.entrySet().removeIf(entry -> {
-            boolean isDue = nowMs - entry.getValue().sinceMs >= DELAY_MS;
-            if (isDue && mayDelete(image, entry.getKey(), entry.getValue().leaderEpoch)) {
-                due.add(entry.getKey());
+            Removal removal = entry.getValue();
+            PartitionImage partition = image.partition(entry.getKey());
+            if (nowMs - removal.sinceMs < DELAY_MS) {
+                return false;
             }
-            return isDue;
+            if (partition == null || !mayDelete(image, entry.getKey(), removal.leaderEpoch)) {
+                return true;
+            }
+            boolean isDoubtful = partition.lastUncleanLeaderEpoch() > removal.heldInEpoch;
+            return !partition.isr().isEmpty() && isDoubtful == doubtful && due.add(entry.getKey());
         });
         return due;
     }

@@ -82,6 +82,13 @@ public record Withdrawal(Map<PartitionKey, Integer> led, Set<PartitionKey> follo
         return !isEmpty() && (led.containsKey(key) || followed.contains(key));
     }
 
+    /** The rest of a sentence about the broker. */
+    public String describe() {
+        return "has no lease and its peers are silent, so it sends away the clients of " + led.size()
+                + " partitions that it leads and " + followed.size()
+                + " that it follows; check the network between the nodes";
+    }
+
     public boolean isEmpty() {
         return led.isEmpty() && followed.isEmpty();
     }

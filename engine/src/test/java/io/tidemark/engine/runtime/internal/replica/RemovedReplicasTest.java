@@ -21,7 +21,7 @@ class RemovedReplicasTest {
 
     @Test
     void deletesAfterTheDelayWhatIsNotAssigned() {
-        removed.onRemoved(KEY, 7, 100);
+        removed.onRemoved(KEY, 7, 6, 100);
 
         assertThat(removed.takeDue(withoutBroker4, 100 + RemovedReplicas.DELAY_MS - 1))
                 .isEmpty();
@@ -33,7 +33,7 @@ class RemovedReplicasTest {
 
     @Test
     void keepsWhatIsAssignedAgain() {
-        removed.onRemoved(KEY, 7, 0);
+        removed.onRemoved(KEY, 7, 6, 0);
         removed.forget(KEY);
 
         assertThat(removed.takeDue(withoutBroker4, RemovedReplicas.DELAY_MS)).isEmpty();
@@ -41,7 +41,7 @@ class RemovedReplicasTest {
 
     @Test
     void keepsWhatTheImageStillOrAgainAssigns() {
-        removed.onRemoved(KEY, 7, 0);
+        removed.onRemoved(KEY, 7, 6, 0);
         PartitionImage back = new PartitionImage(
                 List.of(4, 1),
                 List.of(),
@@ -63,14 +63,14 @@ class RemovedReplicasTest {
 
     @Test
     void deletesNothingBasedOnAnOlderImage() {
-        removed.onRemoved(KEY, 8, 0);
+        removed.onRemoved(KEY, 8, 6, 0);
 
         assertThat(removed.takeDue(withoutBroker4, RemovedReplicas.DELAY_MS)).isEmpty();
     }
 
     @Test
     void deletesNothingBecauseTheTopicIsAbsent() {
-        removed.onRemoved(KEY, 7, 0);
+        removed.onRemoved(KEY, 7, 6, 0);
 
         assertThat(removed.takeDue(TestCluster.image(6), RemovedReplicas.DELAY_MS))
                 .isEmpty();

@@ -36,6 +36,10 @@ public final class QueueHeader {
         return positionIn(read(file));
     }
 
+    public static boolean isValid(SegmentFile file) throws IOException {
+        return lastRecord(file) != NOT_KNOWN;
+    }
+
     /** Whether the header is valid, and counts the records up to the one with this number. */
     public static boolean endsWith(SegmentFile file, long record) throws IOException {
         ByteBuffer bytes = read(file);

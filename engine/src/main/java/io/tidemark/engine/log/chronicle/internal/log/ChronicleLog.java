@@ -3,7 +3,6 @@ package io.tidemark.engine.log.chronicle.internal.log;
 
 import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.CompactionReport;
-import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.log.DiskFullException;
 import io.tidemark.engine.log.EpochStart;
 import io.tidemark.engine.log.LogConfig;
@@ -71,7 +70,7 @@ public final class ChronicleLog implements PartitionLog {
         this.awakeLogs = awakeLogs;
         this.place = place;
         this.state = state;
-        this.scrub = new LogScrub(place, state);
+        this.scrub = new LogScrub(state);
         BaseSnapshots bases = new BaseSnapshots(place);
         this.folds = new ProducerReplay(place, bases);
         this.digests = bases.digests();
@@ -157,23 +156,23 @@ public final class ChronicleLog implements PartitionLog {
     @Override
     public LogSlice read(long offset, int maxBytes, long upperOffset) throws IOException {
         touchIfAnyAt(offset, upperOffset);
-        // Not through noting(): every fetch passes here and should allocate only its slice.
-        try {
-            return reader.read(offset, maxBytes, upperOffset);
-        } catch (DamagedLogException found) {
-            throw noted(found);
-        }
+        return noting(() -> reader.read(offset, maxBytes, upperOffset));
     }
 
     @Override
     public LogSlice readVerified(long offset, int maxBytes, long upperOffset) throws IOException {
         touchIfAnyAt(offset, upperOffset);
-        return noting(() -> reader.readVerified(offset, maxBytes, upperOffset));
+        // Not through noting(): every fetch passes here and should allocate little.
+        try {
+            return reader.readVerified(offset, maxBytes, upperOffset);
+        } catch (IOException failed) {
+            throw state.explain(failed);
+        }
     }
 
     @Override
     public long truncateTo(long endOffset, int leaderEpoch) throws IOException {
-        change(() -> place.space().truncate(() -> noting(() -> appender.truncateTo(endOffset, leaderEpoch))));
+        change(() -> place.space().truncate(() -> appender.truncateTo(endOffset, leaderEpoch)));
         return logEndOffset();
     }
 
@@ -296,6 +295,8 @@ public final class ChronicleLog implements PartitionLog {
         writing.lock();
         try {
             write.run();
+        } catch (IOException failed) {
+            throw state.explain(failed);
         } finally {
             writing.unlock();
         }
@@ -310,22 +311,11 @@ public final class ChronicleLog implements PartitionLog {
     private <T> T noting(Walk<T> walk) throws IOException {
         try {
             return walk.go();
-        } catch (DamagedLogException found) {
-            throw noted(found);
+        } catch (IOException failed) {
+            throw state.explain(failed);
         } finally {
             releaseIfResting();
         }
-    }
-
-    /** Persists the corruption flag for the next open, as the scrubber does. */
-    private DamagedLogException noted(DamagedLogException found) {
-        try {
-            state.foundDamage();
-        } catch (IOException failed) {
-            // The caller needs the original exception.
-            found.addSuppressed(failed);
-        }
-        return found;
     }
 
     @Override
@@ -375,6 +365,9 @@ public final class ChronicleLog implements PartitionLog {
 
     @Override
     public void restWhenIdle() throws IOException {
+        // Without a write, nothing else would report a failure of the background work.
+        state.requireNoFailure();
+        state.checkLastSegment();
         housekeeping.catchUp();
         if (used || state.isClosed()) {
             used = false;
@@ -433,7 +426,7 @@ public final class ChronicleLog implements PartitionLog {
                 place.topic(), place.identity().topicId(), place.identity().partition());
     }
 
-    /** Verifies the sealed segments. Runs on the scrubber thread. */
+    /** Verifies the segments. Runs on the scrubber thread. */
     public void scrub(Pace pace, LogScrub.FaultListener found) throws IOException {
         scrub.run(pace, found);
     }

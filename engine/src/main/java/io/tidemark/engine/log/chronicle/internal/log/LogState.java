@@ -2,18 +2,25 @@
 package io.tidemark.engine.log.chronicle.internal.log;
 
 import io.tidemark.engine.log.BootId;
+import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.log.EpochList;
 import io.tidemark.engine.log.LogFailedException;
+import io.tidemark.engine.log.OffsetOutOfRangeException;
 import io.tidemark.engine.log.chronicle.internal.files.LogMark;
 import io.tidemark.engine.log.chronicle.internal.files.MarkFile;
 import io.tidemark.engine.log.chronicle.internal.files.NewLog;
+import io.tidemark.engine.log.chronicle.internal.files.SegmentFiles;
 import io.tidemark.engine.log.chronicle.internal.recovery.ScannedLog;
 import io.tidemark.engine.log.chronicle.internal.segment.LogView;
+import io.tidemark.engine.log.chronicle.internal.segment.MissingFiles;
+import io.tidemark.engine.log.chronicle.internal.segment.SegmentGoneException;
 import io.tidemark.engine.log.chronicle.internal.segment.SegmentSpan;
 import io.tidemark.engine.log.internal.Shortage;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
+import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +33,7 @@ public final class LogState {
     private static final Logger LOGGER = LoggerFactory.getLogger(LogState.class);
 
     private final String name;
+    private final SegmentFiles files;
     private final MarkFile markFile;
     private final NewLog newLog;
     private final EpochList epochs;
@@ -43,10 +51,12 @@ public final class LogState {
     /** Recovery found faults, such as a tail torn by a power cut, and no record has superseded them yet. */
     private volatile boolean faultsRemain;
 
-    private boolean damageIsNoted;
+    private volatile boolean damageIsNoted;
+    private volatile Consumer<String> damageListener = detail -> {};
 
-    public LogState(String name, MarkFile markFile, NewLog newLog, ScannedLog scanned) {
-        this.name = name;
+    public LogState(LogPlace place, MarkFile markFile, NewLog newLog, ScannedLog scanned) {
+        this.name = place.name();
+        this.files = place.files();
         this.markFile = markFile;
         this.newLog = newLog;
         this.epochs = scanned.epochs();
@@ -114,14 +124,69 @@ public final class LogState {
         }
     }
 
-    /** Persists that corruption was found at run time. Every startup reports it until the log is repaired. */
-    public synchronized void foundDamage() throws IOException {
-        if (!damageIsNoted) {
+    /** Sets who is notified of the first corruption that is found at run time. */
+    public void onDamage(Consumer<String> listener) {
+        damageListener = listener;
+    }
+
+    /**
+     * Handles corruption that was found at run time, by whatever operation. The replica is notified, and every startup reports it
+     * until the log is repaired.
+     */
+    public void foundDamage(String detail) {
+        boolean isFirst;
+        synchronized (this) {
+            isFirst = !damageStays;
             damageStays = true;
             damaged = true;
-            mark(false);
-            forceMark();
-            damageIsNoted = true;
+        }
+        try {
+            if (!damageIsNoted) {
+                mark(false);
+                forceMark();
+                damageIsNoted = true;
+            }
+        } catch (IOException failed) {
+            if (isFirst) {
+                LOGGER.warn("{}: failed to record the corruption in the mark file: {}", name, failed.toString());
+            }
+        }
+        if (isFirst && !closed) {
+            damageListener.accept(detail);
+        }
+    }
+
+    /** Returns the exception to throw for a failed operation: a {@link DamagedLogException} if the log has lost a file. */
+    public IOException explain(IOException failed) {
+        Throwable cause = failed instanceof DamagedLogException || isHarmless(failed) ? failed : withLoss(failed);
+        if (cause instanceof DamagedLogException found) {
+            foundDamage(String.valueOf(found.getMessage()));
+            return found;
+        }
+        return failed;
+    }
+
+    /** Whether the failure says nothing new about the log's files. */
+    private static boolean isHarmless(IOException failed) {
+        return failed instanceof OffsetOutOfRangeException
+                || failed instanceof SegmentGoneException
+                || failed instanceof LogFailedException
+                || Shortage.caused(failed);
+    }
+
+    private Throwable withLoss(Throwable cause) {
+        String loss = closed ? "" : MissingFiles.of(files, view.spans());
+        return loss.isEmpty() ? cause : new DamagedLogException(loss, cause);
+    }
+
+    /** Reports the loss of the last segment or of the directory, which appends to open files would not notice. */
+    public void checkLastSegment() {
+        SegmentSpan last = view.last();
+        if (last != null && !damageStays && !MissingFiles.of(last).isEmpty()) {
+            String loss = MissingFiles.of(files, List.of(last));
+            if (!loss.isEmpty()) {
+                foundDamage(loss);
+            }
         }
     }
 
@@ -258,11 +323,19 @@ public final class LogState {
         return Shortage.caused(cause) ? Shortage.refusal(name + ": " + what, cause) : fail(what, cause);
     }
 
-    /** Latches the first failure. Work that fails because the log was closed under it is not a disk error. */
-    public LogFailedException fail(String what, Throwable cause) {
+    /**
+     * Latches the first failure. Work that fails because the log was closed under it is not a disk error. Nor is a lost file: the
+     * result's cause is then a {@link DamagedLogException}.
+     */
+    public LogFailedException fail(String what, Throwable thrown) {
+        Throwable cause = withLoss(thrown);
         if (failure == null && !closed) {
             failure = cause;
             LOGGER.error("{}: {}; the log rejects writes until it is reopened", name, what, cause);
+            if (cause instanceof DamagedLogException lost) {
+                foundDamage(String.valueOf(lost.getMessage()));
+                return new LogFailedException(name + ": " + lost.getMessage(), lost);
+            }
             try {
                 markFile.noteFailure();
             } catch (IOException unwritable) {

@@ -59,6 +59,9 @@ public final class LogReader {
     /** Like {@code read}, but stops before the first corrupt batch. */
     public LogSlice readVerified(long offset, int maxBytes, long upperOffset) throws IOException {
         MappedSlice slice = read(offset, maxBytes, upperOffset);
+        if (slice.sizeBytes() == 0) {
+            return slice;
+        }
         long wholeEndOffset = NONE;
         try {
             wholeEndOffset = SliceCheck.wholeEndOffset(slice, identity, offset);

@@ -15,9 +15,12 @@ import java.util.zip.CRC32C;
 final class SliceCheck implements MappedRange.BatchRange {
     private static final int PIECE_BYTES = 16 << 10;
 
+    /** One per reading thread, because every fetch is verified. */
+    private static final ThreadLocal<byte[]> PIECE = ThreadLocal.withInitial(() -> new byte[PIECE_BYTES]);
+
     private final Envelope envelope;
     private final CRC32C crc = new CRC32C();
-    private final byte[] piece = new byte[PIECE_BYTES];
+    private final byte[] piece = PIECE.get();
     private boolean broken;
     private long wholeEndOffset;
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param files the current file by segment number
  * @param dropped files that were replaced, or that never became current
- * @param doubtful older generations whose status is unknown because there is no manifest
+ * @param doubtful other generations that may be the only copy, because the manifest or the listed file is missing
  */
 record FoundSegments(NavigableMap<Integer, SegmentFile> files, List<Path> dropped, List<Path> doubtful) {
     static FoundSegments in(SegmentFiles directory, @Nullable Manifest manifest) throws IOException {
@@ -42,7 +42,8 @@ record FoundSegments(NavigableMap<Integer, SegmentFile> files, List<Path> droppe
         for (Map.Entry<Integer, Path> each : generations.entrySet()) {
             if (each.getKey() == chosen) {
                 files.put(number, new SegmentFile(each.getValue(), chosen));
-            } else if (manifest != null) {
+            } else if (manifest != null
+                    && (generations.containsKey(chosen) || !manifest.entries().containsKey(number))) {
                 dropped.add(each.getValue());
             } else {
                 doubtful.add(each.getValue());

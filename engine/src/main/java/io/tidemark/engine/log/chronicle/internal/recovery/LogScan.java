@@ -309,7 +309,14 @@ public final class LogScan {
                 spans.isEmpty() ? lastNumber < 0 : tailIsCompleted,
                 isDamaged(asClosed),
                 faults,
-                new ScannedLog.Leftovers(superseded, unreachable, dropped));
+                new ScannedLog.Leftovers(superseded, unreachable, dropped, shortened(asClosed)));
+    }
+
+    private List<Path> shortened(boolean asClosed) {
+        Segment segment = tail == null ? null : tail.segment();
+        return segment != null && tailInDoubt && isDamaged(asClosed)
+                ? List.of(segment.file().path())
+                : List.of();
     }
 
     private boolean isAsClosed(LogView view) {

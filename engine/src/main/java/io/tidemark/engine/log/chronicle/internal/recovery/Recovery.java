@@ -65,7 +65,7 @@ public record Recovery(
     /** Writes the first files without an fsync. The log has nothing to lose until it reports a flush. */
     private static Recovery create(LogPlace place, MarkFile markFile, NewLog newLog) throws IOException {
         ScannedLog empty = ScannedLog.empty();
-        LogState state = new LogState(place.name(), markFile, newLog, empty);
+        LogState state = new LogState(place, markFile, newLog, empty);
         state.mark(false);
         Manifest manifest = Manifest.of(place.identity(), place.topic(), empty);
         manifest.create(place.files().manifest());
@@ -84,7 +84,7 @@ public record Recovery(
         }
         boolean hadNothing = mark == null && manifest == null && scanned.lastNumber() < 0;
         boolean clean = hadNothing || scanned.asClosed();
-        LogState state = new LogState(place.name(), markFile, newLog, scanned);
+        LogState state = new LogState(place, markFile, newLog, scanned);
         Manifest found = Manifest.of(place.identity(), place.topic(), scanned);
         boolean hasFailed = mark != null && mark.failed();
         if (hasFailed) {
@@ -167,6 +167,21 @@ public record Recovery(
         }
         for (Path path : leftovers.dropped()) {
             Files.deleteIfExists(path);
+        }
+        for (Path path : leftovers.shortened()) {
+            keep(path);
+        }
+    }
+
+    /** A second name keeps the records behind the corruption when a truncation or compaction deletes the segment. */
+    private static void keep(Path segment) {
+        Path kept = segment.resolveSibling(segment.getFileName() + ".damaged");
+        try {
+            if (Files.notExists(kept)) {
+                Files.createLink(kept, segment);
+            }
+        } catch (IOException | UnsupportedOperationException failed) {
+            LOGGER.warn("Failed to quarantine {}; copy it if its records are needed: {}", segment, failed.toString());
         }
     }
 

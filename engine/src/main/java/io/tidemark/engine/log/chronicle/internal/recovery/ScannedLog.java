@@ -47,7 +47,7 @@ public record ScannedLog(
                 true,
                 false,
                 List.of(),
-                new Leftovers(List.of(), List.of(), List.of()));
+                new Leftovers(List.of(), List.of(), List.of(), List.of()));
     }
 
     /** Closes the segment files. */
@@ -66,6 +66,8 @@ public record ScannedLog(
      * @param superseded fully truncated segments; deleted once the truncation marker is fsynced
      * @param unreachable files after a missing range; quarantined for inspection
      * @param dropped empty or previously dropped files; deleted at once
+     * @param shortened files that stay in the log, but hold records behind a corrupt one; quarantined as well
      */
-    public record Leftovers(List<Segment> superseded, List<Path> unreachable, List<Path> dropped) {}
+    public record Leftovers(
+            List<Segment> superseded, List<Path> unreachable, List<Path> dropped, List<Path> shortened) {}
 }

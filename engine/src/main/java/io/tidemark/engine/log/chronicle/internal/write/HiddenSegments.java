@@ -17,14 +17,19 @@ import java.util.List;
 final class HiddenSegments {
     private HiddenSegments() {}
 
-    /** Afterwards the next record must start a segment. Owner thread only. */
-    static void hide(SegmentFiles files, LogState state, Housekeeping housekeeping) throws IOException {
+    /**
+     * Afterwards the next record must start a segment. Owner thread only.
+     *
+     * @param onlyLast whether to leave the earlier segments as they are
+     */
+    static void hide(SegmentFiles files, LogState state, Housekeeping housekeeping, boolean onlyLast)
+            throws IOException {
         state.structure().lock();
         try {
             LogView view = state.view();
             List<SegmentSpan> spans = new ArrayList<>(view.spans());
             List<Segment> hidden = new ArrayList<>();
-            for (int i = 0; i < spans.size(); i++) {
+            for (int i = onlyLast ? spans.size() - 1 : 0; i < spans.size(); i++) {
                 SegmentSpan span = spans.get(i);
                 if (span.segment().generation() == 0) {
                     hidden.add(span.segment());

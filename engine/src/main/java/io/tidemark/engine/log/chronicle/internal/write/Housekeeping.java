@@ -123,7 +123,7 @@ public final class Housekeeping {
         try {
             run();
         } catch (IOException e) {
-            LOGGER.warn("{}: failed to checkpoint or delete segments; retrying later", state.name(), e);
+            LOGGER.warn("{}: failed to checkpoint or delete segments; retrying later", state.name(), state.explain(e));
         }
         afterRun.run();
     }
@@ -218,7 +218,7 @@ public final class Housekeeping {
                         state.name(),
                         segment.number(),
                         found);
-                state.foundDamage();
+                state.foundDamage(String.valueOf(found.getMessage()));
             }
         }
     }

@@ -50,6 +50,7 @@ public final class LogAppender implements Closeable {
     private final Envelope envelope;
     private final SpaceGuard space;
     private final ReadPages readPages;
+    private final TailCheck tail;
     private final PublishedSegments published;
 
     private @Nullable SegmentWriter writer;
@@ -76,6 +77,7 @@ public final class LogAppender implements Closeable {
         this.envelope = new Envelope(place.identity());
         this.space = new SpaceGuard(place.space(), place.parts().ahead());
         this.readPages = new ReadPages(place, state);
+        this.tail = new TailCheck(place, state);
         this.lastNumber = lastNumber;
         SegmentSpan last = state.view().last();
         this.current = last == null || state.rollNext() ? null : last.segment();
@@ -89,6 +91,7 @@ public final class LogAppender implements Closeable {
         BatchCheck.requireContinues(batch, previousEndOffset, state.view().logEndOffset(), config.maxBatchBytes());
         growBlocksFor(batch.remaining());
         long nowMs = place.clockMs().getAsLong();
+        tail.beforeAppend(nowMs);
         beginRecord(rollsBefore(batch, nowMs));
         if (rollsBefore(batch, nowMs)) {
             current = null;
@@ -172,13 +175,15 @@ public final class LogAppender implements Closeable {
 
     private long truncate(long endOffset, int leaderEpoch) throws IOException {
         state.requireUsable();
-        LogView view = state.view();
-        long logEndOffset = view.logEndOffset();
+        long logEndOffset = state.view().logEndOffset();
         boolean epochsGo =
                 state.epochs().lastEpochBelow(endOffset) != state.epochs().lastEpoch();
         if (endOffset >= logEndOffset && !epochsGo) {
             return logEndOffset;
         }
+        // First, because it may replace segments.
+        openIfNeeded(true);
+        LogView view = state.view();
         long target = Math.min(endOffset, logEndOffset);
         long startOffset = view.logStartOffset();
         TruncatedSpans cut = target <= startOffset
@@ -197,6 +202,7 @@ public final class LogAppender implements Closeable {
         state.structure().lock();
         try {
             state.requireUsable();
+            openIfNeeded(true);
             bases.saveAhead(offset, folded == null ? null : new ProducerSnapshot(folded, true));
             cutTo(TruncatedSpans.all(state.view().spans(), offset), -1, true);
         } finally {
@@ -205,7 +211,6 @@ public final class LogAppender implements Closeable {
     }
 
     private void cutTo(TruncatedSpans cut, int leaderEpoch, boolean restart) throws IOException {
-        openIfNeeded(true);
         int lastEpoch = restart ? -1 : state.epochs().lastEpochBelow(cut.endOffset());
         Segment segment = writeMarker(new TailMarker(cut.endOffset(), lastEpoch, restart), leaderEpoch);
         state.epochs().truncateFromEnd(restart ? Long.MIN_VALUE : cut.endOffset());
@@ -305,6 +310,9 @@ public final class LogAppender implements Closeable {
         if (writer != null) {
             return;
         }
+        if (mayHide) {
+            hideIfNeeded(false);
+        }
         Segment open = current;
         int number = open == null ? lastNumber + 1 : open.number();
         try {
@@ -316,8 +324,8 @@ public final class LogAppender implements Closeable {
                 SegmentWriter opened = SegmentWriter.open(place.files(), place.space(), number, blockBytes);
                 writer = opened;
                 if (open != null && !opened.continues(open)) {
-                    current = null;
-                    state.rollNext(true);
+                    leaveTail();
+                    tail.verifyLater();
                 }
             });
         } catch (DiskFullException full) {
@@ -333,11 +341,27 @@ public final class LogAppender implements Closeable {
                 throw state.fail("failed to open the Chronicle queue", e);
             }
             LOGGER.warn("{}: failed to open the Chronicle queue; renaming its segments and retrying", state.name(), e);
-            current = null;
-            state.rollNext(true);
-            HiddenSegments.hide(place.files(), state, housekeeping);
+            hideIfNeeded(true);
             openWriter(false);
         }
+    }
+
+    /** Hides all segments from a queue that has failed to open, or else the last one if its file is broken. */
+    private void hideIfNeeded(boolean hasQueueFailed) throws IOException {
+        try {
+            if (hasQueueFailed || tail.mustHide(current != null)) {
+                leaveTail();
+                HiddenSegments.hide(place.files(), state, housekeeping, !hasQueueFailed);
+                tail.verifyLater();
+            }
+        } catch (IOException e) {
+            throw state.refuseOrFail("failed to set a corrupt segment aside", e);
+        }
+    }
+
+    private void leaveTail() {
+        current = null;
+        state.rollNext(true);
     }
 
     /** The segment that takes the next record: the open one, or a new one that is not part of the log yet. */
@@ -385,8 +409,7 @@ public final class LogAppender implements Closeable {
     /** The write stopped halfway, so the next record starts a segment as it does after a power failure. */
     private void abandon(Segment segment) throws IOException {
         close();
-        current = null;
-        state.rollNext(true);
+        leaveTail();
         if (segment.number() > lastNumber) {
             segment.retire();
             space.discard(segment.file().path());

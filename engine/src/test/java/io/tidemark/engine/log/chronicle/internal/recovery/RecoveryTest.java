@@ -17,6 +17,7 @@ import io.tidemark.engine.log.chronicle.internal.space.PosixSpace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -348,6 +349,31 @@ class RecoveryTest {
         Files.delete(segment(1));
         files.recover();
         assertThat(files.files().directory().toFile().list()).anyMatch(name -> name.endsWith(".damaged"));
+    }
+
+    @Test
+    void keepsTheRecordsBehindACorruptOneInTheSameSegmentAside() throws IOException {
+        files.fill(10);
+        files.crash();
+        files.flip(segment(0), files.records(0).get(3) + 500, 1);
+        int lastRecord = files.records(0).get(9).intValue();
+        byte[] found = Arrays.copyOf(Files.readAllBytes(segment(0)), lastRecord + 1000);
+        files.recover();
+        files.log().restartAt(20, null);
+        files.reopenClean();
+        assertThat(segment(0)).doesNotExist();
+        assertThat(Files.readAllBytes(segment(0).resolveSibling(segment(0).getFileName() + ".damaged")))
+                .startsWith(found);
+    }
+
+    @Test
+    void keepsAnotherGenerationOfASegmentWhoseListedFileIsMissing() throws IOException {
+        files.fill(60);
+        files.reopenClean();
+        files.crash();
+        Path other = Files.move(segment(1), files.files().segment(1, 1));
+        files.recover();
+        assertThat(other.resolveSibling(other.getFileName() + ".damaged")).exists();
     }
 
     @Test
