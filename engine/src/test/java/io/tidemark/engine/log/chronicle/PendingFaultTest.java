@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tidemark.engine.log.BatchCount;
 import io.tidemark.engine.log.CompactionPolicy;
-import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.log.Platform;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,7 +35,7 @@ class PendingFaultTest {
         Throwable left = catchThrowable(Platform::throwPendingFault);
 
         assertThat(left).isNull();
-        assertThat(thrown).isInstanceOf(IOException.class).isNotInstanceOf(DamagedLogException.class);
+        assertThat(thrown).isInstanceOf(IOException.class).hasRootCauseInstanceOf(InternalError.class);
         files.abandon();
     }
 
