@@ -14,6 +14,7 @@ import io.tidemark.v1.MirrorReceipt;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicState;
 import io.tidemark.wire.ReservedNames;
+import io.tidemark.wire.internal.DiscardedTopics;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -117,6 +118,13 @@ final class SiteCheckup {
                     FindingCode.TOPIC_NOT_MIRRORED,
                     Resource.topic(topic.getName()),
                     "was set aside by a failback or resync, and may hold the only copy of its last records",
+                    "copy the records that you need, then delete the topic");
+        }
+        if (topic.getStatus().getState() == TopicState.TOPIC_STATE_READ_ONLY && DiscardedTopics.contain(topic)) {
+            return new Finding(
+                    FindingCode.TOPIC_NOT_MIRRORED,
+                    Resource.topic(topic.getName()),
+                    "has discarded records, which no mirror copies",
                     "copy the records that you need, then delete the topic");
         }
         MirrorReceipt receipt = receipts.get(topic.getTopicId());

@@ -10,9 +10,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -62,6 +64,30 @@ class MirroredRestoreTest {
 
         produce("orders", "later");
         await(west, "consume orders --from earliest", "good\nlater\n");
+    }
+
+    @Test
+    void discardedRecordsReachNoPatternAndNoStandbyAndStayReadableByName() throws IOException {
+        mirror("tax.eu", "tax.*");
+        backUp("tax.eu");
+        produce("tax.eu", "bad");
+        await(west, "consume tax.eu --from earliest", "bad");
+        run(east, 0, "backup restore --repo DIR/repo --replace --yes");
+        run(west, 0, "mirror resync tax.eu --yes");
+        run(east, 0, "topic create tax.diverged.7 --partitions 1");
+        await(west, "topic list", "tax.diverged.7");
+        String replaced = run(east, 0, "topic list").out().replaceFirst("(?s).*(tax\\.eu\\.replaced-\\w+).*", "$1");
+
+        SoftAssertions.assertSoftly(softly -> {
+            for (EmbeddedCluster site : List.of(east, west)) {
+                PatternSubscribers.assignedTopics(site, "tax\\..*")
+                        .forEach((client, topics) ->
+                                softly.assertThat(topics).as(client).containsOnly("tax.eu", "tax.diverged.7"));
+            }
+            softly.assertThat(run(west, 0, "topic list").out()).doesNotContain(replaced);
+        });
+        await(east, "consume " + replaced + " --from earliest", "bad");
+        await(west, "consume tax.eu.diverged.1 --from earliest", "bad");
     }
 
     @Test

@@ -43,6 +43,7 @@ final class TopicPattern implements Supplier<SortedSet<String>> {
                     .value()
                     .getTopicsList()) {
                 if (!ReservedNames.isInternalTopic(topic.getName())
+                        && !topic.getDiscarded()
                         && pattern.matcher(topic.getName()).matches()) {
                     found.add(topic.getName());
                 }

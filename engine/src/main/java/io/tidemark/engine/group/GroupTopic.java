@@ -10,5 +10,11 @@ import java.util.UUID;
  *
  * @param topicId topic id
  * @param racks racks of each partition's replicas, by partition number
+ * @param discarded whether only a subscription to its name gets it, and none to a regex
  */
-public record GroupTopic(UUID topicId, List<SortedSet<String>> racks) {}
+public record GroupTopic(UUID topicId, List<SortedSet<String>> racks, boolean discarded) {
+    /** A topic that is in use. */
+    public GroupTopic(UUID topicId, List<SortedSet<String>> racks) {
+        this(topicId, racks, false);
+    }
+}

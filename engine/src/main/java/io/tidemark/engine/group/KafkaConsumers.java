@@ -11,6 +11,7 @@ import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -157,7 +158,9 @@ final class KafkaConsumers {
     private static SortedSet<String> subscribed(KafkaMember member, ConsumerHeartbeat request, GroupTopics topics) {
         TreeSet<String> names = new TreeSet<>(member.topicNames());
         if (!member.topicRegex().isEmpty()) {
-            topics.byName().keySet().stream()
+            topics.byName().entrySet().stream()
+                    .filter(topic -> !topic.getValue().discarded())
+                    .map(Map.Entry::getKey)
                     .filter(request.matcher().apply(member.topicRegex()))
                     .forEach(names::add);
         }

@@ -11,6 +11,7 @@ import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.TopicStates;
 import io.tidemark.metadata.image.internal.SiteMoves;
 import io.tidemark.v1.LogFork;
 import io.tidemark.wire.ReservedNames;
@@ -82,7 +83,7 @@ public final class OffsetsTopic {
             if (topic != null
                     && !name.equals(NAME)
                     && !(name.equals(TransactionTopic.NAME) && TransactionTopic.of(image) != null)) {
-                byName.put(name, new GroupTopic(topicId, racks(image, topic)));
+                byName.put(name, new GroupTopic(topicId, racks(image, topic), TopicStates.isDiscarded(topic)));
             }
         });
         SortedMap<PartitionKey, GroupTopics.Truncation> truncations = new TreeMap<>();

@@ -16,6 +16,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.TopicStates;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -101,7 +102,9 @@ final class MetadataApi {
         /** The distinct topics to describe. Unknown ids go straight into the response. */
         private Collection<String> names() {
             if (listsAll()) {
+                // Clients match their patterns against this list, and not all of them skip internal topics.
                 return image.topicIds().keySet().stream()
+                        .filter(name -> !TopicStates.isDiscarded(Objects.requireNonNull(image.topic(name))))
                         .filter(this::isVisible)
                         .toList();
             }

@@ -10,6 +10,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.OwnedNames;
+import io.tidemark.mirror.source.internal.UnlistedStates;
 import io.tidemark.mirror.sync.LinkFilter;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.SwitchoverCheck;
@@ -118,6 +119,7 @@ record ReversalCheck(SortedMap<String, String> causes, boolean lasting) {
                             || (topic.status().getOwner().equals(owner)
                                     && topic.status().getForkEpochsCount() > 0))
                     && !OwnedNames.isExempt(topic.name())
+                    && !UnlistedStates.contain(topic)
                     && filter.selectsTopic(topic.name())) {
                 names.add(filter.localName(topic.name()));
             }

@@ -285,7 +285,7 @@ public final class SwitchDecision {
             String name = topic.name();
             if (!topic.isDeleted()
                     && topic.status().getOriginsCount() == 0
-                    && !UnlistedStates.contain(topic.status())
+                    && !UnlistedStates.contain(topic)
                     && !ReservedNames.isInternalTopic(name)
                     && name.startsWith(prefix)
                     && filter.selectsTopic(link.getSourcePrefix() + name.substring(prefix.length()))) {

@@ -10,6 +10,7 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.TopicStates;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.v1.MirrorLink;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -118,6 +120,15 @@ public record TopicSync(
         return problems.stream()
                 .filter(problem -> problem.getKind() == MIRROR_PROBLEM_KIND_SOURCE_DELETED)
                 .map(MirrorProblem::getSubject)
+                .toList();
+    }
+
+    /** Takes the copies of replaced topics out of the link, so that no failover promotes them. Release 0.4.0 made such copies. */
+    public List<TopicAlteration> discardedCopies(ClusterImage image) {
+        return orphans().stream()
+                .flatMap(name -> Stream.ofNullable(image.topic(name)))
+                .filter(TopicStates::isDiscarded)
+                .map(Reversal::leaveBehind)
                 .toList();
     }
 

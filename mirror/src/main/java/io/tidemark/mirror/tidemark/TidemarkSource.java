@@ -97,7 +97,7 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
                 ? switchedLinkOwners()
                 : List.of();
         return topics.stream()
-                .filter(topic -> !isInternal(topic.getName()) && !UnlistedStates.contain(topic.getStatus()))
+                .filter(topic -> !isInternal(topic.getName()) && !UnlistedStates.contain(topic))
                 .map(topic -> topic(topic, switched))
                 .sorted(Comparator.comparing(SourceTopic::name))
                 .toList();
@@ -300,7 +300,7 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
         }
         return new Inventory(
                 call(() -> admin.describeTopics(List.of())).stream()
-                        .filter(topic -> UnlistedStates.contain(topic.getStatus()))
+                        .filter(topic -> UnlistedStates.contain(topic))
                         .map(TopicDescription::getName)
                         .toList(),
                 Map.of(Inventory.GroupKind.CONFIGURED, groupConfigs().getHiddenGroupIdsList()),

@@ -14,6 +14,7 @@ import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.TopicStates;
 import io.tidemark.metadata.image.internal.SiteMoves;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.BrokerDescription;
@@ -107,6 +108,7 @@ final class Descriptions {
                 .setReplicationFactor(topic.partitions().get(0).replicas().size())
                 .setState(topic.status().getState())
                 .setPurgeAtMs(topic.isDeleted() ? topic.purgeAtMs() : 0)
+                .setDiscarded(TopicStates.isDiscarded(topic))
                 .build();
     }
 

@@ -1,18 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.source.internal;
 
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.TopicStates;
+import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
 import io.tidemark.wire.ReservedNames;
+import io.tidemark.wire.internal.DiscardedTopics;
 
-/** The states in which no link copies a topic, whatever its filters select. */
+/** The topics that no link copies, whatever its filters select: discarded ones, and copies that a link has left behind. */
 public final class UnlistedStates {
     private UnlistedStates() {}
 
-    /** Whether the topic is being restored, or was set aside by a failback or resync. */
-    public static boolean contain(TopicStatus status) {
-        return status.getState() == TopicState.TOPIC_STATE_RESTORING
-                || (status.getState() == TopicState.TOPIC_STATE_READ_ONLY
-                        && status.getOwner().equals(ReservedNames.DIVERGED_OWNER));
+    public static boolean contain(TopicDescription topic) {
+        return DiscardedTopics.contain(topic) || isLeftBehind(topic.getStatus());
+    }
+
+    public static boolean contain(TopicImage topic) {
+        return TopicStates.isDiscarded(topic) || isLeftBehind(topic.status());
+    }
+
+    private static boolean isLeftBehind(TopicStatus status) {
+        return status.getState() == TopicState.TOPIC_STATE_READ_ONLY
+                && status.getOwner().equals(ReservedNames.DIVERGED_OWNER);
     }
 }
