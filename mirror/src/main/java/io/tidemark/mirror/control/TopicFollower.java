@@ -25,6 +25,7 @@ import io.tidemark.mirror.sync.LinkFilter;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.mirror.sync.internal.Omissions;
+import io.tidemark.mirror.sync.internal.Predecessors;
 import io.tidemark.mirror.sync.internal.TieredCopies;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.CreateTopicRequest;
@@ -79,6 +80,11 @@ final class TopicFollower {
             topics = SourceListing.latest(source, link);
             sync = TopicSync.of(target.image(), link, topics);
         }
+        List<TopicAlteration> discarded = sync.discardedCopies(target.image());
+        if (!discarded.isEmpty()) {
+            target.submit(Links.change(link).addAllTopics(discarded));
+            sync = TopicSync.of(target.image(), link, topics);
+        }
         confirmedLosses = losses(sync);
         KeptNames.changes(target.image(), link, topics).forEach(target::submit);
         // Problems beyond the limit are not stored, so the source would be asked about them every time.
@@ -108,6 +114,7 @@ final class TopicFollower {
         NamedReads reads = new NamedReads(source);
         sync.missing().forEach((name, topic) -> reads.configs(topic)
                 .flatMap(effective -> apply(link, name, creation(link, name, topic, effective)))
+                .map(this::withPredecessor)
                 .ifPresent(report::addProblems));
         for (TopicSync.Pair pair : sync.followed()) {
             if (pair.lacksPartitions()) {
@@ -176,19 +183,35 @@ final class TopicFollower {
     }
 
     private ClusterCommand creation(MirrorLink link, String name, SourceTopic topic, Map<String, String> effective) {
-        CreateTopicRequest request = CreateTopicRequest.newBuilder()
+        CreateTopicRequest.Builder request = CreateTopicRequest.newBuilder()
                 .setName(name)
                 .setPartitionCount(topic.partitions())
                 .setReplicationFactor(link.getSpec().getReplicationFactor())
                 .putAllConfigs(
-                        TieredCopies.configs(effective, configsOf(effective).accepted(), target.image()))
-                .build();
+                        TieredCopies.configs(effective, configsOf(effective).accepted(), target.image()));
+        Predecessors.of(target.image(), name).ifPresent(predecessor -> Predecessors.inherit(predecessor, request));
         return new TopicStateCommands.Create(
-                new TopicStateRequests(target.broker().admin()).withDefaults(request, UUID.randomUUID()),
+                new TopicStateRequests(target.broker().admin()).withDefaults(request.build(), UUID.randomUUID()),
                 TopicSync.statusOf(link, topic).toBuilder()
                         .addAllForks(forksOf(topic.topicId()))
                         .build(),
                 link.getVersion());
+    }
+
+    /** The link does not weaken the settings of a topic that it replaces, even if this cluster can no longer meet them. */
+    private MirrorProblem withPredecessor(MirrorProblem refusal) {
+        return Predecessors.of(target.image(), refusal.getSubject())
+                .map(predecessor -> refusal.toBuilder()
+                        .setMessage(refusal.getMessage() + "; the copy takes its replication factor, minimum ISR, racks"
+                                + " and tiering from " + predecessor.name() + ", so change them there if necessary")
+                        .build())
+                .orElse(refusal);
+    }
+
+    private ConfigSync configsOf(Map<String, String> effective, TopicImage copy) {
+        ConfigSync copied = configsOf(effective);
+        return new ConfigSync(
+                TieredCopies.configs(effective, copied.accepted(), target.image(), copy), copied.rejected());
     }
 
     private ConfigSync configsOf(Map<String, String> effective) {
@@ -213,7 +236,7 @@ final class TopicFollower {
     private void syncChunk(MirrorLink link, List<TopicSync.Pair> chunk) {
         NamedReads reads = new NamedReads(source);
         List<ReadConfigs> read = Tasks.map(pool, chunk, pair -> reads.configs(pair.source())
-                        .map(effective -> new ReadConfigs(pair, effective, configsOf(effective))))
+                        .map(effective -> new ReadConfigs(pair, effective, configsOf(effective, pair.local()))))
                 .stream()
                 .flatMap(Optional::stream)
                 .toList();

@@ -48,8 +48,12 @@ final class Placement {
                     + ". Change --rename or --topic.");
         }
         TopicDescription resumed = unfinished.remove(owner.content());
+        Destination destination = destination(sourceName, name, owner, resumed);
+        Optional<ReplacedSettings> replaced = Optional.ofNullable(byName.get(TopicNames.collisionKey(name)))
+                .filter(holder -> destination.replaced() != null)
+                .map(holder -> ReplacedSettings.of(holder, source));
         int factor = resumed == null
-                ? replicationFactor(source.settings())
+                ? replicationFactor(source.settings(), replaced)
                 : resumed.getPartitions(0).getReplicasCount();
         boolean readOnly = source.settings().readOnly() != null;
         if (readOnly) {
@@ -59,9 +63,9 @@ final class Placement {
         return new TopicPlan(
                 source.id(),
                 sourceName,
-                destination(sourceName, name, owner, resumed),
+                destination,
                 factor,
-                resumed == null ? configs(source.settings(), factor) : resumed.getConfigsMap(),
+                resumed == null ? configs(source.settings(), factor, replaced) : resumed.getConfigsMap(),
                 ranges,
                 readOnly);
     }
@@ -174,23 +178,26 @@ final class Placement {
                 .findFirst();
     }
 
-    private int replicationFactor(TopicSettings source) {
+    private int replicationFactor(TopicSettings source, Optional<ReplacedSettings> replaced) {
         if (options.replicationFactor() > 0) {
             return options.replicationFactor();
         }
-        int factor = Math.max(1, Math.min(source.replicationFactor(), target.brokerCount()));
-        if (factor < source.replicationFactor()) {
-            findings.warning("Topic " + source.name() + " gets replication factor " + factor + " instead of "
-                    + source.replicationFactor() + ", because the cluster has too few brokers.");
+        int wanted = replaced.map(topic -> topic.replicationFactor(source.replicationFactor()))
+                .orElse(source.replicationFactor());
+        int factor = Math.max(1, Math.min(wanted, target.brokerCount()));
+        if (factor < wanted) {
+            findings.warning("Topic " + source.name() + " gets replication factor " + factor + " instead of " + wanted
+                    + ", because the cluster has too few brokers.");
         }
         return factor;
     }
 
     /** A value that the source inherited is set on the topic, unless this cluster has the same default. */
-    private Map<String, String> configs(TopicSettings source, int factor) {
+    private Map<String, String> configs(TopicSettings source, int factor, Optional<ReplacedSettings> replaced) {
         SortedMap<String, String> configs = new TreeMap<>(source.inheritedConfigs());
         configs.entrySet().removeAll(target.defaults().entrySet());
         configs.putAll(source.configs());
+        replaced.ifPresent(topic -> topic.keep(configs, findings));
         TieredTopics.fit(source.name(), configs, target, findings);
         if (!options.scratchPrefix().isEmpty()) {
             configs.put("delete.grace.ms", "0");

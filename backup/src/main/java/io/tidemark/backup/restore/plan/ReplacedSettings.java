@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore.plan;
+
+import io.tidemark.backup.restore.plan.SourceSelection.Source;
+import io.tidemark.backup.source.TopicIds;
+import io.tidemark.v1.TopicDescription;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The durability and placement of a topic that a restore replaces. The restore takes its records back in time, and not these.
+ *
+ * @param isBackedUp false for another topic of the same name, such as one that a producer created after a deletion. Its defaults
+ *     are nobody's decision, so they do not lower the backup's settings.
+ */
+record ReplacedSettings(TopicDescription topic, boolean isBackedUp) {
+    private static final List<String> MINIMUMS = List.of("min.insync.replicas", "min.insync.racks");
+    private static final List<String> CHOICES = List.of(
+            "durability",
+            "flush.messages",
+            "unclean.leader.election.enable",
+            "unclean.recovery.strategy",
+            "delete.grace.ms");
+    private static final String TIERED = "remote.storage.enable";
+    private static final String LOCAL = "local.";
+
+    static ReplacedSettings of(TopicDescription replaced, Source source) {
+        boolean isBackedUp = TopicIds.of(replaced.getTopicId()).equals(source.id())
+                || replaced.getStatus().getOriginsList().stream()
+                        .anyMatch(origin -> origin.getTopicId().equals(TopicIds.bytes(source.id())));
+        return new ReplacedSettings(replaced, isBackedUp);
+    }
+
+    int replicationFactor(int backedUp) {
+        int own = topic.getPartitionsList().stream()
+                .mapToInt(partition -> partition.getReplicasCount() - partition.getRemovingCount())
+                .max()
+                .orElse(backedUp);
+        return isBackedUp ? own : Math.max(own, backedUp);
+    }
+
+    /** Changes the backup's configs, and reports the differences. */
+    void keep(Map<String, String> configs, PlanFindings findings) {
+        SortedMap<String, String> before = new TreeMap<>(configs);
+        Map<String, String> own = topic.getConfigsMap();
+        if (isBackedUp) {
+            configs.keySet().removeIf(key -> MINIMUMS.contains(key) || CHOICES.contains(key));
+        }
+        own.forEach((key, value) -> {
+            if (MINIMUMS.contains(key)) {
+                configs.merge(key, value, (one, other) -> number(one) > number(other) ? one : other);
+            } else if (CHOICES.contains(key)) {
+                configs.put(key, value);
+            }
+        });
+        keepTiering(configs);
+        TreeSet<String> changed = new TreeSet<>(before.keySet());
+        changed.addAll(configs.keySet());
+        changed.removeIf(key -> Objects.equals(before.get(key), configs.get(key)));
+        if (!changed.isEmpty()) {
+            findings.warning("Topic " + topic.getName() + " keeps its present " + String.join(", ", changed)
+                    + ", and not the backup's.");
+        }
+    }
+
+    /** A topic that is tiered now may not fit on the disks. A compacted one cannot be tiered. */
+    private void keepTiering(Map<String, String> configs) {
+        if (!Boolean.parseBoolean(topic.getConfigsMap().get(TIERED))
+                || configs.getOrDefault("cleanup.policy", "").contains("compact")) {
+            return;
+        }
+        configs.keySet().removeIf(ReplacedSettings::isOfTier);
+        topic.getConfigsMap().forEach((key, value) -> {
+            if (isOfTier(key) && !(key.startsWith(LOCAL) && exceedsTotal(key, number(value), configs))) {
+                configs.put(key, value);
+            }
+        });
+    }
+
+    /** The restored total retention may be shorter than the present one. */
+    private static boolean exceedsTotal(String key, long local, Map<String, String> configs) {
+        String builtIn = key.endsWith(".ms") ? "604800000" : "-1";
+        long total = number(configs.getOrDefault(key.substring(LOCAL.length()), builtIn));
+        return total >= 0 && (local == -1 || local > total);
+    }
+
+    private static boolean isOfTier(String key) {
+        return key.startsWith("remote.") || key.startsWith(LOCAL);
+    }
+
+    private static long number(String value) {
+        return Long.parseLong(value.strip());
+    }
+}
