@@ -40,6 +40,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -265,11 +266,8 @@ class PrometheusAlertsTest {
                 Admin admin = Admin.create(cluster.clientConfig());
                 Producer producer = Producer.create(cluster.clientConfig())) {
             prometheus.await("tidemark_tier_store_up == 1");
-            admin.createTopic(
-                    "orders",
-                    1,
-                    1,
-                    Map.of("remote.storage.enable", "true", "local.retention.ms", "1", "segment.bytes", "65536"));
+            var configs = Map.of("remote.storage.enable", "true", "local.retention.ms", "1", "delete.grace.ms", "0");
+            admin.createTopic("orders", 1, 1, configs);
             Path away = Files.move(store, directory.resolve("away"));
             Files.createFile(store);
             IntStream.range(0, 10).forEach(i -> producer.send(ProducerRecord.of("orders", null, new byte[50_000]))
@@ -279,6 +277,12 @@ class PrometheusAlertsTest {
             Files.delete(store);
             Files.move(away, store);
             prometheus.await("absent(ALERTS{alertname=~'TidemarkTier.*'})");
+
+            String tierId =
+                    Objects.requireNonNull(store.resolve("tiers").toFile().list())[0];
+            Files.writeString(store.resolve(tierId).resolve("shared"), "a copy has run");
+            admin.deleteTopic("orders");
+            prometheus.awaitFiring("TierDeletionsFailing");
         }
     }
 

@@ -117,6 +117,23 @@ final class AzureBucket implements Bucket {
         return new Page(files(page).map(AzureBucket::entry).toList(), page.getContinuationToken());
     }
 
+    @Override
+    public Page listLevel(String prefix, @Nullable String token, int limit) {
+        var options = new ListBlobsOptions().setPrefix(prefix).setMaxResultsPerPage(limit);
+        PagedResponse<BlobItem> page = request(() -> {
+            var listing = container.listBlobsByHierarchy("/", options, null);
+            return (token == null ? listing.iterableByPage() : listing.iterableByPage(token))
+                    .iterator()
+                    .next();
+        });
+        return new Page(
+                page.getValue().stream()
+                        .map(blob ->
+                                Boolean.TRUE.equals(blob.isPrefix()) ? new Entry(blob.getName(), 0, 0) : entry(blob))
+                        .toList(),
+                page.getContinuationToken());
+    }
+
     /** Azure does not record when a blob was deleted, so its last version has no end. */
     @Override
     public Versions listVersions(String prefix, @Nullable String token) {

@@ -45,6 +45,11 @@ interface Bucket extends AutoCloseable {
 
     Page list(String prefix, @Nullable String token, int limit) throws IOException;
 
+    /** Like {@link #list}, but one entry that ends with a slash may stand for all objects in that folder. */
+    default Page listLevel(String prefix, @Nullable String token, int limit) throws IOException {
+        return list(prefix, token, limit);
+    }
+
     void delete(String name) throws IOException;
 
     /** Whether {@link #create} had to give up its condition. */

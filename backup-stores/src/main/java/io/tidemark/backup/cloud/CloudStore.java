@@ -85,14 +85,29 @@ final class CloudStore implements ObjectStore {
     @Override
     public Page list(String prefix, @Nullable String token, int limit) {
         ObjectKeys.checkList(prefix, limit);
-        Page page = call("list", prefix, () -> bucket.list(uri.prefix() + prefix, token, limit));
+        Page page = page(prefix, token, () -> bucket.list(uri.prefix() + prefix, token, limit));
+        // Web consoles create an empty object named "folder/" for each folder.
+        return new Page(
+                page.entries().stream()
+                        .filter(entry -> !entry.key().endsWith("/"))
+                        .toList(),
+                page.nextToken());
+    }
+
+    @Override
+    public Page listFolders(String prefix, @Nullable String token) {
+        ObjectKeys.checkList(prefix, PAGE_MAX);
+        return page(prefix, token, () -> bucket.listLevel(uri.prefix() + prefix, token, PAGE_MAX))
+                .folders(prefix);
+    }
+
+    private Page page(String prefix, @Nullable String token, Callable<Page> request) {
+        Page page = call("list", prefix, request);
         String next = "".equals(page.nextToken()) ? null : page.nextToken();
         if (next != null && next.equals(token)) {
             throw StoreException.cannot(action("list", prefix), Kind.MISCONFIGURED, "the server repeats a page", null);
         }
-        // Web consoles create an empty object named "folder/" for each folder.
         List<Entry> entries = page.entries().stream()
-                .filter(entry -> !entry.key().endsWith("/"))
                 .map(entry ->
                         new Entry(entry.key().substring(uri.prefix().length()), entry.sizeBytes(), entry.modifiedMs()))
                 .toList();

@@ -15,6 +15,7 @@ import java.io.InputStream;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A bucket of Google Cloud Storage, through its JSON API. */
@@ -105,19 +106,35 @@ final class GcsBucket implements Bucket {
 
     @Override
     public Page list(String prefix, @Nullable String token, int limit) throws IOException {
+        return list(prefix, null, token, limit);
+    }
+
+    @Override
+    public Page listLevel(String prefix, @Nullable String token, int limit) throws IOException {
+        return list(prefix, "/", token, limit);
+    }
+
+    private Page list(String prefix, @Nullable String delimiter, @Nullable String token, int limit) throws IOException {
         try {
             var page = objects.list(bucket)
                     .setPrefix(prefix)
+                    .setDelimiter(delimiter)
                     .setPageToken(token)
                     .setMaxResults((long) limit)
-                    .setFields("kind,nextPageToken,items(name,size,timeCreated)")
+                    .setFields("kind,nextPageToken,prefixes,items(name,size,timeCreated)")
                     .execute();
             // The library parses a missing body as an empty listing.
             if (page == null || page.getKind() == null) {
                 throw new IOException("the response is not a listing");
             }
             List<StorageObject> items = page.getItems() == null ? List.of() : page.getItems();
-            return new Page(items.stream().map(GcsBucket::entry).toList(), page.getNextPageToken());
+            List<String> folders = page.getPrefixes() == null ? List.of() : page.getPrefixes();
+            return new Page(
+                    Stream.concat(
+                                    items.stream().map(GcsBucket::entry),
+                                    folders.stream().map(folder -> new Entry(folder, 0, 0)))
+                            .toList(),
+                    page.getNextPageToken());
         } catch (HttpResponseException e) {
             throw failure(e, false);
         }

@@ -11,6 +11,7 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
@@ -168,16 +169,32 @@ final class S3Bucket implements Bucket {
 
     @Override
     public Page list(String prefix, @Nullable String token, int limit) {
+        return list(prefix, null, token, limit);
+    }
+
+    @Override
+    public Page listLevel(String prefix, @Nullable String token, int limit) {
+        return list(prefix, "/", token, limit);
+    }
+
+    private Page list(String prefix, @Nullable String delimiter, @Nullable String token, int limit) {
         try {
-            var page = client.listObjectsV2(list ->
-                    list.bucket(bucket).prefix(prefix).continuationToken(token).maxKeys(limit));
+            var page = client.listObjectsV2(list -> list.bucket(bucket)
+                    .prefix(prefix)
+                    .delimiter(delimiter)
+                    .continuationToken(token)
+                    .maxKeys(limit));
             // A partial listing that passed for a complete one would hide the latest commits.
             if (page.isTruncated() == null || (page.isTruncated() && page.nextContinuationToken() == null)) {
                 throw new RequestFailure(Kind.UNAVAILABLE, "the response is not a complete ListObjectsV2 result", null);
             }
-            List<Entry> entries = page.contents().stream()
-                    .map(object -> new Entry(
-                            object.key(), object.size(), object.lastModified().toEpochMilli()))
+            List<Entry> entries = Stream.concat(
+                            page.contents().stream()
+                                    .map(object -> new Entry(
+                                            object.key(),
+                                            object.size(),
+                                            object.lastModified().toEpochMilli())),
+                            page.commonPrefixes().stream().map(folder -> new Entry(folder.prefix(), 0, 0)))
                     .toList();
             return new Page(entries, page.isTruncated() ? page.nextContinuationToken() : null);
         } catch (AwsServiceException e) {

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.URLDecoder;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -38,6 +39,29 @@ class AzureVersionsTest {
             assertThat(past.get("unversioned")).asString(UTF_8).isEqualTo("current");
             assertThat(past.get("versioned-later")).asString(UTF_8).isEqualTo(LATE);
             assertThat(past.find("late")).isEmpty();
+        }
+    }
+
+    @Test
+    void foldersAreListedWithADelimiterAcrossPages() throws IOException {
+        FaultyProxy.Fault folders = (request, next) -> {
+            String line = URLDecoder.decode(request.lines().findFirst().orElseThrow(), UTF_8);
+            boolean isLast = line.contains("marker=next");
+            String folder = "<BlobPrefix><Name>" + (isLast ? "b/" : "a/") + "</Name></BlobPrefix>";
+            return FaultyProxy.reply(
+                            "200 OK\r\nContent-Type: application/xml",
+                            "<EnumerationResults><Blobs>" + (line.contains("delimiter=/") ? folder : "")
+                                    + blob("file", "", "09") + "</Blobs><NextMarker>" + (isLast ? "" : "next")
+                                    + "</NextMarker></EnumerationResults>")
+                    .respond(request, next);
+        };
+        try (FaultyProxy server = new FaultyProxy(0, folders, folders, folders, folders);
+                ObjectStore store = new Loopback("azure", server.port()).open(Loopback.BUCKET, "")) {
+            ObjectStore.Page first = store.listFolders("", null);
+
+            assertThat(first.entries()).extracting(ObjectStore.Entry::key).containsExactly("a/");
+            assertThat(store.listFolders("", first.nextToken()))
+                    .isEqualTo(new ObjectStore.Page(List.of(new ObjectStore.Entry("b/", 0, 0)), null));
         }
     }
 

@@ -116,8 +116,14 @@ final class GcsServer implements AutoCloseable {
     }
 
     private Response list(HttpExchange exchange) {
-        var matches = objects.tailMap(parameter(exchange, "pageToken")).entrySet().stream()
-                .filter(object -> object.getKey().startsWith(parameter(exchange, "prefix")))
+        String prefix = parameter(exchange, "prefix");
+        boolean hasDelimiter = parameter(exchange, "delimiter").equals("/");
+        List<String> matches = objects.tailMap(parameter(exchange, "pageToken")).keySet().stream()
+                .filter(name -> name.startsWith(prefix))
+                .map(name -> hasDelimiter && name.indexOf('/', prefix.length()) >= 0
+                        ? name.substring(0, name.indexOf('/', prefix.length()) + 1)
+                        : name)
+                .distinct()
                 .toList();
         int limit = Integer.parseInt(parameter(exchange, "maxResults"));
         Map<String, Object> page = new HashMap<>();
@@ -129,11 +135,20 @@ final class GcsServer implements AutoCloseable {
                     "items",
                     matches.stream()
                             .limit(limit)
-                            .map(object -> resource(object.getKey(), object.getValue()))
+                            .filter(objects::containsKey)
+                            .map(name -> resource(name, objects.getOrDefault(name, "")))
+                            .toList());
+        }
+        if (hasDelimiter && parameter(exchange, "fields").contains("prefixes")) {
+            page.put(
+                    "prefixes",
+                    matches.stream()
+                            .limit(limit)
+                            .filter(name -> name.endsWith("/"))
                             .toList());
         }
         if (matches.size() > limit) {
-            page.put("nextPageToken", matches.get(limit).getKey());
+            page.put("nextPageToken", matches.get(limit));
         }
         return json(page);
     }

@@ -120,6 +120,20 @@ abstract class StoreContract {
     }
 
     @Test
+    void listsTheFoldersOfOneLevel() {
+        List.of("a-b", "a/1/x", "a/1/y/z", "a/10/x", "a/2", "b/x").forEach(key -> store.createIfAbsent(key, CONTENT));
+
+        assertThat(store.listFolders("", null).entries())
+                .extracting(ObjectStore.Entry::key)
+                .containsExactly("a/", "b/");
+        assertThat(store.listFolders("a/", null).entries())
+                .extracting(ObjectStore.Entry::key)
+                .containsExactly("a/1/", "a/10/");
+        assertThat(store.listFolders("b/", null).entries()).isEmpty();
+        assertThat(store.listFolders("c/", null)).isEqualTo(new ObjectStore.Page(List.of(), null));
+    }
+
+    @Test
     void aListingContinuesAfterItsEntriesAreDeleted() {
         List.of("a", "b").forEach(key -> store.createIfAbsent(key, CONTENT));
         ObjectStore.Page first = store.list("", null, 1);

@@ -28,15 +28,48 @@ final class DirectoryListing {
 
     Page read(Path root) throws IOException {
         visitChildren(root, "");
+        return page();
+    }
+
+    /** Like {@link #read}, for the directories in the one that the prefix names. */
+    Page readFolders(Path root) throws IOException {
+        try (DirectoryStream<Path> children = Files.newDirectoryStream(root.resolve(prefix))) {
+            for (Path child : children) {
+                String name = String.valueOf(child.getFileName());
+                String key = prefix + name + "/";
+                if (isListed(name) && key.compareTo(after) > 0 && Files.isDirectory(child)) {
+                    add(new Entry(key, 0, 0));
+                }
+            }
+        } catch (NoSuchFileException e) {
+            // A directory is created by its first object.
+        } catch (DirectoryIteratorException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        return page();
+    }
+
+    private Page page() {
         return new Page(List.copyOf(smallest.values()), smallest.size() < limit ? null : smallest.lastKey());
+    }
+
+    /** Hidden names are temporary files, NFS placeholders and snapshots. lost+found comes with a volume. */
+    private static boolean isListed(String name) {
+        return !name.startsWith(".") && !name.equals("lost+found");
+    }
+
+    private void add(Entry entry) {
+        smallest.put(entry.key(), entry);
+        if (smallest.size() > limit) {
+            smallest.pollLastEntry();
+        }
     }
 
     private void visitChildren(Path directory, String keyPrefix) throws IOException {
         try (DirectoryStream<Path> children = Files.newDirectoryStream(directory)) {
             for (Path child : children) {
                 String name = String.valueOf(child.getFileName());
-                // Hidden names are temporary files, NFS placeholders and snapshots. lost+found comes with a volume.
-                if (!name.startsWith(".") && !name.equals("lost+found") && mayContribute(keyPrefix + name)) {
+                if (isListed(name) && mayContribute(keyPrefix + name)) {
                     visit(child, keyPrefix + name);
                 }
             }
@@ -65,15 +98,7 @@ final class DirectoryListing {
         if (attributes.isDirectory()) {
             visitChildren(path, key + "/");
         } else if (key.startsWith(prefix) && key.compareTo(after) > 0) {
-            smallest.put(
-                    key,
-                    new Entry(
-                            key,
-                            attributes.size(),
-                            attributes.lastModifiedTime().toMillis()));
-            if (smallest.size() > limit) {
-                smallest.pollLastEntry();
-            }
+            add(new Entry(key, attributes.size(), attributes.lastModifiedTime().toMillis()));
         }
     }
 }

@@ -131,6 +131,16 @@ public final class DirectoryStore implements ObjectStore {
     }
 
     @Override
+    public Page listFolders(String prefix, @Nullable String token) {
+        ObjectKeys.checkList(prefix, PAGE_MAX);
+        try {
+            return new DirectoryListing(prefix, token == null ? "" : token, PAGE_MAX).readFolders(root);
+        } catch (IOException e) {
+            throw failure("list", root.resolve(prefix), 0, e);
+        }
+    }
+
+    @Override
     public void delete(String key) {
         ObjectKeys.check(key);
         Path file = root.resolve(key);

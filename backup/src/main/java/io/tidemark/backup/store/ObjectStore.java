@@ -27,6 +27,18 @@ public interface ObjectStore extends AutoCloseable {
         public Page {
             entries = List.copyOf(entries);
         }
+
+        /** The folders directly below a prefix that the entries lie in, as {@link #listFolders} returns them. */
+        public Page folders(String prefix) {
+            return new Page(
+                    entries.stream()
+                            .map(entry -> entry.key().substring(0, entry.key().indexOf('/', prefix.length()) + 1))
+                            .filter(folder -> !folder.isEmpty())
+                            .distinct()
+                            .map(folder -> new Entry(folder, 0, 0))
+                            .toList(),
+                    nextToken);
+        }
     }
 
     /** The path or URI, without credentials or options, for messages. */
@@ -54,6 +66,17 @@ public interface ObjectStore extends AutoCloseable {
      * @param limit 1 to {@link #PAGE_MAX}
      */
     Page list(String prefix, @Nullable String token, int limit);
+
+    /**
+     * Lists the next level below a prefix that is empty or ends with a slash. Each entry is a folder: its key ends with a slash, and
+     * its size and time are 0. A folder may be empty, and may appear on several pages. The built-in stores do not visit the objects in
+     * the folders; this default does.
+     *
+     * @param token null for the first page, then the previous page's {@code nextToken}
+     */
+    default Page listFolders(String prefix, @Nullable String token) {
+        return list(prefix, token, PAGE_MAX).folders(prefix);
+    }
 
     /** Deletes an object. Succeeds if there is none. */
     void delete(String key);

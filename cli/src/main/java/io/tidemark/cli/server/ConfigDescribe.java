@@ -19,8 +19,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "describe",
-        description =
-                "Print the effective value and the source of every topic config, or the stored limits on connections.",
+        description = "Print the effective value and the source of every topic config, or the stored limits.",
         footer = {"", "Examples:", "  tidemark config describe --topic orders", "  tidemark config describe --limits"})
 final class ConfigDescribe implements Callable<Integer> {
     private final Session session;
@@ -30,7 +29,8 @@ final class ConfigDescribe implements Callable<Integer> {
 
     @Option(
             names = "--limits",
-            description = "Print the stored limits on connections instead. One broker's start with broker.ID.")
+            description =
+                    "Print the stored limits on connections and on the tier's traffic instead. One broker's start with broker.ID.")
     private boolean limits;
 
     @Mixin

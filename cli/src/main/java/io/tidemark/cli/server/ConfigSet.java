@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "set",
         description =
-                "Change topic configs, of one topic or as the cluster-wide default, or the brokers' limits on connections.",
+                "Change topic configs, of one topic or as the cluster-wide default, or the brokers' limits on connections and on the tier's traffic.",
         footer = {
             "",
             "Examples:",
@@ -43,10 +43,7 @@ final class ConfigSet implements Callable<Integer> {
     @Option(names = "--topic", paramLabel = "NAME", description = "Topic. Default: the cluster-wide defaults.")
     private String topic = "";
 
-    @Option(
-            names = "--broker",
-            paramLabel = "ID",
-            description = "Change the limits on connections of this broker only.")
+    @Option(names = "--broker", paramLabel = "ID", description = "Change the limits of this broker only.")
     private @Nullable Integer brokerId;
 
     @Mixin
@@ -85,9 +82,9 @@ final class ConfigSet implements Callable<Integer> {
     private String storedName(String name) {
         if (brokerId == null) {
             return name;
-        } else if (brokerId < 0 || !StoredLimits.NAMES.contains(name)) {
+        } else if (brokerId < 0 || !StoredLimits.ALL.contains(name)) {
             throw CommandException.usage(
-                    "--broker needs a broker's id, and can change only " + String.join(", ", StoredLimits.NAMES));
+                    "--broker needs a broker's id, and can change only " + String.join(", ", StoredLimits.ALL));
         }
         return ReplicationThrottles.configName(brokerId, name);
     }

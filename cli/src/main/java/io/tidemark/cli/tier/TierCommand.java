@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 /** {@code tidemark tier}: the commands on tiered storage. */
 @Command(
         name = "tier",
-        description = "Check the objects of tiered topics, and read those of another cluster.",
+        description = "Check the objects of tiered topics, read those of another cluster, and change the store.",
         footer = {
             "",
             "Examples:",
@@ -25,6 +25,7 @@ public final class TierCommand {
         tier.addSubcommand(new TierVerify(session));
         tier.addSubcommand(new TierList(session));
         tier.addSubcommand(new TierMount(session));
+        tier.addSubcommand(new TierInit(session));
         return tier;
     }
 }

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -262,6 +263,51 @@ class TierOperationsTest {
             plain.run(0, mirror);
             Site.eventually(() -> assertThat(plain.read("clicks")).isEqualTo(written));
         }
+    }
+
+    @Test
+    @Tag("ci")
+    void aClusterGetsANewStoreOnlyWithoutRecordsInTheOldOne() {
+        Path next = directory.resolve("next");
+        try (Site site = new Site(directory.resolve("trial"))) {
+            site.run(0, "topic create trial --partitions 1" + Site.TIERED);
+            site.write("trial", "a", 20);
+            site.awaitRemote("trial", 0, 1);
+            assertThat(site.run(0, "tier init --yes")).contains("already");
+            site.cluster.stop(1);
+            site.cluster.start(1, Map.of("remote.log.storage.url", next.toString()));
+            site.cluster.awaitReady();
+            assertThat(site.run(1, "tier init --yes")).contains("previous store", ": trial.");
+
+            site.run(0, "topic delete trial");
+            site.run(0, "topic create kept --partitions 1" + Site.TIERED);
+            site.write("kept", "a", 20);
+            assertThat(site.run(2, "tier init")).contains("--yes");
+            assertThat(site.run(0, "tier init --yes")).contains("is now this cluster's store");
+
+            site.awaitRemote("kept", 0, 1);
+            assertThat(site.read("kept")).hasSize(20);
+            site.run(0, "tier verify");
+        }
+    }
+
+    @Test
+    void theUploadRateChangesAtRunTime() throws IOException {
+        String rate = "remote.log.manager.copy.max.bytes.per.second";
+        assertThat(west.run(1, "config set " + rate + "=0")).contains(rate);
+        west.run(0, "config set " + rate + "=1MiB");
+        west.run(0, "config set --broker 1 " + rate + "=1");
+        assertThat(west.run(0, "config describe --limits")).contains("broker.1." + rate, "1048576");
+        west.run(0, "topic create slow --partitions 1" + Site.TIERED);
+        west.write("slow", "a", 20);
+        Site.eventually(() -> assertThat(west.objects(store, "slow")).isNotEmpty());
+        assertThat(west.objects(store, "slow")).hasSize(1);
+
+        west.run(0, "config set --broker 1 --remove " + rate);
+
+        west.awaitRemote("slow", 0, 1);
+        west.run(0, "config set --remove " + rate);
+        west.run(0, "topic delete slow");
     }
 
     @Test

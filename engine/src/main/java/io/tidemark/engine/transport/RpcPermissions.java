@@ -122,7 +122,7 @@ final class RpcPermissions {
 
         String tier = TierServiceGrpc.SERVICE_NAME;
         declare(tier, Permission.CLUSTER_DESCRIBE, "DescribeTier");
-        declare(tier, Permission.CLUSTER_ALTER, "ListTierTopics", "MountTier", "TakeOverTier");
+        declare(tier, Permission.CLUSTER_ALTER, "ListTierTopics", "MountTier", "TakeOverTier", "InitTier");
     }
 
     private RpcPermissions() {}

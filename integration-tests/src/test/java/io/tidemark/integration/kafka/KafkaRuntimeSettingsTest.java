@@ -219,6 +219,20 @@ class KafkaRuntimeSettingsTest {
         assertThatThrownBy(alter(ALL, set("num.shards", "2"))::get).hasMessageContaining("restart it");
     }
 
+    @Test
+    void theTiersRatesAreSetForAllBrokersOrOne() throws Exception {
+        String rate = "remote.log.manager.fetch.max.bytes.per.second";
+        alter(ALL, set(rate, "2000")).get();
+        alter(BROKER, set(rate, "1000")).get();
+        assertThat(config(BROKER, rate).value()).isEqualTo("1000");
+        assertThat(config(BROKER, rate).isReadOnly()).isFalse();
+        fails(alter(ALL, set(rate, "0")), Errors.INVALID_REQUEST);
+
+        alter(BROKER, delete(rate)).get();
+        assertThat(config(BROKER, rate).value()).isEqualTo("2000");
+        alter(ALL, delete(rate)).get();
+    }
+
     private static void restart(String usesStoredLimits) {
         restart(Map.of("max.connections.dynamic.enable", usesStoredLimits));
     }

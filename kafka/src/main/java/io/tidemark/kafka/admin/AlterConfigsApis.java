@@ -192,8 +192,9 @@ final class AlterConfigsApis {
         boolean isRate = !target.isTopic()
                 && ReplicationThrottles.RATES.stream().anyMatch(rate -> name.equals(storedName(target, rate)));
         boolean isLimit = !target.isTopic()
-                && image.featureLevel() >= FeatureLevel.CONNECTION_LIMITS
-                && StoredLimits.NAMES.stream().anyMatch(limit -> name.equals(storedName(target, limit)));
+                && StoredLimits.ALL.stream()
+                        .anyMatch(limit -> image.featureLevel() >= StoredLimits.levelOf(limit)
+                                && name.equals(storedName(target, limit)));
         return isRate || isLimit || (!target.isOneBroker() && KafkaTopicConfigs.isKnown(name));
     }
 

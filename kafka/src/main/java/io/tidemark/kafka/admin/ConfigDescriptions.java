@@ -183,7 +183,7 @@ final class ConfigDescriptions {
                                 .setConfigType(ConfigType.LONG.id()));
             }
         }
-        StoredLimits.NAMES.forEach(limit -> configs.put(limit, limit(limit, withOwn)));
+        StoredLimits.ALL.forEach(limit -> configs.put(limit, limit(limit, withOwn)));
         capDefaults(configs);
         return List.copyOf(configs.values());
     }
@@ -210,8 +210,12 @@ final class ConfigDescriptions {
     }
 
     private DescribeConfigsResourceResult limit(String name, boolean withOwn) {
-        List<ConfigEntry> levels =
-                ConfigKey.CONNECTIONS.levels(explicit, calls.image().clusterConfigs(), name);
+        boolean isRate = StoredLimits.TIER_RATES.contains(name);
+        Map<String, String> stored = calls.image().clusterConfigs();
+        List<ConfigEntry> levels = isRate
+                ? ConfigKey.TIER.levels(explicit, stored, name)
+                : ConfigKey.CONNECTIONS.levels(explicit, stored, name);
+        ConfigType number = isRate ? ConfigType.LONG : ConfigType.INT;
         return entry(
                         levels.stream()
                                 .map(level -> level(
@@ -223,7 +227,7 @@ final class ConfigDescriptions {
                                 .filter(level -> withOwn || level.source() != ConfigSource.DYNAMIC_BROKER_CONFIG.id())
                                 .toList(),
                         levels.get(0).getDocumentation())
-                .setConfigType((name.equals(StoredLimits.OVERRIDES) ? ConfigType.STRING : ConfigType.INT).id());
+                .setConfigType((name.equals(StoredLimits.OVERRIDES) ? ConfigType.STRING : number).id());
     }
 
     private static ConfigSource source(ConfigEntry level) {

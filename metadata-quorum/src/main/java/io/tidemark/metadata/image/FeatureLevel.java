@@ -134,6 +134,12 @@ public final class FeatureLevel {
     /** A reassignment can complete while a replica that it neither adds nor removes is out of sync. */
     public static final int MOVES_PAST_ABSENT_REPLICAS = 12;
 
+    /** The rate limits of tiered storage can be stored as cluster configs. */
+    public static final int TIER_RATES = 12;
+
+    /** A cluster without uploaded records can take a new tier id, for a new store. */
+    public static final int NEW_TIER_STORES = 12;
+
     /** The highest level that this software supports. */
     public static final int LATEST = 12;
 

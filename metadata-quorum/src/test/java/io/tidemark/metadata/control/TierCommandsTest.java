@@ -101,6 +101,35 @@ class TierCommandsTest {
     }
 
     @Test
+    void aNewTierIdNeedsEmptyTiersAndFencesTheirUploads() {
+        TierIdentity next = TierIdentity.newBuilder()
+                .setTierId("second")
+                .setReplacedTierId("first")
+                .build();
+        cluster.ok(new ClusterCommand.UpgradeFeatures(FeatureLevel.NEW_TIER_STORES - 1));
+        cluster.ok(new TierCommands.Identify(
+                TierIdentity.newBuilder().setTierId("first").build()));
+        assertThat(cluster.submit(new TierCommands.Identify(next)).message()).contains("feature level 12");
+        open();
+        commit(0, upload(0, 0, 10));
+        assertThat(cluster.submit(new TierCommands.Identify(next)).message()).contains("previous store");
+        commit(0, change().setStartOffset(10));
+        long version = row().getVersion();
+
+        cluster.ok(new TierCommands.Identify(next));
+        cluster.ok(new TierCommands.Identify(next));
+
+        assertThat(Tiers.identity(cluster.image))
+                .isEqualTo(next.toBuilder().clearReplacedTierId().build());
+        TierChange.Builder inFlight = upload(version, 10, 20);
+        assertThat(commit(0, inFlight)).isEqualTo(ERROR_CODE_INVALID_UPDATE_VERSION);
+        assertThat(cluster.submit(new TierCommands.Identify(
+                                next.toBuilder().setTierId("third").build()))
+                        .isOk())
+                .isFalse();
+    }
+
+    @Test
     void compactionIsRefusedInEitherOrderAndThroughTheClusterDefault() {
         identify();
         set(TOPIC, "cleanup.policy=compact,delete");

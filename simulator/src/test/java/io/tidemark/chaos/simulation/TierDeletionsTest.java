@@ -51,6 +51,7 @@ class TierDeletionsTest {
 
     @Test
     void aPurgeDeletesWhatItCanAndKeepsItsRowAndItsReport() {
+        cluster.await("there is a head", () -> orders.objects().stream().anyMatch(key -> key.endsWith("/head")));
         cluster.store.deny(key -> key.endsWith("/head"));
 
         cluster.submit(new ClusterCommand.DeleteTopic(orders.key.topicId()));

@@ -44,6 +44,12 @@ record CountedStore(ObjectStore store, Consumer<RequestKind> counter) implements
     }
 
     @Override
+    public Page listFolders(String prefix, @Nullable String token) {
+        counter.accept(RequestKind.LIST);
+        return store.listFolders(prefix, token);
+    }
+
+    @Override
     public void delete(String key) {
         counter.accept(RequestKind.DELETE);
         store.delete(key);

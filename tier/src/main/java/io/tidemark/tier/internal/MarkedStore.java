@@ -9,7 +9,9 @@ import io.tidemark.engine.tier.internal.TierStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An object store that holds the marker of one tier. A volume that is not mounted looks like an empty store and accepts writes, so
@@ -20,10 +22,15 @@ public final class MarkedStore implements TierStore {
     static final String MARKERS = "tiers/";
 
     private final ObjectStore objects;
-    private final String tierId;
+    private final Supplier<String> tierId;
     private volatile boolean isInDoubt;
 
     public MarkedStore(ObjectStore objects, String tierId) {
+        this(objects, () -> tierId);
+    }
+
+    /** For a broker, whose store stops counting as soon as the cluster takes a new tier id in another. */
+    MarkedStore(ObjectStore objects, Supplier<String> tierId) {
         this.objects = objects;
         this.tierId = tierId;
     }
@@ -31,12 +38,14 @@ public final class MarkedStore implements TierStore {
     /** Fails unless this is the store in which the tier was set up. */
     public void requireMarker() throws TierException {
         isInDoubt = true;
+        String marker = MARKERS + tierId();
         try {
-            if (objects.find(MARKERS + tierId).isEmpty()) {
+            if (objects.find(marker).isEmpty()) {
                 throw TierException.unavailable(
-                        objects.location() + " lacks the object " + MARKERS + tierId
+                        objects.location() + " lacks the object " + marker
                                 + ", so it is not this cluster's store."
-                                + " Check that it is mounted, and that every broker has the same remote.log.storage.url.",
+                                + " Check that it is mounted, and that every broker has the same remote.log.storage.url."
+                                + " To give the cluster a new store, run 'tidemark tier init'.",
                         null);
             }
         } catch (StoreException e) {
@@ -80,7 +89,7 @@ public final class MarkedStore implements TierStore {
 
     /** A store shows that it keeps versions only when an object is deleted. */
     void probeVersions(int nodeId) throws TierException {
-        String probe = tierId + "/probe-" + nodeId;
+        String probe = tierId() + "/probe-" + nodeId;
         replace(probe, new byte[1]);
         delete(probe);
     }
@@ -114,11 +123,26 @@ public final class MarkedStore implements TierStore {
 
     @Override
     public void list(String prefix, KeyVisitor visitor) throws TierException {
+        visit(token -> objects.list(prefix, token, ObjectStore.PAGE_MAX), key -> {
+            if (ObjectKeys.isValid(key)) {
+                visitor.accept(key);
+            }
+        });
+    }
+
+    /** Visits the names of the folders directly below a prefix. One may be empty, or be visited again. */
+    void listFolders(String prefix, KeyVisitor visitor) throws TierException {
+        visit(
+                token -> objects.listFolders(prefix, token),
+                folder -> visitor.accept(folder.substring(prefix.length(), folder.length() - 1)));
+    }
+
+    private void visit(Function<@Nullable String, ObjectStore.Page> pages, KeyVisitor visitor) throws TierException {
         String token = null;
         do {
             ObjectStore.Page page;
             try {
-                page = objects.list(prefix, token, ObjectStore.PAGE_MAX);
+                page = pages.apply(token);
             } catch (StoreException e) {
                 throw unavailable(e);
             }
@@ -127,9 +151,7 @@ public final class MarkedStore implements TierStore {
                 requireMarker();
             }
             for (ObjectStore.Entry entry : page.entries()) {
-                if (ObjectKeys.isValid(entry.key())) {
-                    visitor.accept(entry.key());
-                }
+                visitor.accept(entry.key());
             }
         } while (token != null);
     }
@@ -169,7 +191,7 @@ public final class MarkedStore implements TierStore {
     }
 
     String tierId() {
-        return tierId;
+        return tierId.get();
     }
 
     static TierException unavailable(RuntimeException failure) {

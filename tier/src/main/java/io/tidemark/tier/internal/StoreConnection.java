@@ -4,6 +4,7 @@ package io.tidemark.tier.internal;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.backup.store.StoreException;
 import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.config.Setting;
 import io.tidemark.engine.broker.BrokerContext;
 import io.tidemark.engine.broker.StartupException;
 import io.tidemark.engine.broker.internal.config.ConfigKey;
@@ -13,6 +14,8 @@ import io.tidemark.engine.runtime.internal.tier.TierSetup;
 import io.tidemark.engine.tier.internal.Heartbeat;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.metadata.command.internal.tier.TierCommands;
+import io.tidemark.metadata.control.internal.cluster.StoredLimits;
+import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.TierIdentity;
@@ -49,6 +52,8 @@ final class StoreConnection implements AutoCloseable {
     private final NodeValues settings;
     private final TierPort port;
     private final TierMetrics metrics;
+    private final RateLimit uploads;
+    private final RateLimit reads;
     private final Thread thread = new Thread(this::run, "tidemark-tier-store");
     private final String candidateId = UUID.randomUUID().toString();
 
@@ -70,6 +75,8 @@ final class StoreConnection implements AutoCloseable {
         this.broker = broker;
         this.settings = settings;
         this.port = port;
+        this.uploads = new RateLimit(settings.number(ConfigKey.TIER.copyBytesPerS), MonotonicClock::nowMs);
+        this.reads = new RateLimit(settings.number(ConfigKey.TIER.fetchBytesPerS), MonotonicClock::nowMs);
         this.metrics = new TierMetrics(
                 broker.metrics().registry(),
                 port,
@@ -87,6 +94,8 @@ final class StoreConnection implements AutoCloseable {
         wasAccepted = !isNew;
         port.explain(problem);
         broker.metadata().addListener((before, after, delta) -> {
+            uploads.setRate(rate(after, ConfigKey.TIER.copyBytesPerS));
+            reads.setRate(rate(after, ConfigKey.TIER.fetchBytesPerS));
             if (after.featureLevel() >= FeatureLevel.TIERED_STORAGE) {
                 supported.complete(null);
             }
@@ -101,6 +110,21 @@ final class StoreConnection implements AutoCloseable {
         if (!reason.isEmpty()) {
             throw new StartupException("remote.log.storage.url cannot be used: " + reason);
         }
+    }
+
+    private long rate(ClusterImage image, Setting<Long> limit) {
+        String stored =
+                StoredLimits.stored(image.clusterConfigs(), broker.config().nodeId(), limit.name());
+        return stored == null ? settings.number(limit) : Long.parseLong(stored);
+    }
+
+    /** The store, whether or not it has the marker. */
+    ObjectStore objects() throws TierException {
+        ObjectStore opened = objects;
+        if (opened == null) {
+            throw TierException.unavailable(problem, null);
+        }
+        return opened;
     }
 
     /** The store, without rate limits. */
@@ -148,7 +172,9 @@ final class StoreConnection implements AutoCloseable {
         try {
             ObjectStore opened = open();
             rejection.complete("");
-            MarkedStore store = new MarkedStore(opened, identify(opened));
+            identify(opened);
+            MarkedStore store =
+                    new MarkedStore(opened, () -> Tiers.id(broker.metadata().image()));
             store.requireMarker();
             probeVersions(store);
             attach(store);
@@ -215,7 +241,7 @@ final class StoreConnection implements AutoCloseable {
         hasCandidate = true;
     }
 
-    private String identify(ObjectStore opened) throws TierException, InterruptedException {
+    private void identify(ObjectStore opened) throws TierException, InterruptedException {
         if (!supported.isDone()) {
             // The store works, and the cluster has no use for it yet.
             metrics.storeResponded(true);
@@ -235,13 +261,10 @@ final class StoreConnection implements AutoCloseable {
             hasCandidate = false;
             opened.delete(MarkedStore.MARKERS + candidateId);
         }
-        return id;
     }
 
     private synchronized void attach(MarkedStore store) {
         if (!closed) {
-            RateLimit uploads = new RateLimit(settings.number(ConfigKey.TIER.copyBytesPerS), MonotonicClock::nowMs);
-            RateLimit reads = new RateLimit(settings.number(ConfigKey.TIER.fetchBytesPerS), MonotonicClock::nowMs);
             port.attach(
                     new MeteredStore(store, uploads, reads, metrics),
                     settings.number(ConfigKey.TIER.deleteDelayMs),

@@ -1,86 +1,101 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.tier.internal;
 
+import io.tidemark.engine.runtime.NamedThreads;
 import io.tidemark.engine.tier.internal.Head;
 import io.tidemark.engine.tier.internal.TierException;
+import io.tidemark.engine.tier.internal.TierFormat;
 import io.tidemark.engine.tier.internal.TierKey;
 import io.tidemark.engine.tier.internal.TierTree;
+import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.TierContent;
 import io.tidemark.v1.TierRoot;
 import io.tidemark.v1.TierTopic;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.UUID;
-import java.util.regex.Matcher;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 
-/** Finds the topics of all tiers in a location. It lists every object once. */
+/** Finds the topics of all tiers in a location. It lists folders and reads heads, so the number of objects does not matter. */
 final class StoredTopics {
     private static final int TOPICS_MAX = 10_000;
+
+    /** A directory keeps the empty folders of deleted topics. */
+    private static final int FOLDERS_MAX = 10 * TOPICS_MAX;
 
     /** Any partition's root names its topic, but that of an idle partition may have an earlier name. */
     private static final int ROOTS_READ_MAX = 8;
 
-    private static final Pattern PREFIX =
-            Pattern.compile("[^/]+/(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})/(\\d{1,5})/");
+    private static final int THREADS = 16;
+    private static final Pattern TOPIC_ID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+    private static final Pattern PARTITION = Pattern.compile("\\d{1,5}");
 
     private final MarkedStore store;
     private final TierTree tree;
-
-    private static final class Found {
-        final Map<String, String> newestRoots = new TreeMap<>();
-        int partitionCount;
-    }
 
     StoredTopics(MarkedStore store) {
         this.store = store;
         this.tree = new TierTree(store);
     }
 
-    List<TierTopic> list() throws TierException {
-        List<TierTopic> topics = new ArrayList<>();
-        for (String tierId : store.tierIds()) {
-            Map<UUID, Found> found = new TreeMap<>();
-            store.list(tierId + "/", key -> {
-                add(found, key);
-                if (topics.size() + found.size() > TOPICS_MAX) {
-                    throw new Commands.Refused("the store has more than " + TOPICS_MAX + " topics");
+    List<TierTopic> list() throws TierException, InterruptedException {
+        ExecutorService threads = Executors.newFixedThreadPool(THREADS, new NamedThreads("tidemark-tier-list"));
+        try {
+            List<TierTopic> topics = new ArrayList<>();
+            for (String tierId : store.tierIds()) {
+                List<Future<Optional<TierTopic>>> described = new ArrayList<>();
+                for (String topicId : folders(tierId + "/", TOPIC_ID)) {
+                    described.add(threads.submit(() -> describe(tierId, UUID.fromString(topicId))));
                 }
-            });
-            for (Map.Entry<UUID, Found> topic : found.entrySet()) {
-                describe(topic.getValue())
-                        .ifPresent(described -> topics.add(described
-                                .setTierId(tierId)
-                                .setTopicId(Uuids.toBytes(topic.getKey()))
-                                .build()));
+                for (Future<Optional<TierTopic>> topic : described) {
+                    topic.get().ifPresent(topics::add);
+                    if (topics.size() > TOPICS_MAX) {
+                        throw new Commands.Refused("the store has more than " + TOPICS_MAX + " topics");
+                    }
+                }
             }
+            return topics;
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof TierException failed) {
+                throw failed;
+            }
+            throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e);
+        } finally {
+            threads.shutdownNow();
         }
-        return topics;
     }
 
-    private static void add(Map<UUID, Found> topics, String name) {
-        TierKey key = TierKey.parse(name);
-        Matcher parts = PREFIX.matcher(key == null ? "" : key.prefix());
-        if (key != null && key.kind() == TierKey.Kind.ROOT && parts.matches()) {
-            Found found = topics.computeIfAbsent(UUID.fromString(parts.group(1)), unused -> new Found());
-            found.partitionCount = Math.max(found.partitionCount, Integer.parseInt(parts.group(2)) + 1);
-            if (found.newestRoots.size() < ROOTS_READ_MAX || found.newestRoots.containsKey(key.prefix())) {
-                found.newestRoots.put(key.prefix(), name);
+    private SortedSet<String> folders(String prefix, Pattern form) throws TierException {
+        SortedSet<String> names = new TreeSet<>();
+        store.listFolders(prefix, name -> {
+            if (form.matcher(name).matches() && names.add(name) && names.size() > FOLDERS_MAX) {
+                throw new Commands.Refused("the store has more than " + FOLDERS_MAX + " folders under " + prefix);
             }
-        }
+        });
+        return names;
     }
 
     /** Empty if no root can be read, as while the topic is being deleted. That must not hide the other topics. */
-    private Optional<TierTopic.Builder> describe(Found found) throws TierException {
+    private Optional<TierTopic> describe(String tierId, UUID topicId) throws TierException {
+        List<Integer> partitions = folders(tierId + "/" + topicId + "/", PARTITION).stream()
+                .map(Integer::valueOf)
+                .sorted()
+                .toList();
         List<TierRoot> roots = new ArrayList<>();
-        for (Map.Entry<String, String> newest : found.newestRoots.entrySet()) {
+        for (Iterator<Integer> each = partitions.iterator(); each.hasNext() && roots.size() < ROOTS_READ_MAX; ) {
             try {
-                roots.add(root(newest.getKey(), newest.getValue()));
+                root(TierKey.prefix(tierId, new PartitionKey(topicId, each.next())))
+                        .ifPresent(roots::add);
             } catch (TierException e) {
                 if (e.kind() == TierException.Kind.UNAVAILABLE) {
                     throw e;
@@ -90,16 +105,27 @@ final class StoredTopics {
         return roots.stream()
                 .max(Comparator.comparingLong(TierRoot::getWrittenMs))
                 .map(root -> TierTopic.newBuilder()
+                        .setTierId(tierId)
+                        .setTopicId(Uuids.toBytes(topicId))
                         .setName(root.getTopic())
                         .setClusterId(root.getClusterId())
-                        .setPartitionCount(Math.max(found.partitionCount, root.getPartitionCount()))
-                        .setUploadedMs(root.getWrittenMs()));
+                        .setPartitionCount(
+                                Math.max(partitions.get(partitions.size() - 1) + 1, root.getPartitionCount()))
+                        .setUploadedMs(root.getWrittenMs())
+                        .build());
     }
 
     /** The committed root, which a mount reads; the newest one if the head names none of this prefix that exists. */
-    private TierRoot root(String prefix, String newestKey) throws TierException {
+    private Optional<TierRoot> root(String prefix) throws TierException {
         TierContent head = new Head(store, prefix).read();
-        boolean isNamed = head != null && head.getRootKey().startsWith(prefix) && store.find(head.getRootKey()) != null;
-        return tree.root(head != null && isNamed ? head.getRootKey() : newestKey);
+        String named = head == null ? "" : head.getRootKey();
+        byte[] committed = named.startsWith(prefix) ? store.find(named) : null;
+        if (committed != null) {
+            return Optional.of(TierFormat.root(named, committed));
+        }
+        List<TierKey> roots = tree.roots(prefix);
+        return roots.isEmpty()
+                ? Optional.empty()
+                : Optional.of(tree.root(roots.get(0).toString()));
     }
 }

@@ -17,6 +17,8 @@ import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.DescribeTierRequest;
 import io.tidemark.v1.DescribeTierResponse;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.InitTierRequest;
+import io.tidemark.v1.InitTierResponse;
 import io.tidemark.v1.ListTierTopicsRequest;
 import io.tidemark.v1.ListTierTopicsResponse;
 import io.tidemark.v1.MountTierRequest;
@@ -54,7 +56,7 @@ final class TierService extends TierServiceGrpc.TierServiceImplBase implements A
     private final OtherClusters others = new OtherClusters();
 
     private interface Operation<R> {
-        R run(MarkedStore store) throws TierException, InterruptedException;
+        R run(StoreConnection connected) throws TierException, InterruptedException;
     }
 
     TierService(BrokerContext broker, String url, @Nullable StoreConnection connection) {
@@ -84,7 +86,7 @@ final class TierService extends TierServiceGrpc.TierServiceImplBase implements A
         UnaryCalls.later(request, observer, (context, same) -> {
             require(context, Permission.CLUSTER_ALTER);
             return execute(
-                    store -> response.addAllTopics(new StoredTopics(store).list())
+                    connected -> response.addAllTopics(new StoredTopics(connected.store()).list())
                             .build(),
                     (error, message) ->
                             response.setError(error).setErrorMessage(message).build());
@@ -97,8 +99,8 @@ final class TierService extends TierServiceGrpc.TierServiceImplBase implements A
         UnaryCalls.later(request, observer, (context, same) -> {
             require(context, Permission.CLUSTER_ALTER);
             CompletableFuture<MountTierResponse> done = execute(
-                    store -> {
-                        new Mounts(broker, store).mount(request);
+                    connected -> {
+                        new Mounts(broker, connected.store()).mount(request);
                         return response.build();
                     },
                     (error, message) ->
@@ -114,7 +116,8 @@ final class TierService extends TierServiceGrpc.TierServiceImplBase implements A
             require(context, Permission.CLUSTER_ALTER);
             ControlLimits.check(request.getRangesCount(), TierClient.RANGES_MAX, "ranges");
             CompletableFuture<TakeOverTierResponse> done = execute(
-                    store -> response.addAllOffers(takeOver(store, request)).build(),
+                    connected -> response.addAllOffers(takeOver(connected.store(), request))
+                            .build(),
                     (error, message) ->
                             response.setError(error).setErrorMessage(message).build());
             return request.getTopicId().isEmpty()
@@ -141,6 +144,29 @@ final class TierService extends TierServiceGrpc.TierServiceImplBase implements A
         return offers;
     }
 
+    @Override
+    public void initTier(InitTierRequest request, StreamObserver<InitTierResponse> observer) {
+        UnaryCalls.later(request, observer, (context, same) -> {
+            require(context, Permission.CLUSTER_ALTER);
+            CompletableFuture<InitTierResponse> done = execute(
+                    connected -> {
+                        if (!url.equals(request.getUrl())) {
+                            throw new Commands.Refused(
+                                    "broker " + broker.config().nodeId()
+                                            + " has another remote.log.storage.url; give every broker the new one first");
+                        }
+                        return NewStore.init(broker, connected.objects(), request.getValidateOnly());
+                    },
+                    (error, message) -> InitTierResponse.newBuilder()
+                            .setError(error)
+                            .setErrorMessage(message)
+                            .build());
+            return request.getValidateOnly()
+                    ? done
+                    : audit().recording(context, request, done, InitTierResponse::getError);
+        });
+    }
+
     private <R> CompletableFuture<R> execute(Operation<R> operation, BiFunction<ErrorCode, String, R> failure) {
         try {
             return CompletableFuture.supplyAsync(() -> run(operation, failure), thread);
@@ -155,7 +181,7 @@ final class TierService extends TierServiceGrpc.TierServiceImplBase implements A
             return failure.apply(ErrorCode.ERROR_CODE_INVALID_CONFIG, withoutStore(broker));
         }
         try {
-            return operation.run(connection.store());
+            return operation.run(connection);
         } catch (Commands.Refused e) {
             return failure.apply(e.error, String.valueOf(e.getMessage()));
         } catch (TierException e) {

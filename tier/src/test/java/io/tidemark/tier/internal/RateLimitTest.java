@@ -4,8 +4,11 @@ package io.tidemark.tier.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class RateLimitTest {
     private final AtomicLong nowMs = new AtomicLong(5_000);
@@ -18,6 +21,27 @@ class RateLimitTest {
                 .containsExactly(0L, 2_000L, 2_500L);
         nowMs.addAndGet(3_600_000);
         assertThat(List.of(limit.reserve(3_000), limit.reserve(1))).containsExactly(0L, 2_000L);
+    }
+
+    @Test
+    @Timeout(30)
+    void aHigherRateEndsAWaitThatHasBegun() throws InterruptedException, ExecutionException {
+        RateLimit limit = new RateLimit(1, nowMs::get);
+        long unused = limit.reserve(1_000_000);
+        FutureTask<Boolean> transfer = new FutureTask<>(() -> {
+            limit.await(1);
+            return true;
+        });
+        Thread thread = new Thread(transfer);
+        thread.start();
+        while (thread.getState() != Thread.State.TIMED_WAITING) {
+            Thread.onSpinWait();
+        }
+
+        limit.setRate(Long.MAX_VALUE);
+        nowMs.incrementAndGet();
+
+        assertThat(transfer.get()).isTrue();
     }
 
     @Test

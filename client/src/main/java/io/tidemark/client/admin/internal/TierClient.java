@@ -14,6 +14,8 @@ import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.DescribeTierRequest;
 import io.tidemark.v1.DescribeTierResponse;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.InitTierRequest;
+import io.tidemark.v1.InitTierResponse;
 import io.tidemark.v1.ListTierTopicsRequest;
 import io.tidemark.v1.ListTierTopicsResponse;
 import io.tidemark.v1.MountTierRequest;
@@ -37,7 +39,7 @@ public final class TierClient implements AutoCloseable {
     /** The most ranges in one {@link #takeOver}. */
     public static final int RANGES_MAX = 16;
 
-    /** A broker may have to list millions of objects. */
+    /** A takeover lists every object of its partitions. */
     private static final int STORE_TIMEOUT_MS = 600_000;
 
     private final Connections connections;
@@ -81,6 +83,16 @@ public final class TierClient implements AutoCloseable {
                                 ListTierTopicsResponse::getError),
                         ListTierTopicsResponse::getErrorMessage)
                 .getTopicsList();
+    }
+
+    public InitTierResponse init(InitTierRequest request) {
+        return ask(
+                new Question<>(
+                        "set up the new store",
+                        TierServiceGrpc.getInitTierMethod(),
+                        request,
+                        InitTierResponse::getError),
+                InitTierResponse::getErrorMessage);
     }
 
     public void mount(MountTierRequest request) {

@@ -156,7 +156,7 @@ public final class ConfigRequests {
     /** The values for the command, unless there are problems. */
     private record Values(Map<String, String> configs, List<String> problems) {}
 
-    /** The limits on connections have the same rules in both protocols. The other configs follow the given rules. */
+    /** The stored limits have the same rules in both protocols. The other configs follow the given rules. */
     private Values values(AlterConfigsRequest request, Function<AlterConfigsRequest, Values> rules) {
         Map<String, String> configs = new TreeMap<>();
         List<String> problems = new ArrayList<>();
@@ -164,8 +164,9 @@ public final class ConfigRequests {
         request.getSetMap().forEach((name, value) -> {
             if (request.getTopic().isEmpty() && StoredLimits.isLimit(name)) {
                 others.removeSet(name);
-                configs.put(name, value.strip());
-                Optional.ofNullable(StoredLimits.problem(backend.metadata().image(), name, value.strip()))
+                String stored = StoredLimits.canonical(name, value);
+                configs.put(name, stored);
+                Optional.ofNullable(StoredLimits.problem(backend.metadata().image(), name, stored))
                         .ifPresent(problems::add);
             }
         });

@@ -88,6 +88,13 @@ public final class ConnectionKeys {
                     case StoredLimits.PER_ADDRESS -> perAddress;
                     default -> overrides;
                 };
+        boolean applies =
+                usesStored(config) && (name.equals(StoredLimits.TOTAL) || !isLockedOut(config, clusterConfigs));
+        return levels(config, applies ? clusterConfigs : Map.of(), key);
+    }
+
+    static List<ConfigEntry> levels(NodeValues config, Map<String, String> clusterConfigs, Setting<?> key) {
+        String name = key.name();
         List<ConfigEntry> levels = new ArrayList<>();
         BiConsumer<@Nullable String, ConfigSource> add = (value, source) -> {
             if (value != null) {
@@ -99,12 +106,10 @@ public final class ConnectionKeys {
                         .build());
             }
         };
-        if (usesStored(config) && (name.equals(StoredLimits.TOTAL) || !isLockedOut(config, clusterConfigs))) {
-            String own = ReplicationThrottles.configName(config.nodeId(), name);
-            add.accept(clusterConfigs.get(own), ConfigSource.CONFIG_SOURCE_CLUSTER);
-            levels.replaceAll(level -> level.toBuilder().setName(own).build());
-            add.accept(clusterConfigs.get(name), ConfigSource.CONFIG_SOURCE_CLUSTER);
-        }
+        String own = ReplicationThrottles.configName(config.nodeId(), name);
+        add.accept(clusterConfigs.get(own), ConfigSource.CONFIG_SOURCE_CLUSTER);
+        levels.replaceAll(level -> level.toBuilder().setName(own).build());
+        add.accept(clusterConfigs.get(name), ConfigSource.CONFIG_SOURCE_CLUSTER);
         add.accept(config.isSet(name) ? config.text(key) : null, ConfigSource.CONFIG_SOURCE_NODE);
         add.accept(key.defaultText(), ConfigSource.CONFIG_SOURCE_DEFAULT);
         return levels;

@@ -4,6 +4,10 @@ package io.tidemark.engine.broker.internal.config;
 import io.tidemark.config.Setting;
 import io.tidemark.config.Settings;
 import io.tidemark.config.ValueType;
+import io.tidemark.metadata.control.internal.cluster.StoredLimits;
+import io.tidemark.v1.ConfigEntry;
+import java.util.List;
+import java.util.Map;
 
 /** The settings of tiered storage, which the module {@code tier} reads. */
 public final class TierKeys {
@@ -21,15 +25,15 @@ public final class TierKeys {
                 "The store of tiered topics, the same on every broker: the absolute path of a shared directory, or an s3://,"
                         + " azure:// or gs:// URI.");
         copyBytesPerS = all.define(
-                "remote.log.manager.copy.max.bytes.per.second",
+                StoredLimits.COPY_RATE,
                 unlimited,
-                ValueType.bytes(1, Long.MAX_VALUE),
-                "Rate limit of this broker's uploads to the store.");
+                StoredLimits.RATE_TYPE,
+                "Rate limit of this broker's uploads to the store. Can be changed at run time.");
         fetchBytesPerS = all.define(
-                "remote.log.manager.fetch.max.bytes.per.second",
+                StoredLimits.FETCH_RATE,
                 unlimited,
-                ValueType.bytes(1, Long.MAX_VALUE),
-                "Rate limit of this broker's reads from the store.");
+                StoredLimits.RATE_TYPE,
+                "Rate limit of this broker's reads from the store. Can be changed at run time.");
         deleteDelayMs = all.define(
                 "remote.log.delete.delay.ms",
                 "600000",
@@ -45,5 +49,11 @@ public final class TierKeys {
         all.hint(
                 "set the default of local.retention.ms or local.retention.bytes with `tidemark config set`",
                 "log.local.retention.");
+    }
+
+    /** A rate limit's value at each level that sets it, as in {@link ConnectionKeys#levels}. */
+    public List<ConfigEntry> levels(NodeValues config, Map<String, String> clusterConfigs, String name) {
+        return ConnectionKeys.levels(
+                config, clusterConfigs, name.equals(StoredLimits.COPY_RATE) ? copyBytesPerS : fetchBytesPerS);
     }
 }

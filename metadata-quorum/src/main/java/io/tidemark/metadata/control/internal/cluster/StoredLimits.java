@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The limits on client connections that an operator can change at run time. Like the rates of {@link ReplicationThrottles}, they
+ * The limits on client connections and on the tier's traffic that an operator can change at run time.
+ * Like the rates of {@link ReplicationThrottles}, they
  * are cluster configs, under Kafka's name for all brokers and with a prefix for one.
  */
 public final class StoredLimits {
@@ -25,6 +26,14 @@ public final class StoredLimits {
     public static final String OVERRIDES = "max.connections.per.ip.overrides";
     public static final List<String> NAMES = List.of(TOTAL, PER_ADDRESS, OVERRIDES);
 
+    public static final String COPY_RATE = "remote.log.manager.copy.max.bytes.per.second";
+    public static final String FETCH_RATE = "remote.log.manager.fetch.max.bytes.per.second";
+    public static final List<String> TIER_RATES = List.of(COPY_RATE, FETCH_RATE);
+
+    /** The limits on connections in {@link #NAMES}, and the tier's rates. */
+    public static final List<String> ALL = List.of(TOTAL, PER_ADDRESS, OVERRIDES, COPY_RATE, FETCH_RATE);
+
+    public static final ValueType<Long> RATE_TYPE = ValueType.bytes(1, Long.MAX_VALUE);
     public static final ValueType<Long> TOTAL_TYPE = ValueType.number(1, Integer.MAX_VALUE);
     public static final ValueType<Long> PER_ADDRESS_TYPE = ValueType.number(0, Integer.MAX_VALUE);
     public static final ValueType<Map<String, Integer>> OVERRIDES_TYPE =
@@ -39,7 +48,23 @@ public final class StoredLimits {
 
     /** Whether a cluster config is a limit, of one broker or of all. */
     public static boolean isLimit(String configName) {
-        return NAMES.contains(limitOf(configName));
+        return ALL.contains(limitOf(configName));
+    }
+
+    /** The feature level from which a limit can be stored. */
+    public static int levelOf(String limit) {
+        return TIER_RATES.contains(limit) ? FeatureLevel.TIER_RATES : FeatureLevel.CONNECTION_LIMITS;
+    }
+
+    /** A value as it is stored, which is without a unit. An invalid one is left to {@link #problem}. */
+    public static String canonical(String configName, String value) {
+        try {
+            return TIER_RATES.contains(limitOf(configName))
+                    ? String.valueOf(new Setting<>(configName, null, RATE_TYPE, "").parse(value.strip()))
+                    : value.strip();
+        } catch (IllegalArgumentException invalid) {
+            return value.strip();
+        }
     }
 
     private static String limitOf(String configName) {
@@ -57,8 +82,8 @@ public final class StoredLimits {
     public static @Nullable String problem(ClusterImage image, String configName, @Nullable String value) {
         String limit = limitOf(configName);
         Matcher ofBroker = OF_BROKER.matcher(configName);
-        if (image.featureLevel() < FeatureLevel.CONNECTION_LIMITS) {
-            return "changing " + limit + " at run time needs feature level " + FeatureLevel.CONNECTION_LIMITS
+        if (image.featureLevel() < levelOf(limit)) {
+            return "changing " + limit + " at run time needs feature level " + levelOf(limit)
                     + "; upgrade all nodes, then run 'tidemark features upgrade'";
         } else if (value == null) {
             return null;
@@ -71,6 +96,7 @@ public final class StoredLimits {
                 switch (limit) {
                     case TOTAL -> TOTAL_TYPE;
                     case PER_ADDRESS -> PER_ADDRESS_TYPE;
+                    case COPY_RATE, FETCH_RATE -> RATE_TYPE;
                     default -> OVERRIDES_TYPE.optional();
                 };
         try {

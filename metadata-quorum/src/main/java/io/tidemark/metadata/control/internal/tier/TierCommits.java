@@ -37,6 +37,9 @@ public final class TierCommits {
             return cluster.refused(
                     ErrorCode.ERROR_CODE_INVALID_REQUEST, "a tier id has 1 to 64 letters, digits and hyphens");
         }
+        if (!command.identity().getReplacedTierId().isEmpty()) {
+            return TierRenewal.decide(cluster, command.identity());
+        }
         TierIdentity known = Tiers.identity(cluster.before());
         TierIdentity next = command.identity();
         boolean isHeartbeat = next.getHeartbeatsCount() > 0 && !next.equals(known);
