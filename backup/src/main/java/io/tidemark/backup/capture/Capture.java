@@ -4,27 +4,33 @@ package io.tidemark.backup.capture;
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.catalog.Catalog;
+import io.tidemark.backup.catalog.MissedTopic;
 import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.catalog.internal.MergedGaps;
+import io.tidemark.backup.catalog.internal.MissedTopics;
 import io.tidemark.backup.format.Author;
 import io.tidemark.backup.format.Change;
 import io.tidemark.backup.format.Index;
 import io.tidemark.backup.format.RepositoryState;
 import io.tidemark.backup.source.TopicIds;
 import io.tidemark.client.admin.DrillTopics;
+import io.tidemark.text.internal.Names;
+import io.tidemark.v1.TopicDescription;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -143,6 +149,23 @@ public final class Capture {
         listedMs = Math.max(listedMs, during.firstMs());
     }
 
+    /**
+     * Follows {@link #onListing} with what the listing showed of the partitions.
+     *
+     * @param found the entries that the next commit adds to the catalog's missed topics
+     */
+    public void onDescribed(Function<UUID, Optional<TopicDescription>> topics, List<MissedTopic> found, long seenMs) {
+        FirstOffsets firstOffsets = new FirstOffsets(catalog, found);
+        active.forEach((id, partitions) -> topics.apply(id)
+                .ifPresent(
+                        topic -> partitions.forEach(partition -> partition.onDescribed(topic, firstOffsets, seenMs))));
+    }
+
+    /** The cluster has started from older data at one of these times. */
+    public void onRollback(Window times) {
+        pending.rollbacks.add(times);
+    }
+
     /** The next commit, on top of {@code state}, which a concurrent prune may have changed. */
     public Change toChange(RepositoryState state, List<Pack> packs) {
         Set<UUID> remaining = state.topics().stream().map(TopicHistory::id).collect(Collectors.toSet());
@@ -161,6 +184,7 @@ public final class Capture {
                 .min()
                 .ifPresent(timeMs -> pending.sharedUntilMs = Math.max(pending.sharedUntilMs, timeMs));
         long listedAfterMs = Math.max(catalog.listedMs(), listedMs - 1);
+        List<MissedTopic> rollbacks = applyRollbacks(partitions);
         partitions.forEach(partition -> partition.beforeCommit(listedAfterMs));
         if (mergesGaps) {
             mergeGaps(state, partitions);
@@ -169,11 +193,29 @@ public final class Capture {
                 listedMs,
                 List.copyOf(pending.topics.values()),
                 List.copyOf(pending.timelines.values()),
-                new Index(packs, pending.logStarts, pending.interludes)));
+                new Index(packs, pending.logStarts, pending.interludes),
+                rollbacks));
+    }
+
+    /** Returns the new ones. The earlier ones count too, because a filter can delay a partition's first read after a rollback. */
+    private List<MissedTopic> applyRollbacks(List<PartitionCapture> partitions) {
+        partitions.forEach(PartitionCapture::reportTruncation);
+        List<MissedTopic> found = MissedTopics.plus(
+                List.of(),
+                pending.rollbacks.stream()
+                        .map(times -> new MissedTopic(MissedTopic.Cause.ROLLED_BACK, null, List.of(), times))
+                        .toList());
+        Stream.concat(catalog.missed().stream(), found.stream())
+                .filter(missed -> missed.cause() == MissedTopic.Cause.ROLLED_BACK)
+                .forEach(missed -> partitions.forEach(partition -> partition.onRollback(missed.times(), catalog)));
+        return found;
     }
 
     public void onCommitted(RepositoryState state) {
         catalog = state.toCatalog();
+        pending.possibleLosses.forEach((cause, partitions) -> output.onGap("In " + cause.text()
+                + ", the cluster may have lost records of " + Names.brief(partitions)
+                + " before the backup read them. 'tidemark backup list' shows the affected times."));
         pending.clear();
         long committedMs =
                 state.author(Author.Role.BACKUP).map(Author::committedMs).orElse(0L);

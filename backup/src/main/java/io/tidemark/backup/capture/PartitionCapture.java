@@ -2,12 +2,16 @@
 package io.tidemark.backup.capture;
 
 import io.tidemark.backup.catalog.ArrivedBatch;
+import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.TopicSettings;
+import io.tidemark.backup.catalog.Window;
+import io.tidemark.backup.catalog.internal.PossibleLoss;
 import io.tidemark.backup.format.Index;
 import io.tidemark.backup.source.BackupSource;
 import io.tidemark.client.transfer.BatchMark;
+import io.tidemark.client.transfer.ReadSession;
 import io.tidemark.client.transfer.internal.Copy;
 import io.tidemark.client.transfer.internal.SourceEvent;
 import io.tidemark.client.transfer.internal.SourceFollower;
@@ -16,9 +20,13 @@ import io.tidemark.client.transfer.internal.Tombstones;
 import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.text.Durations;
+import io.tidemark.v1.PartitionRecord;
+import io.tidemark.v1.TopicDescription;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Follows one partition, and starts its next timeline when the current one cannot be continued. */
 public final class PartitionCapture {
@@ -27,6 +35,7 @@ public final class PartitionCapture {
     private final PendingChanges pending;
     private final Capture.Output output;
     private final SourceFollower follower;
+    private final ElectionWatch elections;
     private TopicHistory topic;
     private Timeline timeline;
     private long highWatermark;
@@ -50,8 +59,15 @@ public final class PartitionCapture {
 
     private boolean hasCaughtUp;
 
+    /** Where the log must begin at this timeline's first read, or {@link FirstOffsets#ANY}. */
+    private long expectedStartOffset = FirstOffsets.ANY;
+
+    /** When the source lost copied records, until a listing shows whether a failback did that. */
+    private @Nullable Window truncation;
+
     PartitionCapture(TopicHistory topic, Timeline timeline, PendingChanges pending, Capture.Output output, long nowMs) {
         this.follower = SourceFollower.awaitingProof(nowMs);
+        this.elections = new ElectionWatch(timeline);
         this.topic = topic;
         this.timeline = timeline;
         this.pending = pending;
@@ -173,7 +189,13 @@ public final class PartitionCapture {
     }
 
     private void startNewHistory(String cause, long nowMs) {
-        output.warn(name() + cause + " Copying it again; earlier points in time remain restorable.");
+        String message = name() + cause + " Copying it again; earlier points in time remain restorable.";
+        truncation = new Window(truncation == null ? timeline.completeUntilMs() + 1 : truncation.firstMs(), nowMs);
+        if (isFailback(truncation)) {
+            output.warn(message);
+        } else {
+            output.onGap(message);
+        }
         BatchMark last = follower.last();
         // A timeline that has not caught up yet is complete only until a time that its predecessor serves.
         long servedMs = Math.max(timeline.completeUntilMs(), timeline.fromMs() - 1);
@@ -181,6 +203,64 @@ public final class PartitionCapture {
         updateTransactions(TimelineDraft::noteFork);
         startTimeline(nowMs, 0, nowMs, 0);
         lostAfterMs = lastSeenMs;
+        expectedStartOffset = FirstOffsets.ANY;
+        elections.onNewHistory();
+    }
+
+    private boolean isFailback(Window times) {
+        Long truncatedMs = topic.latest().settings().truncatedMs();
+        return truncatedMs != null && truncatedMs >= times.firstMs();
+    }
+
+    /** Takes the topic as a listing describes it. */
+    void onDescribed(TopicDescription described, FirstOffsets firstOffsets, long seenMs) {
+        int number = timeline.partition();
+        boolean isFirstRead = TimelineDraft.isUnread(timeline) && timeline.fromMs() == 0;
+        if (isFirstRead) {
+            expectedStartOffset = firstOffsets.of(topic, number, described.getStatus());
+        }
+        if (number >= described.getPartitionsCount()) {
+            return;
+        }
+        PartitionRecord partition = described.getPartitions(number);
+        Optional<Window> elected = elections.onListing(partition, unreadFromMs(), seenMs);
+        if (partition.getLastUncleanLeaderEpoch() >= 0 || timeline.resume().unread() != null) {
+            update(draft -> {
+                draft.unread.setUncleanEpoch(partition.getLastUncleanLeaderEpoch());
+                elected.ifPresent(draft.unread::addElected);
+            });
+        }
+        elected.ifPresent(times -> pending.onEvent(times.lastMs() + 1));
+        if (elected.isPresent() && (!isFirstRead || expectedStartOffset != FirstOffsets.ANY)) {
+            onPossibleLoss(PossibleLoss.Cause.UNCLEAN_ELECTION);
+        }
+    }
+
+    /** What has truncated one partition may have taken unread records from any other whose broker has restarted. */
+    void reportTruncation() {
+        if (truncation != null && !isFailback(truncation)) {
+            pending.rollbacks.add(truncation);
+        }
+        truncation = null;
+    }
+
+    /** The cluster may have started from older data within this window. */
+    void onRollback(Window rollback, Catalog catalog) {
+        Optional<Window> times = UnreadTimes.before(rollback, timeline);
+        if (times.isPresent()
+                && !catalog.wasCreatedAfter(topic, times.get().lastMs())
+                && update(draft -> draft.unread.addRolledBack(times.get()))) {
+            onPossibleLoss(PossibleLoss.Cause.ROLLBACK);
+        }
+    }
+
+    /** The many partitions of the group offsets must not displace the others in a message. */
+    private void onPossibleLoss(PossibleLoss.Cause cause) {
+        pending.onPossibleLoss(cause, topic.name().equals(TopicSettings.GROUP_OFFSETS) ? topic.name() : name());
+    }
+
+    private long unreadFromMs() {
+        return Math.max(Math.max(timeline.completeUntilMs() + 1, timeline.fromMs()), topic.notBeforeMs());
     }
 
     /** A record that arrived after the lost ones shows that the cluster already had the new history. */
@@ -217,15 +297,22 @@ public final class PartitionCapture {
         uncommittedFromMs = -1;
     }
 
-    private void updateTransactions(Consumer<TimelineDraft> update) {
+    private void updateTransactions(Consumer<TimelineDraft> change) {
         if (timeline.hasTransactions()) {
-            TimelineDraft draft = new TimelineDraft(timeline);
-            update.accept(draft);
-            Timeline updated = draft.toTimeline();
-            if (!updated.equals(timeline)) {
-                timeline = pending.put(updated);
-            }
+            update(change);
         }
+    }
+
+    /** Returns whether the timeline has changed. */
+    private boolean update(Consumer<TimelineDraft> change) {
+        TimelineDraft draft = new TimelineDraft(timeline);
+        change.accept(draft);
+        Timeline updated = draft.toTimeline();
+        if (updated.equals(timeline)) {
+            return false;
+        }
+        timeline = pending.put(updated);
+        return true;
     }
 
     /** Continues from the timeline as the next commit will hold it. */
@@ -240,16 +327,13 @@ public final class PartitionCapture {
     private void extend(BackupSource.Records records, long nowMs) {
         TimelineDraft draft = new TimelineDraft(timeline);
         long logStart = records.logStartOffset();
+        ReadSession session = records.session();
+        if (session != null) {
+            draft.unread.onRead(unreadFromMs(), session.brokerStartedMs());
+            elections.onRead(session.leaderEpoch(), unreadFromMs(), nowMs);
+        }
         if (logStart > logStartOffset()) {
-            long seenMs = Math.max(nowMs, timeline.completeUntilMs() + 1);
-            draft.raiseLogStart(logStart, seenMs);
-            pending.logStarts.add(new Index.LogStart(timeline.id(), seenMs, logStart));
-            pending.onEvent(seenMs);
-            if (logStart > offset() && !TimelineDraft.isUnread(timeline)) {
-                output.onGap(
-                        "Offsets " + offset() + " to " + (logStart - 1) + " of " + name()
-                                + " were deleted before the backup read them. Back up more often, or raise the topic's retention.");
-            }
+            raiseLogStart(draft, logStart, nowMs);
         }
         if (logStart <= offset()) {
             // Compaction may have been enabled and disabled again between two listings.
@@ -282,6 +366,19 @@ public final class PartitionCapture {
         }
     }
 
+    private void raiseLogStart(TimelineDraft draft, long logStart, long nowMs) {
+        long seenMs = Math.max(nowMs, timeline.completeUntilMs() + 1);
+        long expected = TimelineDraft.isUnread(timeline) ? expectedStartOffset : offset();
+        draft.raiseLogStart(logStart, seenMs, expected == 0 && timeline.fromMs() == 0);
+        pending.logStarts.add(new Index.LogStart(timeline.id(), seenMs, logStart));
+        pending.onEvent(seenMs);
+        if (expected != FirstOffsets.ANY && logStart > expected) {
+            expectedStartOffset = logStart;
+            output.onGap("Offsets " + expected + " to " + (logStart - 1) + " of " + name()
+                    + " were deleted before the backup read them. Back up more often, or raise the topic's retention.");
+        }
+    }
+
     private void store(TimelineDraft draft, List<ArrivedBatch> batches, long nowMs) {
         long firstMs = timeline.completeUntilMs() + 1;
         uncommittedFromMs = uncommittedFromMs < 0 ? firstMs : Math.min(uncommittedFromMs, firstMs);
@@ -308,6 +405,7 @@ public final class PartitionCapture {
         long fromMs = Math.max(notBeforeMs, Math.max(timeline.fromMs(), timeline.completeUntilMs() + 1));
         // The log start is known to apply only from now on, unless it never moved.
         fromMs = offset > timeline.startOffset() ? Math.max(fromMs, nowMs) : fromMs;
+        expectedStartOffset = timeline.endOffset();
         timeline = pending.open(
                 topic.id(),
                 timeline.partition(),

@@ -4,10 +4,15 @@ package io.tidemark.backup.capture;
 import com.google.protobuf.ByteString;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicHistory;
+import io.tidemark.backup.catalog.Window;
+import io.tidemark.backup.catalog.internal.PossibleLoss;
 import io.tidemark.backup.format.Index;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,6 +24,12 @@ final class PendingChanges {
     final SortedMap<Integer, Timeline> timelines = new TreeMap<>();
     final List<Index.LogStart> logStarts = new ArrayList<>();
     final List<List<Long>> interludes = new ArrayList<>();
+
+    /** The times within which the cluster has been found to have lost history. */
+    final List<Window> rollbacks = new ArrayList<>();
+
+    /** The partitions that have gained a possible loss, by its cause. */
+    final Map<PossibleLoss.Cause, Set<String>> possibleLosses = new EnumMap<>(PossibleLoss.Cause.class);
 
     /** Whether the filter left out a topic of the last listing, or the group offsets are hidden. */
     boolean leavesOutTopics;
@@ -68,6 +79,10 @@ final class PendingChanges {
         lastEventMs = Math.max(lastEventMs, seenMs);
     }
 
+    void onPossibleLoss(PossibleLoss.Cause cause, String partition) {
+        possibleLosses.computeIfAbsent(cause, unused -> new HashSet<>()).add(partition);
+    }
+
     long lastEventMs() {
         return lastEventMs;
     }
@@ -77,5 +92,7 @@ final class PendingChanges {
         timelines.clear();
         logStarts.clear();
         interludes.clear();
+        rollbacks.clear();
+        possibleLosses.clear();
     }
 }

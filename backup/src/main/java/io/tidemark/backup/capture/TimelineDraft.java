@@ -29,6 +29,8 @@ final class TimelineDraft {
     private static final long BASE_AGE_MS = 7 * 86_400_000L;
     private static final long BASE_GROWTH_BYTES = 1 << 20;
 
+    final UnreadTimes unread;
+
     private final Timeline origin;
     private final GapList gaps;
     private long fromMs;
@@ -57,6 +59,7 @@ final class TimelineDraft {
 
     TimelineDraft(Timeline timeline) {
         origin = timeline;
+        unread = new UnreadTimes(timeline);
         gaps = new GapList(timeline.gaps());
         fromMs = timeline.fromMs();
         firstArrivalMs = timeline.firstArrivalMs();
@@ -124,12 +127,15 @@ final class TimelineDraft {
     }
 
     static boolean isUnread(Timeline timeline) {
-        return timeline.completeUntilMs() < 0 && timeline.resume().bytes() == 0;
+        return timeline.completeUntilMs() < 0
+                && timeline.resume().bytes() == 0
+                && timeline.gaps().isEmpty();
     }
 
-    void raiseLogStart(long offset, long seenMs) {
+    /** Unless {@code isGap}, a timeline that has not been read yet begins at the offset. */
+    void raiseLogStart(long offset, long seenMs, boolean isGap) {
         logStartOffset = offset;
-        if (isUnread(origin)) {
+        if (isUnread(origin) && !isGap) {
             // The source may have held the earlier records until just now.
             fromMs = Math.max(fromMs, seenMs);
             startOffset = offset;
@@ -173,6 +179,11 @@ final class TimelineDraft {
             if (endOffset == 0 && fromMs == 0 && !sparse) {
                 firstArrivalMs = Math.max(firstArrivalMs, arrived.arrivalMs());
             }
+            unread.onBatch(
+                    RecordBatch.leaderEpoch(batch),
+                    arrived.arrivalMs(),
+                    leaderEpoch,
+                    lastBatch == null ? -1 : lastBatch.arrivalMs());
             endOffset = RecordBatch.endOffset(batch);
             leaderEpoch = RecordBatch.leaderEpoch(batch);
             bytes += batch.remaining();
@@ -308,7 +319,8 @@ final class TimelineDraft {
                                 forked,
                                 isFiltered ? filtered.toList() : null,
                                 lastLateMs),
-                approximate.toList().isEmpty() ? null : approximate.toList());
+                approximate.toList().isEmpty() ? null : approximate.toList(),
+                unread.toRecord());
         return new Timeline(
                 origin.id(),
                 origin.topicId(),

@@ -22,7 +22,9 @@ public record MissedTopic(Cause cause, @Nullable UUID id, List<String> names, Wi
         /** It was deleted before the next listing, and the backup's filter would have left it out. */
         UNSELECTED,
         /** The cluster was below feature level 11, and recorded no deletions. */
-        UNRECORDED
+        UNRECORDED,
+        /** At one of these times, the cluster may have started from older data, and so lost its latest topics and records. */
+        ROLLED_BACK
     }
 
     public MissedTopic {

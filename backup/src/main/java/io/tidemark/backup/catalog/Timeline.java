@@ -42,6 +42,7 @@ public record Timeline(
      * @param transactions null if no transaction has written to the timeline
      * @param approximateTimes the times at which the batches below the approximate end offset may have arrived; null if there are
      *     none, or if an older release wrote the timeline, in which case they may have arrived at any time
+     * @param unread null if the backup knows of no time at which the source could have lost records unread
      */
     public record Resume(
             int leaderEpoch,
@@ -52,7 +53,31 @@ public record Timeline(
             long bytes,
             @Nullable BatchMark lastBatch,
             @Nullable Transactions transactions,
-            @Nullable List<Window> approximateTimes) {
+            @Nullable List<Window> approximateTimes,
+            @Nullable Unread unread) {
+        /** Without unread times. */
+        public Resume(
+                int leaderEpoch,
+                long logStartOffset,
+                long cleanedOffset,
+                long openedMs,
+                long baseBytes,
+                long bytes,
+                @Nullable BatchMark lastBatch,
+                @Nullable Transactions transactions,
+                @Nullable List<Window> approximateTimes) {
+            this(
+                    leaderEpoch,
+                    logStartOffset,
+                    cleanedOffset,
+                    openedMs,
+                    baseBytes,
+                    bytes,
+                    lastBatch,
+                    transactions,
+                    approximateTimes,
+                    null);
+        }
 
         /** Without approximate times. */
         public Resume(
@@ -88,6 +113,17 @@ public record Timeline(
             return new Resume(-1, 0, cleanedOffset, nowMs, -1, 0);
         }
     }
+
+    /**
+     * The times at which the source may have held records that it lost before the backup read them. Unlike a {@link Gap}, such a loss
+     * leaves no trace in the offsets, because later records reuse them.
+     *
+     * @param restart the last period between a read and a later start of the leader's broker; null if there is none
+     * @param uncleanEpoch the leader epoch of the last unclean election that a listing showed, or -1
+     * @param rolledBack the periods before a restart in which the cluster is known to have started from older data
+     * @param elected the periods before an unclean election
+     */
+    public record Unread(@Nullable Window restart, int uncleanEpoch, List<Window> rolledBack, List<Window> elected) {}
 
     /**
      * What the backup has seen of a timeline's transactions.

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.format;
 
+import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The process that holds a role, as of its latest commit.
@@ -10,8 +13,31 @@ import java.util.UUID;
  * @param nextSequence its objects below this number are either committed or abandoned
  * @param committedMs by its own clock
  * @param intervalMs how often it commits; 0 once it has finished
+ * @param cluster null for a prune, and if release 0.4.0 or an earlier one made the commit
  */
-public record Author(Role role, UUID id, long epoch, long commit, int nextSequence, long committedMs, long intervalMs) {
+public record Author(
+        Role role,
+        UUID id,
+        long epoch,
+        long commit,
+        int nextSequence,
+        long committedMs,
+        long intervalMs,
+        @Nullable Cluster cluster) {
+    /** Without knowledge of the cluster. */
+    public Author(Role role, UUID id, long epoch, long commit, int nextSequence, long committedMs, long intervalMs) {
+        this(role, id, epoch, commit, nextSequence, committedMs, intervalMs, null);
+    }
+
+    /**
+     * What a backup last saw of its cluster.
+     *
+     * @param brokers some addresses, as {@code HOST:PORT}
+     * @param location the repository's, under which the cluster has recorded {@code reportedMs}
+     * @param reportedMs the restorable points of a few topics. A cluster that later has earlier ones was rolled back.
+     */
+    public record Cluster(List<String> brokers, String location, Map<UUID, Long> reportedMs) {}
+
     /** One process at a time holds each role. The two roles run concurrently. */
     public enum Role {
         BACKUP,

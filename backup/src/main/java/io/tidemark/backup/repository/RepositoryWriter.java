@@ -51,6 +51,7 @@ public final class RepositoryWriter {
     private long confirmations;
     private boolean summariesListed;
     private @Nullable Inventory inventory;
+    private Author.@Nullable Cluster cluster;
 
     /** The size of the commit that led to the state, or 0 if unknown. */
     private int headBytes;
@@ -62,6 +63,7 @@ public final class RepositoryWriter {
         this.role = role;
         this.intervalMs = intervalMs;
         this.state = repository.state();
+        this.cluster = state.author(role).map(Author::cluster).orElse(null);
         this.checkpointed = Objects.requireNonNullElse(storage.checkpoints().floor(state.commit()), 0L);
     }
 
@@ -80,6 +82,11 @@ public final class RepositoryWriter {
     /** The state after this writer's latest commit. */
     public RepositoryState state() {
         return state;
+    }
+
+    /** Sets what the following commits record of the cluster. */
+    public void setCluster(Author.Cluster seen) {
+        cluster = seen;
     }
 
     public AclHistory acls() {
@@ -211,7 +218,8 @@ public final class RepositoryWriter {
                 number,
                 nextSequence.get(),
                 System.currentTimeMillis(),
-                intervalMs);
+                intervalMs,
+                cluster);
         Commit commit = new Commit(state.hash(), author, change);
         byte[] object = storage.encode(Layout.commit(number), commit);
         RepositoryState next = state.apply(commit, DocumentCodec.hashOf(object));

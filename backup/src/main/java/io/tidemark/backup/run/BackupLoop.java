@@ -52,6 +52,7 @@ final class BackupLoop implements AutoCloseable {
     private final UserCapture users;
     private final HiddenTopics hidden;
     private final ClusterReport report;
+    private final ClusterWitness witness;
     private final GroupConfigCapture groupConfigs;
     private long progressedMs = MonotonicClock.nowMs();
     private @Nullable String listingProblem;
@@ -68,6 +69,7 @@ final class BackupLoop implements AutoCloseable {
         this.options = options;
         this.stop = stop;
         this.report = report;
+        this.witness = new ClusterWitness(source, recorder.writer());
         this.progress = progress;
         this.recorder = recorder;
         this.capture = new Capture(recorder.writer().state(), options::selects, recorder);
@@ -219,6 +221,7 @@ final class BackupLoop implements AutoCloseable {
             long afterMs = source.nowMs();
             requireVisible(topics.keySet());
             requireSameHistory(topics.keySet());
+            witness.check(topics.keySet()).ifPresent(capture::onRollback);
             List<MissedTopic> found = findMissed(topics, afterMs);
             groupConfigs.save(beforeMs);
             topics = hidden.onListing(capture.catalog(), topics);
@@ -226,6 +229,7 @@ final class BackupLoop implements AutoCloseable {
             users.save(beforeMs);
             capture.setMergesGaps(source.allowsMergedGaps());
             capture.onListing(topics, new Window(Math.min(beforeMs, afterMs), afterMs));
+            capture.onDescribed(source::description, found, afterMs);
             missed = found;
             listingProblem = null;
             isListingDenied = false;
@@ -297,14 +301,15 @@ final class BackupLoop implements AutoCloseable {
                 : Optional.empty();
     }
 
+    /** The last commit records the report. */
     private void finish() {
-        recorder.finish();
         report(true);
+        recorder.finish();
     }
 
     private void report(boolean last) {
-        if (listingProblem == null) {
-            report.update(capture.catalog(), last);
+        if (listingProblem == null && report.update(capture.catalog(), last)) {
+            witness.onReported(report.location(), capture.catalog());
         }
     }
 }

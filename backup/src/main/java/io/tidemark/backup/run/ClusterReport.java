@@ -62,14 +62,19 @@ final class ClusterReport {
         }
     }
 
-    /** Each report is a metadata write, so it is sent only occasionally or when a topic first becomes restorable. */
-    void update(Catalog catalog, boolean last) {
+    /** Each report is a metadata write, so it is sent only occasionally or when a topic first becomes restorable. Returns whether it was. */
+    boolean update(Catalog catalog, boolean last) {
         Map<UUID, Long> held = restorable(catalog);
         boolean isNew = held.keySet().stream().anyMatch(id -> recorded.getOrDefault(id, 0L) == 0);
         if (last || isNew || MonotonicClock.nowMs() >= nextMs) {
             nextMs = MonotonicClock.nowMs() + EVERY_MS;
-            send(held);
+            return send(held);
         }
+        return false;
+    }
+
+    String location() {
+        return location;
     }
 
     /** Reports that no topic is known to be restorable from this location. */
@@ -77,19 +82,21 @@ final class ClusterReport {
         send(Map.of());
     }
 
-    private void send(Map<UUID, Long> held) {
+    private boolean send(Map<UUID, Long> held) {
         recorded.replaceAll((id, untilMs) -> 0L);
         recorded.putAll(held);
         if (recorded.isEmpty()) {
-            return;
+            return false;
         }
         try {
             source.report(location, Map.copyOf(recorded));
             recorded.keySet().retainAll(held.keySet());
+            return true;
         } catch (TidemarkException e) {
             listener.onWarning(
                     "Failed to report the backup to the cluster, so 'tidemark doctor' may show an outdated one: "
                             + e.getMessage());
+            return false;
         }
     }
 

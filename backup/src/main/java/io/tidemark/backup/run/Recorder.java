@@ -14,6 +14,7 @@ import io.tidemark.backup.repository.RepositoryWriter;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.text.internal.Names;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
@@ -92,7 +93,9 @@ final class Recorder implements Capture.Output, AutoCloseable {
         writer.commit(state -> {
             Change.Append read =
                     Objects.requireNonNull(capture.toChange(state, packs).append());
-            return Change.of(new Change.Append(read.listedMs(), read.topics(), read.timelines(), read.index(), missed));
+            List<MissedTopic> all = new ArrayList<>(missed);
+            all.addAll(Objects.requireNonNullElse(read.missed(), List.of()));
+            return Change.of(new Change.Append(read.listedMs(), read.topics(), read.timelines(), read.index(), all));
         });
         warnOfDeleted(missed);
         outages.deliver();
@@ -121,7 +124,7 @@ final class Recorder implements Capture.Output, AutoCloseable {
                 .distinct()
                 .toList();
         if (!names.isEmpty()) {
-            warn("Topics were deleted before a backup had read them: " + Names.brief(names)
+            onGap("Topics were deleted before a backup had read them: " + Names.brief(names)
                     + ". A restore to a time at which they existed lacks them.");
         }
     }

@@ -7,6 +7,7 @@ import io.tidemark.client.transfer.ReadSession;
 import io.tidemark.v1.Acl;
 import io.tidemark.v1.ListGroupConfigsResponse;
 import io.tidemark.v1.Quota;
+import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicLifetimes;
 import io.tidemark.v1.UserRecord;
 import java.util.HashMap;
@@ -120,6 +121,16 @@ public interface BackupSource extends AutoCloseable {
      */
     default boolean setReadAhead(int renewalMs) {
         return false;
+    }
+
+    /** A topic's partitions and status as of the last call of {@link #topics}; nothing if the source cannot tell. */
+    default Optional<TopicDescription> description(UUID topicId) {
+        return Optional.empty();
+    }
+
+    /** The addresses of the brokers as of the last call of {@link #topics}, as {@code HOST:PORT}. */
+    default List<String> brokers() {
+        return List.of();
     }
 
     /** The configs that are set on groups; not {@code supported} if the source has no such thing. */

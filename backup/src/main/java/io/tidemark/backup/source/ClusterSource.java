@@ -12,6 +12,8 @@ import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.client.metadata.NodeAddress;
+import io.tidemark.client.transfer.ReadSession;
 import io.tidemark.client.transfer.TransferClient;
 import io.tidemark.v1.Acl;
 import io.tidemark.v1.BackupStatus;
@@ -59,11 +61,13 @@ public final class ClusterSource implements BackupSource {
     private long clockOffsetMs;
     private long nextClockCheckMs = Long.MIN_VALUE;
     private Map<UUID, TopicSettings> listed = Map.of();
+    private Map<UUID, TopicDescription> described = Map.of();
+    private List<String> brokers = List.of();
     private long listedMs;
     private ExportUsersResponse export = ExportUsersResponse.getDefaultInstance();
 
-    /** Partitions that the cluster lost by starting from older data. They read as empty until they are added again. */
-    private final Set<Missing> lost = new HashSet<>();
+    /** Partitions that the cluster lost by starting from older data. They read as empty until they are added again, in a session that began when they were found missing. */
+    private final Map<Missing, ReadSession> lost = new HashMap<>();
 
     private final Set<Missing> unlisted = new HashSet<>();
 
@@ -117,13 +121,13 @@ public final class ClusterSource implements BackupSource {
             admin.alterTopics(List.of());
             topics = list();
             checkCluster();
-            lost.addAll(unlisted);
+            unlisted.forEach(partition -> lost.put(partition, new ReadSession("", -1, beforeMs)));
             unlisted.clear();
         }
         listed = topics;
         listedMs = beforeMs;
         reads.onListing(topics);
-        lost.removeIf(partition -> !isUnlisted(partition));
+        lost.keySet().removeIf(partition -> !isUnlisted(partition));
         return topics;
     }
 
@@ -133,14 +137,27 @@ public final class ClusterSource implements BackupSource {
                         || entry.getSource() == ConfigSource.CONFIG_SOURCE_NODE)
                 .collect(Collectors.toMap(ConfigEntry::getName, ConfigEntry::getValue));
         Map<UUID, TopicSettings> topics = new LinkedHashMap<>();
+        Map<UUID, TopicDescription> descriptions = new HashMap<>();
         for (TopicDescription topic : admin.describeTopics(List.of())) {
             if (topic.getPartitionsCount() > 0
                     && !isTransactionState(topic.getName())
                     && topic.getStatus().getState() != TopicState.TOPIC_STATE_RESTORING) {
                 topics.put(TopicIds.of(topic.getTopicId()), ListedSettings.of(topic, inherited));
+                descriptions.put(TopicIds.of(topic.getTopicId()), topic);
             }
         }
+        described = descriptions;
         return topics;
+    }
+
+    @Override
+    public Optional<TopicDescription> description(UUID topicId) {
+        return Optional.ofNullable(described.get(topicId));
+    }
+
+    @Override
+    public List<String> brokers() {
+        return brokers;
     }
 
     @Override
@@ -149,10 +166,12 @@ public final class ClusterSource implements BackupSource {
         List<Position> present = new ArrayList<>();
         for (Position position : positions) {
             Missing partition = new Missing(position.topicId(), position.partition());
-            if (lost.contains(partition)) {
+            if (lost.containsKey(partition)) {
                 results.put(
                         position,
-                        position.offset() > 0 ? new Diverged() : new Records(List.of(), 0, 0, 0, 0, listedMs, 0));
+                        position.offset() > 0
+                                ? new Diverged()
+                                : new Records(List.of(), 0, 0, 0, 0, listedMs, 0, lost.get(partition)));
             } else {
                 present.add(position);
                 if (isUnlisted(partition)) {
@@ -312,6 +331,9 @@ public final class ClusterSource implements BackupSource {
                             + cluster.getClusterId() + ". Use a separate location for each cluster.");
         }
         brokerCount = Math.max(1, cluster.getBrokersCount());
+        brokers = cluster.getBrokersList().stream()
+                .map(broker -> NodeAddress.of(broker.getEndpoint()).toString())
+                .toList();
         if (MonotonicClock.nowMs() >= nextClockCheckMs
                 && cluster.getBrokersList().stream()
                         .filter(broker -> !broker.getFenced())

@@ -9,6 +9,7 @@ import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.Compression;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordView;
+import io.tidemark.v1.PartitionRecord;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -143,6 +144,14 @@ public final class ModelLog {
         return table;
     }
 
+    /** All elections of the model are unclean. */
+    PartitionRecord leadership() {
+        return PartitionRecord.newBuilder()
+                .setLeaderEpoch(leaderEpoch)
+                .setLastUncleanLeaderEpoch(leaderEpoch > 0 ? leaderEpoch : -1)
+                .build();
+    }
+
     /** Returns at most three batches, so that a copy takes several reads. */
     BackupSource.Read read(BackupSource.Position position) {
         Runnable change = beforeReads.remove(position.offset());
@@ -174,7 +183,7 @@ public final class ModelLog {
                 0,
                 completeMs,
                 compactedEndOffset,
-                source.session());
+                source.session(leaderEpoch));
     }
 
     private void addPlaceholder(ArrivedBatch removed, boolean expired) {

@@ -6,11 +6,16 @@ import io.tidemark.backup.run.Backup;
 import io.tidemark.backup.run.BackupOptions;
 import io.tidemark.backup.run.BackupProgress;
 import io.tidemark.backup.source.BackupSource;
+import io.tidemark.backup.source.TopicIds;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.transfer.ReadSession;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicLifetimes;
+import io.tidemark.v1.TopicOrigin;
+import io.tidemark.v1.TopicStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -31,6 +36,8 @@ public final class ModelSource implements BackupSource {
     private final Map<UUID, TopicSettings> topics = new LinkedHashMap<>();
     private final Map<UUID, List<ModelLog>> logs = new HashMap<>();
     private final Map<String, Map<UUID, Long>> reports = new HashMap<>();
+    private final Map<UUID, TopicStatus> statuses = new HashMap<>();
+    private long recordedFromMs = Long.MAX_VALUE;
     private long nowMs = 1_700_000_000_000L;
     private long startedMs = nowMs;
     private boolean unreachable;
@@ -70,8 +77,57 @@ public final class ModelSource implements BackupSource {
         startedMs = advance(2);
     }
 
-    ReadSession session() {
-        return new ReadSession("", 0, startedMs);
+    /** Returns the action that takes the cluster's record of backups back to its present state. */
+    public Runnable saveReports() {
+        Map<String, Map<UUID, Long>> saved = new HashMap<>();
+        reports.forEach((location, times) -> saved.put(location, new HashMap<>(times)));
+        return () -> {
+            reports.clear();
+            reports.putAll(saved);
+        };
+    }
+
+    /** Gives a topic the status of a restored copy of another. */
+    public void setOrigin(String name, String origin) {
+        statuses.put(
+                find(name).orElseThrow(),
+                TopicStatus.newBuilder()
+                        .addOrigins(TopicOrigin.newBuilder()
+                                .setTopicId(TopicIds.bytes(find(origin).orElseThrow())))
+                        .build());
+    }
+
+    /** From now on, the cluster records when topics are created. */
+    public void recordCreations() {
+        recordedFromMs = nowMs + 1;
+    }
+
+    @Override
+    public TopicLifetimes lifetimes(long sinceMs) {
+        TopicLifetimes.Builder lifetimes = TopicLifetimes.newBuilder();
+        topics.forEach((id, topic) -> {
+            long createdMs = id.getLeastSignificantBits();
+            if (createdMs >= Math.max(sinceMs, recordedFromMs)) {
+                lifetimes
+                        .addTopicsBuilder()
+                        .setTopicId(TopicIds.bytes(id))
+                        .addNames(topic.name())
+                        .setCreatedMs(createdMs);
+            }
+        });
+        return lifetimes.build();
+    }
+
+    @Override
+    public Optional<TopicDescription> description(UUID topicId) {
+        return Optional.ofNullable(logs.get(topicId)).map(all -> TopicDescription.newBuilder()
+                .setStatus(statuses.getOrDefault(topicId, TopicStatus.getDefaultInstance()))
+                .addAllPartitions(all.stream().map(ModelLog::leadership).toList())
+                .build());
+    }
+
+    ReadSession session(int leaderEpoch) {
+        return new ReadSession("", leaderEpoch, startedMs);
     }
 
     public void setUnreachable(boolean down) {

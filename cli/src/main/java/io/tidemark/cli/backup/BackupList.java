@@ -3,9 +3,11 @@ package io.tidemark.cli.backup;
 
 import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.Gap;
+import io.tidemark.backup.catalog.MissedTopic;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.catalog.internal.GapText;
+import io.tidemark.backup.catalog.internal.PossibleLoss;
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.cli.terminal.ExitCode;
@@ -13,7 +15,12 @@ import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Table;
 import io.tidemark.cli.terminal.Terminal;
+import io.tidemark.text.internal.Names;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
@@ -49,7 +56,13 @@ final class BackupList implements Callable<Integer> {
             String name, UUID topicId, String state, int partitionCount, List<Window> windows, List<Log> timelines) {}
 
     record Log(
-            int timeline, int partition, long startOffset, long endOffset, long approximateEndOffset, List<Gap> gaps) {}
+            int timeline,
+            int partition,
+            long startOffset,
+            long endOffset,
+            long approximateEndOffset,
+            List<Gap> gaps,
+            List<PossibleLoss> possibleLosses) {}
 
     BackupList(Session session) {
         this.session = session;
@@ -71,7 +84,7 @@ final class BackupList implements Callable<Integer> {
                     repository.clusterId(),
                     repository.isEncrypted(),
                     repository.state().commit(),
-                    filter == null ? catalog.windows() : catalog.windows(topics),
+                    catalog.withoutPossibleLosses(filter == null ? catalog.windows() : catalog.windows(topics), topics),
                     topics.stream().map(topic -> describe(catalog, topic)).toList());
             if (output.isJson()) {
                 session.terminal().json(listing);
@@ -102,14 +115,15 @@ final class BackupList implements Callable<Integer> {
                         log.startOffset(),
                         log.endOffset(),
                         log.approximateEndOffset(),
-                        log.gaps()))
+                        log.gaps(),
+                        PossibleLoss.of(log)))
                 .toList();
         return new Topic(
                 topic.name(),
                 topic.id(),
                 state,
                 topic.latest().settings().partitionCount(),
-                catalog.windows(topic),
+                catalog.withoutPossibleLosses(catalog.windows(topic), List.of(topic)),
                 logs);
     }
 
@@ -130,7 +144,16 @@ final class BackupList implements Callable<Integer> {
         for (Topic topic : listing.topics()) {
             TopicHistory history = catalog.topic(topic.topicId()).orElseThrow();
             topic.timelines().forEach(log -> printDetails(history, log, terminal));
+            printPossibleLosses(topic, terminal);
         }
+        Pattern filter = selection.pattern();
+        catalog.missed().stream()
+                .filter(missed -> missed.cause() == MissedTopic.Cause.DELETED)
+                .filter(missed -> missed.names().stream()
+                        .anyMatch(name -> filter == null || filter.matcher(name).matches()))
+                .forEach(missed ->
+                        terminal.line("Missing: topic " + missed.names().get(0) + " existed from "
+                                + BackupText.window(missed.times()) + ", and was deleted before a backup read it"));
     }
 
     private void printDetails(TopicHistory topic, Log log, Terminal terminal) {
@@ -149,6 +172,27 @@ final class BackupList implements Callable<Integer> {
             terminal.line("Gap: " + name + ", " + BackupText.offsets(gap.startOffset(), gap.endOffset()) + " were "
                     + GapText.fate(gap, topic));
         }
+    }
+
+    /** The partitions of a topic share one line for each event. */
+    private static void printPossibleLosses(Topic topic, Terminal terminal) {
+        Map<PossibleLoss, List<String>> partitions = new LinkedHashMap<>();
+        Map<PossibleLoss, Long> firstMs = new HashMap<>();
+        for (Log log : topic.timelines()) {
+            for (PossibleLoss loss : log.possibleLosses()) {
+                PossibleLoss event = new PossibleLoss(
+                        loss.cause(), new Window(0, loss.times().lastMs()));
+                partitions
+                        .computeIfAbsent(event, unused -> new ArrayList<>())
+                        .add(topic.name() + "-" + log.partition());
+                firstMs.merge(event, loss.times().firstMs(), Math::min);
+            }
+        }
+        partitions.forEach(
+                (event, names) -> terminal.line("Possible loss: " + Names.brief(names) + " may lack records from "
+                        + BackupText.window(new Window(
+                                firstMs.getOrDefault(event, 0L), event.times().lastMs()))
+                        + ", which the cluster lost in " + event.cause().text() + " before the backup read them"));
     }
 
     private static List<String> windows(List<Window> windows) {

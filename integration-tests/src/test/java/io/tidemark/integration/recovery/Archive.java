@@ -7,11 +7,9 @@ import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.store.MemoryStore;
 import io.tidemark.backup.store.ObjectStore;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
 
 /** The backup repository of one side, and what its backups have reported. */
@@ -21,9 +19,6 @@ final class Archive {
 
     /** The restorable points that were reported and not pruned since. */
     final NavigableSet<Long> promises = new TreeSet<>();
-
-    /** The points that a backup of everything reported. A prune must keep their records for the later points. */
-    private final Set<Long> pointsOfEverything = new HashSet<>();
 
     /** The times for which a backup may have had only the topic {@code a}. The last may be open. */
     private final List<Window> partial = new ArrayList<>();
@@ -49,25 +44,8 @@ final class Archive {
         partial.replaceAll(times -> new Window(times.firstMs(), Math.min(times.lastMs(), timeMs - 1)));
     }
 
-    /** A backup that was killed early can repeat the point of the one before it. */
-    void onReported(long timeMs) {
-        if (promises.add(timeMs)) {
-            pointsOfEverything.add(timeMs);
-        }
-    }
-
-    /** The last reported point was that of a backup of a part. */
-    void onPartialDone() {
-        pointsOfEverything.remove(promises.last());
-    }
-
     boolean selects(Listing topic, long timeMs) {
         return isInEveryBackup(topic) || partial.stream().noneMatch(times -> times.contains(timeMs));
-    }
-
-    /** The points that the backups of this topic have reported. */
-    Set<Long> pointsOf(Listing topic) {
-        return Set.copyOf(isInEveryBackup(topic) ? promises : pointsOfEverything);
     }
 
     private static boolean isInEveryBackup(Listing topic) {

@@ -141,9 +141,6 @@ final class BackupSteps implements AutoCloseable {
                     }
                 }));
         assertThat(omissions).singleElement().asString().contains(nothing.pattern());
-        if (outcome.equals("done")) {
-            archive.onPartialDone();
-        }
         return outcome;
     }
 
@@ -200,7 +197,7 @@ final class BackupSteps implements AutoCloseable {
 
     private void promise(Archive archive, BackupProgress progress) {
         if (progress.lastRestorableMs() >= 0) {
-            archive.onReported(progress.lastRestorableMs());
+            archive.promises.add(progress.lastRestorableMs());
             world.note(archive.side + " is restorable to " + progress.lastRestorableMs());
         }
     }

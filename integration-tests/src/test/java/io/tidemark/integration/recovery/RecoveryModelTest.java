@@ -95,6 +95,16 @@ class RecoveryModelTest {
         assertThat(tally.seen()).contains("SELECT_TOPICS: none", "SELECT_GROUPS: none", "DELETE: deleted");
     }
 
+    /** A backup of one topic reports a point, and a rollback then undoes unread writes to another. */
+    @Test
+    @Tag("full")
+    void aRestoreNamesWhatARollbackTookUnread() throws IOException, InterruptedException {
+        withKafka(kafka -> LongStream.of(1112659237, 1112659260)
+                .forEach(seed -> assertThat(Batch.run(List.of(seed), kafka, true, directory, tally))
+                        .isEmpty()));
+        assertThat(tally.seen()).contains("rolled back partition named");
+    }
+
     private void withKafka(Consumer<KafkaSite> run) throws IOException, InterruptedException {
         try (KafkaBroker kafka = new KafkaBroker(directory, "PLAINTEXT", KAFKA_SETTINGS)) {
             NotYet.await(() -> {

@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 /** Compares a restore with what its cluster held at the restored time. */
 final class RestoreCheck {
     private static final Pattern MISSING = Pattern.compile("Topic ([^ ,]+)(?:, later named (\\S+))? existed at ");
+    private static final Pattern ROLLED_BACK = Pattern.compile(
+            "Partitions? (.+) may lack records that the cluster held at \\S+ and lost in a start from older data");
 
     private final World world;
     private final Archive archive;
@@ -31,18 +33,16 @@ final class RestoreCheck {
     private final String subject;
 
     RestoreCheck(World world, Archive archive, RestorePlan plan) {
-        this(world, archive, plan, archive.promises.contains(plan.timeMs()) ? plan.timeMs() : 0);
+        this(world, archive, plan, archive.promises.contains(plan.timeMs()));
     }
 
-    /** A backup is known to have read everything up to {@code readMs}, which is at most the restored time. */
-    private RestoreCheck(World world, Archive archive, RestorePlan plan, long readMs) {
+    private RestoreCheck(World world, Archive archive, RestorePlan plan, boolean promised) {
         SiteModel model = world.model(archive.side);
-        this.promised = readMs == plan.timeMs();
+        this.promised = promised;
         this.world = world;
         this.archive = archive;
         this.plan = plan;
-        SiteModel.Moment surviving = model.surviving(plan.timeMs());
-        this.before = readMs > surviving.timeMs() ? model.from(readMs).get(0) : surviving;
+        this.before = promised ? model.from(plan.timeMs()).get(0) : model.surviving(plan.timeMs());
         this.later = model.from(before.timeMs());
         List<SiteModel.Moment> nearest =
                 model.from(plan.timeMs()).stream().limit(2).toList();
@@ -122,59 +122,59 @@ final class RestoreCheck {
 
     void checkTopic(UUID id, String name, List<Reading> partitions) {
         Listing listing = new Listing(id, name, partitions.size());
-        RestoreCheck check = promised ? new RestoreCheck(world, archive, plan, readMs(listing)) : this;
-        check.checkLogs(listing, partitions);
+        int held = before.topics()
+                .getOrDefault(id, new Topic(listing, List.of()))
+                .logs()
+                .size();
+        for (int number = 0; number < Math.max(partitions.size(), held); number++) {
+            Reading reading =
+                    number < partitions.size() ? partitions.get(number) : new Reading(0, 0, new TreeMap<>(), -1);
+            // The partition must still have all that survived the rollback.
+            RestoreCheck check =
+                    isNamedAsRolledBack(name + "-" + number) ? new RestoreCheck(world, archive, plan, false) : this;
+            check.checkLog(listing, number, reading);
+        }
+        world.tally.add("restored topic checked");
     }
 
-    /**
-     * A backup of a part promises nothing for the other topics. Another backup must read those before the rollback, of which a
-     * history has at most one.
-     */
-    private long readMs(Listing topic) {
-        SiteModel model = world.model(archive.side);
-        return archive.pointsOf(topic).stream()
-                .filter(timeMs -> timeMs <= plan.timeMs()
-                        || model.isUndone(model.from(timeMs).get(0)))
-                .mapToLong(timeMs -> Math.min(timeMs, plan.timeMs()))
-                .max()
-                .orElse(0);
+    private boolean isNamedAsRolledBack(String partition) {
+        boolean isNamed = plan.omissions().stream()
+                .map(ROLLED_BACK::matcher)
+                .anyMatch(line ->
+                        line.lookingAt() && List.of(line.group(1).split(", ")).contains(partition));
+        if (isNamed) {
+            world.tally.add("rolled back partition named");
+        }
+        return isNamed;
     }
 
-    private void checkLogs(Listing listing, List<Reading> partitions) {
-        UUID id = listing.id();
+    private void checkLog(Listing listing, int partition, Reading reading) {
         // The log may then be the one that replaced the tail.
         boolean truncated = isNamed(listing.name(), "may lack records that it held");
         List<Topic> states = later.stream()
-                .flatMap(moment -> Stream.ofNullable(moment.topics().get(id)))
+                .flatMap(moment -> Stream.ofNullable(moment.topics().get(listing.id())))
                 .toList();
-        Topic held = before.topics().getOrDefault(id, new Topic(listing, List.of()));
+        Topic held = before.topics().getOrDefault(listing.id(), new Topic(listing, List.of()));
         Family family = world.family(listing);
-        for (int number = 0; number < Math.max(partitions.size(), held.logs().size()); number++) {
-            int partition = number;
-            Reading reading =
-                    number < partitions.size() ? partitions.get(number) : new Reading(0, 0, new TreeMap<>(), -1);
-            String what =
-                    subject + ": " + listing + " partition " + partition + " has " + reading + ", and held " + held;
-            // A copy may have grown and been deleted between two moments.
-            Stream<List<Entry>> candidates = held.listing().isWritable() && !truncated
-                    ? states.stream().map(state -> state.log(partition).entries())
-                    : Stream.of(
-                                    Stream.of(List.<Entry>of()),
-                                    states.stream()
-                                            .map(state -> state.log(partition).entries()),
-                                    family.versions(partition).stream())
-                            .flatMap(logs -> logs);
-            Log required = truncated ? Log.EMPTY : required(held, states, partition);
-            assertThat(candidates.anyMatch(
-                            log -> isStateAtTheTime(reading, log, required, world.causes.isCompacted(listing))))
-                    .as(what)
-                    .isTrue();
-            assertThat(reading.committed())
-                    .as("%s; its group", what)
-                    .isLessThanOrEqualTo(Math.min(reading.end(), family.highestCommit(partition)));
-            checkOwnCommit(held, partition, reading, what);
-        }
-        world.tally.add("restored topic checked");
+        String what = subject + ": " + listing + " partition " + partition + " has " + reading + ", and held " + held;
+        // A copy may have grown and been deleted between two moments.
+        Stream<List<Entry>> candidates = held.listing().isWritable() && !truncated
+                ? states.stream().map(state -> state.log(partition).entries())
+                : Stream.of(
+                                Stream.of(List.<Entry>of()),
+                                states.stream()
+                                        .map(state -> state.log(partition).entries()),
+                                family.versions(partition).stream())
+                        .flatMap(logs -> logs);
+        Log required = truncated ? Log.EMPTY : required(held, states, partition);
+        assertThat(candidates.anyMatch(
+                        log -> isStateAtTheTime(reading, log, required, world.causes.isCompacted(listing))))
+                .as(what)
+                .isTrue();
+        assertThat(reading.committed())
+                .as("%s; its group", what)
+                .isLessThanOrEqualTo(Math.min(reading.end(), family.highestCommit(partition)));
+        checkOwnCommit(held, partition, reading, what);
     }
 
     /** The model sees that a failback has truncated a tail only at its next moment. */

@@ -38,7 +38,7 @@ class RestoreExcusesTest extends InventedWorld {
     void aReportedPointMayBeRefusedOnlyIfItNamesEveryTopicAsMissing() {
         List<String> problems = List.of("The backup has no topic");
         checkPlan(problems, List.of());
-        east.onReported(timeMs);
+        east.promises.add(timeMs);
 
         checkPlan(problems, List.of(MISSING));
         assertReported(() -> checkPlan(problems, List.of()));
@@ -58,41 +58,28 @@ class RestoreExcusesTest extends InventedWorld {
     }
 
     @Test
-    void aPointOfAPartMayLackWhatARollbackTookFromAnotherTopicBeforeABackupReadIt() {
+    void aReportedPointMayLackWhatARollbackTookOnlyInAPartitionThatThePlanNames() {
         Listing other = new Listing(new UUID(5, 5), "h1-b", 2);
         List<Entry> log = logs.get(0);
         put(Side.EAST, other, log.subList(0, 1), List.of());
-        put(Side.EAST, original, log.subList(0, 1), List.of());
         nextMillisecond();
         world.model(Side.EAST).snapshot();
-        put(Side.EAST, other, log.subList(0, 2), List.of());
-        long earlierMs = nextMoment();
         put(Side.EAST, other, log, List.of());
-        put(Side.EAST, original, log, List.of());
-        long partMs = nextMoment();
-        long undoneMs = nextMoment();
+        long pointMs = nextMoment();
         nextMillisecond();
         world.rollBack(Side.EAST);
-        east.onReported(partMs);
+        east.promises.add(pointMs);
         Reading surviving = serving(log, 0, 0);
-        assertReported(() -> checkFirstPartition(partMs, other, surviving));
-        east.onPartialDone();
-        east.onReported(nextMoment());
+        String lost = " may lack records that the cluster held at T and lost in ";
+        String named = "Partition h1-b-0" + lost + "a start from older data";
 
-        checkFirstPartition(partMs, other, surviving);
-        assertReported(() -> checkFirstPartition(partMs, other, serving(log, 0)));
-        assertReported(() -> checkFirstPartition(partMs, original, surviving));
+        checkFirstPartition(pointMs, other, surviving, named);
 
-        Reading earlier = serving(log, 0, 0, 1);
-        east.onReported(earlierMs);
-        assertReported(() -> checkFirstPartition(partMs, other, surviving));
-        checkFirstPartition(partMs, other, earlier);
-        east.promises.headSet(partMs).clear();
-        assertReported(() -> checkFirstPartition(partMs, other, surviving));
-
-        east.onReported(undoneMs);
-        assertReported(() -> checkFirstPartition(partMs, other, earlier));
-        checkFirstPartition(partMs, other, serving(log, 0, 0, 1, 2));
+        assertReported(() -> checkFirstPartition(pointMs, other, surviving));
+        assertReported(() -> checkFirstPartition(pointMs, other, serving(log, 0), named));
+        assertReported(() -> checkFirstPartition(pointMs, other, surviving, named.replace("b-0", "b-1")));
+        assertReported(() ->
+                checkFirstPartition(pointMs, other, surviving, "Partition h1-b-0" + lost + "an unclean election"));
     }
 
     @Test
@@ -159,8 +146,8 @@ class RestoreExcusesTest extends InventedWorld {
         return System.currentTimeMillis();
     }
 
-    private void checkFirstPartition(long atMs, Listing topic, Reading first) {
-        RestorePlan plan = new RestorePlan(atMs, List.of(), new TreeMap<>(), List.of(), List.of(), List.of());
+    private void checkFirstPartition(long atMs, Listing topic, Reading first, String... omissions) {
+        RestorePlan plan = new RestorePlan(atMs, List.of(), new TreeMap<>(), List.of(), List.of(), List.of(omissions));
         new RestoreCheck(world, east, plan).checkTopic(topic.id(), topic.name(), List.of(first, serving(List.of(), 0)));
     }
 

@@ -96,7 +96,7 @@ public final class MissedTopics {
             int excess =
                     switch (cause) {
                         case NEW -> 0;
-                        case UNRECORDED -> all.size();
+                        case UNRECORDED, ROLLED_BACK -> all.size();
                         case DELETED, UNSELECTED ->
                             all.size() > ENTRIES_MAX ? all.size() - ENTRIES_MAX + DoubtfulTimes.WINDOWS_MAX : 0;
                     };

@@ -8,13 +8,17 @@ import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.catalog.internal.GapText;
+import io.tidemark.backup.catalog.internal.PossibleLoss;
 import io.tidemark.backup.restore.plan.RestoreOptions.Flag;
 import io.tidemark.client.transfer.BatchMark;
 import io.tidemark.text.Times;
+import io.tidemark.text.internal.Names;
 import io.tidemark.wire.ReservedNames;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -134,6 +138,7 @@ final class SourceSelection {
                     "The group offsets are incomplete at " + Times.format(timeMs) + "; " + coverage(topic, timeMs),
                     "Choose another time, pass --skip-groups");
         }
+        reportPossibleLosses(TopicSettings.GROUP_OFFSETS, catalog.timelinesAt(topic, timeMs), timeMs);
         return Optional.of(
                 new Source(topic.id(), topic.versionAt(timeMs).settings(), catalog.timelinesAt(topic, timeMs), timeMs));
     }
@@ -160,7 +165,26 @@ final class SourceSelection {
                             + cause(topic, checkedMs) + "; " + coverage(topic, checkedMs),
                     "Choose another time");
         }
-        return new Source(topic.id(), settings, catalog.timelinesAt(topic, untilMs), untilMs);
+        List<Timeline> timelines = catalog.timelinesAt(topic, untilMs);
+        reportPossibleLosses(settings.name(), timelines, timeMs);
+        return new Source(topic.id(), settings, timelines, untilMs);
+    }
+
+    private void reportPossibleLosses(String name, List<Timeline> timelines, long timeMs) {
+        Map<PossibleLoss.Cause, List<String>> partitions = new EnumMap<>(PossibleLoss.Cause.class);
+        for (Timeline timeline : timelines) {
+            PossibleLoss.of(timeline).stream()
+                    .filter(loss -> loss.times().contains(timeMs))
+                    .findFirst()
+                    .ifPresent(loss -> partitions
+                            .computeIfAbsent(loss.cause(), unused -> new ArrayList<>())
+                            .add(name + "-" + timeline.partition()));
+        }
+        partitions.forEach((cause, names) -> findings.omission((names.size() == 1 ? "Partition " : "Partitions ")
+                + Names.brief(names) + " may lack "
+                + (name.equals(TopicSettings.GROUP_OFFSETS) ? "group offsets" : "records")
+                + " that the cluster held at " + Times.format(timeMs) + " and lost in " + cause.text()
+                + ", before the backup had read them. 'tidemark backup list' shows the times that are exact."));
     }
 
     /** Another topic, a gap or one stalled partition can hold the default time far behind the newest records. */

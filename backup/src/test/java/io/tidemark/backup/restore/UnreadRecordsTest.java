@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.backup.model.ModelLog;
+import io.tidemark.backup.model.ModelSource;
+import io.tidemark.backup.repository.Repository;
+import io.tidemark.backup.repository.Verification;
+import io.tidemark.backup.restore.plan.RestoreOptions;
+import io.tidemark.backup.restore.plan.RestorePlan;
+import io.tidemark.backup.run.BackupListener;
+import io.tidemark.backup.run.BackupProgress;
+import io.tidemark.backup.store.MemoryStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The cluster loses records before a backup has read them. */
+class UnreadRecordsTest {
+    private final MemoryStore store = new MemoryStore();
+    private final ModelSource source = new ModelSource("east");
+    private final ModelLog a = source.define("a", 1, Map.of());
+    private final ModelLog b = source.define("b", 1, Map.of());
+    private final List<String> warnings = new ArrayList<>();
+    private final long firstMs;
+
+    UnreadRecordsTest() {
+        source.recordCreations();
+        a.fill(10);
+        b.fill(10);
+        firstMs = backUp(".*").lastRestorableMs();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"log,.*", "log,a", "log,b a", "record,.*", "record,a", "record,b", "both,.*"})
+    void aRollbackCastsDoubtOnEveryTopicThatWasNotReadBeforeIt(String evidence, String laterRuns) {
+        Runnable olderRecord = source.saveReports();
+        a.fill(evidence.equals("record") ? 0 : 10);
+        b.fill(10);
+        long pointMs = backUp("a").lastRestorableMs();
+        a.rollBack(10);
+        b.rollBack(10);
+        if (!evidence.equals("log")) {
+            olderRecord.run();
+        }
+
+        long gaps = Stream.concat(Stream.of(laterRuns.split(" ")), Stream.of(".*"))
+                .mapToLong(filter -> backUp(filter).gaps())
+                .sum();
+        source.restart();
+        BackupProgress last = backUp(".*");
+
+        assertThat(plan("b", pointMs).problems()).isEmpty();
+        assertThat(plan("b", pointMs).omissions()).singleElement().asString().contains("b-0 may lack", "older data");
+        assertThat(gaps).isPositive();
+        assertThat(warnings).anyMatch(text -> text.contains("b-0") && text.contains("older data"));
+        assertThat(last.gaps()).isZero();
+        assertThat(plan("a", pointMs).omissions()).isEmpty();
+        assertThat(plan("b", firstMs).omissions()).isEmpty();
+        assertThat(plan(".*", last.lastRestorableMs()).omissions()).isEmpty();
+    }
+
+    @Test
+    void aRollbackCastsDoubtOnATopicThatNoBackupHadSeen() {
+        ModelLog c = source.define("c", 1, Map.of());
+        c.fill(10);
+        long lostMs = source.nowMs();
+        c.rollBack(5);
+        a.rollBack(5);
+        source.define("later", 1, Map.of());
+
+        backUp(".*");
+
+        assertThat(plan("c", lostMs).omissions()).singleElement().asString().contains("c-0 may lack");
+        assertThat(warnings).noneMatch(text -> text.contains("later-0"));
+    }
+
+    @Test
+    void aRestartCastsNoDoubt() {
+        b.fill(10);
+        long pointMs = backUp("a").lastRestorableMs();
+        source.restart();
+
+        assertThat(backUp(".*").gaps()).isZero();
+        assertThat(plan("b", pointMs).omissions()).isEmpty();
+    }
+
+    @Test
+    void anUncleanElectionCastsDoubtFromTheLastKeptRecordToTheFirstNewOne() {
+        b.fill(2);
+        long keptMs = source.nowMs();
+        b.fill(8);
+        long lostMs = source.nowMs();
+        b.truncate(15);
+        b.fill(1);
+        long newMs = source.nowMs();
+        source.advance(100);
+
+        assertThat(backUp(".*").gaps()).isOne();
+
+        assertThat(plan("b", lostMs).omissions()).singleElement().asString().contains("b-0 may lack", "unclean");
+        assertThat(plan("a", lostMs).omissions()).isEmpty();
+        assertThat(plan("b", keptMs).omissions()).isEmpty();
+        assertThat(plan("b", newMs).omissions()).isEmpty();
+        assertThat(backUp(".*").gaps()).isZero();
+    }
+
+    @Test
+    void anUncleanElectionBetweenAListingAndAReadIsNoticed() {
+        b.fill(10);
+        long lostMs = source.nowMs();
+        b.beforeReadAt(9, () -> b.truncate(15));
+
+        assertThat(backUp(".*").gaps()).isOne();
+
+        assertThat(plan("b", lostMs).omissions()).singleElement().asString().contains("b-0 may lack", "unclean");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"c-0", "b-1"})
+    void aNewPartitionThatWasTrimmedBeforeItsFirstBackupHasAGap(String partition) {
+        String topic = partition.substring(0, 1);
+        int number = Integer.parseInt(partition.substring(2));
+        source.define(topic, number + 1, Map.of());
+        ModelLog log = source.logs(topic).get(number);
+        log.fill(100);
+        long fullMs = source.nowMs();
+        log.trim(60);
+
+        BackupProgress run = backUp(".*");
+
+        assertThat(run.gaps()).isOne();
+        assertThat(warnings).singleElement().asString().contains("Offsets 0 to 59 of " + partition);
+        assertThat(plan(topic, fullMs).problems()).singleElement().asString().contains("offsets 0 to 59");
+        RestoreResult latest = Restore.prepare(
+                        Repository.open(store, null), new TargetModel(), RestoreOptions.defaults())
+                .run();
+        assertThat(latest.plan().omissions()).isEmpty();
+        assertThat(latest.records()).isEqualTo(60);
+        assertThat(Verification.run(store, null, (done, total, bytes) -> {}).isIntact())
+                .isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10,0", "15,1"})
+    void aRestoredTopicLacksOnlyWhatLiesBeyondItsOrigin(int start, int gaps) {
+        ModelLog copy = source.define("copy", 1, Map.of());
+        source.setOrigin("copy", "a");
+        copy.fill(20);
+        copy.trim(start);
+
+        assertThat(backUp(".*").gaps()).isEqualTo(gaps);
+    }
+
+    @Test
+    void anOldTopicThatTheFilterNowSelectsBeginsAtItsLogStart() {
+        ModelLog c = source.define("c", 1, Map.of());
+        c.fill(10);
+        c.trim(5);
+        source.advance(10_000);
+        backUp("a|b");
+
+        assertThat(backUp(".*").gaps()).isZero();
+    }
+
+    private BackupProgress backUp(String filter) {
+        source.advance(5);
+        return source.backUp(
+                store, ModelSource.QUICK.withTopics(Pattern.compile(filter)).withListener(new BackupListener() {
+                    @Override
+                    public void onWarning(String message) {
+                        warnings.add(message);
+                    }
+                }));
+    }
+
+    private RestorePlan plan(String filter, long timeMs) {
+        RestoreOptions options =
+                RestoreOptions.defaults().withTopics(Pattern.compile(filter)).withTime(timeMs);
+        return Restore.prepare(Repository.open(store, null), new TargetModel(), options)
+                .plan();
+    }
+}
