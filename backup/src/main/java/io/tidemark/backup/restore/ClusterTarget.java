@@ -22,6 +22,7 @@ import io.tidemark.client.transfer.ReadPosition;
 import io.tidemark.client.transfer.ReadResult;
 import io.tidemark.client.transfer.TransferClient;
 import io.tidemark.client.transfer.TransferPartition;
+import io.tidemark.v1.AuthorizationMode;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.ConfigEntry;
@@ -109,6 +110,11 @@ final class ClusterTarget implements RestoreTarget, GroupTarget {
     @Override
     public List<TierOffer> takeOverTier(TakeOverTierRequest request) {
         return tier.takeOver(request);
+    }
+
+    @Override
+    public boolean enforcesAcls() {
+        return admin.security().whoAmI().getAuthorization() == AuthorizationMode.AUTHORIZATION_MODE_ENFORCE;
     }
 
     private int rackCount(List<BrokerDescription> brokers) {

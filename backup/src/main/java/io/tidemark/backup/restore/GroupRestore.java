@@ -42,13 +42,15 @@ final class GroupRestore {
     private static final DeadLetterAuthor UNKNOWN =
             DeadLetterAuthor.newBuilder().setUser("ANONYMOUS").build();
 
+    private final @Nullable GroupTarget cluster;
     private final @Nullable GroupAdmin admin;
 
     /** By group id, the users that configured its dead letters. */
     private final Map<String, List<DeadLetterAuthor>> authors = new HashMap<>();
 
     GroupRestore(RestoreTarget target) {
-        this.admin = target instanceof GroupTarget groups ? groups.groupAdmin() : null;
+        this.cluster = target instanceof GroupTarget groups ? groups : null;
+        this.admin = cluster == null ? null : cluster.groupAdmin();
     }
 
     /**
@@ -72,6 +74,7 @@ final class GroupRestore {
                 ? ListGroupConfigsResponse.getDefaultInstance()
                 : admin.listGroupConfigs();
         if (present.getSupported()) {
+            Map<String, Map<String, String>> inForce = new TreeMap<>();
             Map<String, GroupListing> existing = new HashMap<>();
             Objects.requireNonNull(admin).listGroups().forEach(group -> existing.put(group.getGroupId(), group));
             mention(
@@ -84,7 +87,12 @@ final class GroupRestore {
                     keepPresent(configs, present, existing, groups.keySet()),
                     "keep the configs that they have in this cluster, which may differ from those in the backup.");
             leaveOutDenied(configs, groups.keySet(), warnings, omissions);
-            warnOfDeadLetters(plan, target, configs, warnings);
+            warnOfAuthors(configs, warnings);
+            present.getGroupsList().stream()
+                    .filter(row -> groups.containsKey(row.getGroupId()))
+                    .forEach(row -> inForce.put(row.getGroupId(), row.getConfigsMap()));
+            inForce.putAll(configs);
+            reportDeadLetterTopics(plan, target, inForce, warnings, omissions);
         } else {
             mention(
                     omissions,
@@ -111,27 +119,43 @@ final class GroupRestore {
                 Collections.unmodifiableSortedMap(configs));
     }
 
-    private static void warnOfDeadLetters(
-            RestorePlan plan, TargetState target, Map<String, Map<String, String>> configs, List<String> warnings) {
-        Map<String, String> topics = new HashMap<>();
-        configs.forEach((group, set) -> topics.put(group, set.getOrDefault(DEAD_LETTER_TOPIC, "")));
-        topics.values().removeIf(String::isEmpty);
-        mention(
-                warnings,
-                topics.keySet().stream(),
-                "write dead letters with the rights of the users who configured them. If the cluster has ACLs, rejected"
-                        + " records stay unfinished until those users have their rights here, or "
-                        + DEAD_LETTER_TOPIC + " is set again.");
+    private void warnOfAuthors(Map<String, Map<String, String>> configs, List<String> warnings) {
+        List<String> writers = configs.entrySet().stream()
+                .filter(group ->
+                        !group.getValue().getOrDefault(DEAD_LETTER_TOPIC, "").isEmpty())
+                .map(Map.Entry::getKey)
+                .toList();
+        if (!writers.isEmpty() && Objects.requireNonNull(cluster).enforcesAcls()) {
+            mention(
+                    warnings,
+                    writers.stream(),
+                    "write dead letters with the rights of the users who configured them. Rejected records stay unfinished"
+                            + " until those users have their rights here, or " + DEAD_LETTER_TOPIC + " is set again.");
+        }
+    }
+
+    /** A missing dead-letter topic is an omission for a group that the restore gives offsets. */
+    private static void reportDeadLetterTopics(
+            RestorePlan plan,
+            TargetState target,
+            Map<String, Map<String, String>> configs,
+            List<String> warnings,
+            List<String> omissions) {
         Set<String> available = Stream.concat(
                         plan.topics().stream().map(topic -> topic.destination().name()),
                         target.topics().stream().map(TopicDescription::getName))
                 .collect(Collectors.toSet());
-        topics.values().removeIf(available::contains);
-        mention(
-                warnings,
-                topics.keySet().stream(),
-                "have a dead-letter topic that is neither in this cluster nor restored under its name. Restore or create"
-                        + " it before the groups start, or their rejected records can be finished without a dead letter.");
+        Map<String, List<String>> groupsByTopic = new TreeMap<>();
+        configs.forEach((group, set) -> groupsByTopic
+                .computeIfAbsent(set.getOrDefault(DEAD_LETTER_TOPIC, ""), unused -> new ArrayList<>())
+                .add(group));
+        groupsByTopic.keySet().removeIf(topic -> topic.isEmpty() || available.contains(topic));
+        groupsByTopic.forEach(
+                (topic, groups) -> mention(
+                        groups.stream().anyMatch(group -> plan.groups().containsKey(group)) ? omissions : warnings,
+                        groups.stream(),
+                        "have a dead-letter topic that is neither in this cluster nor restored under its name: " + topic
+                                + ". Restore or create it before the groups start, or it gets none of their rejected records."));
     }
 
     private static List<DeadLetterAuthor> authorsOf(GroupConfigRecord row) {

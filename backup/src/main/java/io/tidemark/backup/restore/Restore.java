@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -66,6 +67,7 @@ public final class Restore {
     private final GroupRestore groups;
     private final List<String> nextSteps;
     private final TierTakeover tier;
+    private final MissingOffsets missing;
     private final Map<UUID, ByteString> targetIds = new HashMap<>();
     private boolean started;
 
@@ -85,19 +87,25 @@ public final class Restore {
         if (problems.isEmpty() && options.scratchPrefix().isEmpty() && target instanceof ClusterTarget cluster) {
             problems = FencedNames.problems(planned.pending(), cluster);
         }
-        this.nextSteps = problems.isEmpty() ? Standbys.steps(planned.pending(), target) : List.of();
+        this.backup = contents.lastSelected();
+        this.missing = new MissingOffsets(planned, options);
+        if (problems.isEmpty()) {
+            missing.find(backup, target);
+        }
+        this.nextSteps = problems.isEmpty() ? Standbys.steps(planned.pending(), state, target) : List.of();
         this.plan = new RestorePlan(
                 planned.timeMs(),
                 planned.topics(),
                 planned.groups(),
                 problems,
-                Stream.of(planned.warnings(), tier.warnings(), nextSteps)
+                Stream.of(planned.warnings(), tier.warnings(), missing.warnings(), nextSteps)
                         .flatMap(List::stream)
                         .toList(),
-                planned.omissions(),
+                Stream.of(planned.omissions(), missing.omissions())
+                        .flatMap(List::stream)
+                        .toList(),
                 planned.shareStates(),
                 planned.groupConfigs());
-        this.backup = contents.lastSelected();
     }
 
     private RestorePlan withGroupConfigs(Repository repository, TargetState state, RestorePlan planned) {
@@ -129,6 +137,11 @@ public final class Restore {
     /** The plan's warnings about what has to be done on other clusters after the restore. */
     public List<String> nextSteps() {
         return nextSteps;
+    }
+
+    /** By group id, the restored partitions that the group reads and in which it gets no offset. The plan's warnings name the first. */
+    public SortedMap<String, SortedSet<TopicPartition>> groupsWithoutOffsets() {
+        return missing.byGroup();
     }
 
     /** The approximate size of the records that {@link #run()} took over from tiered storage. Its result does not count them. */

@@ -2,6 +2,8 @@
 package io.tidemark.backup.restore;
 
 import io.tidemark.backup.restore.plan.Destination;
+import io.tidemark.backup.restore.plan.TargetState;
+import io.tidemark.backup.restore.plan.TopicNames;
 import io.tidemark.backup.restore.plan.TopicPlan;
 import io.tidemark.backup.source.TopicIds;
 import io.tidemark.v1.BackupStatus;
@@ -24,11 +26,16 @@ final class Standbys {
 
     private Standbys() {}
 
-    /** One step for each link that is known to copy a replaced topic, and one for the topics that a link may have copied. */
-    static List<String> steps(List<TopicPlan> pending, RestoreTarget target) {
+    /** Whether a topic takes the place of the one that applications and links used. */
+    static boolean isInPlace(TopicPlan topic) {
+        return topic.destination().replaced() != null
+                || topic.destination().name().equals(topic.sourceName());
+    }
+
+    /** One step for each link that is known to copy a replaced topic, and one for deleted topics if the cluster has a standby. */
+    static List<String> steps(List<TopicPlan> pending, TargetState state, RestoreTarget target) {
         List<Destination> inPlace = pending.stream()
-                .filter(topic -> topic.destination().replaced() != null
-                        || topic.destination().name().equals(topic.sourceName()))
+                .filter(Standbys::isInPlace)
                 .map(TopicPlan::destination)
                 .toList();
         if (inPlace.isEmpty()) {
@@ -45,10 +52,17 @@ final class Standbys {
         List<String> unknown = new ArrayList<>();
         for (Destination topic : inPlace) {
             Destination.Replaced replaced = topic.replaced();
-            Link link = replaced == null ? null : links.get(replaced.topicId());
+            // After an earlier restore without a resync, the receipt is that of the topic which it replaced.
+            Link link = state.topics().stream()
+                    .filter(held -> links.containsKey(TopicIds.of(held.getTopicId())))
+                    .filter(held -> held.getName().equals(topic.name())
+                            || held.getName().equals(TopicNames.replaced(topic.name(), TopicIds.of(held.getTopicId()))))
+                    .findFirst()
+                    .map(held -> links.get(TopicIds.of(held.getTopicId())))
+                    .orElse(null);
             if (link != null) {
                 mirrored.computeIfAbsent(link, key -> new ArrayList<>()).add(topic.name());
-            } else if (replaced != null || !links.isEmpty()) {
+            } else if (replaced == null && !links.isEmpty()) {
                 unknown.add(topic.name());
             }
         }
@@ -62,8 +76,8 @@ final class Standbys {
     }
 
     private static String remedy(String link) {
-        return ": it keeps the old records, and copies no new ones, until you run 'tidemark mirror resync " + link
-                + " --yes' there after the restore.";
+        return ": it keeps the old records, and copies no new ones, until you resync it after the restore, with 'tidemark backup finish --standby' here or 'tidemark mirror resync "
+                + link + " --yes' there.";
     }
 
     private static String list(List<String> names) {

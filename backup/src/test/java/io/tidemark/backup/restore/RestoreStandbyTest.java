@@ -36,10 +36,13 @@ class RestoreStandbyTest {
     }
 
     @Test
-    void withoutAReportFromAMirrorTheWarningIsConditional() {
+    void aTopicThatNoLinkCopiesGetsNoWarning() {
         target.add("orders", TopicState.TOPIC_STATE_WRITABLE);
 
-        assertThat(plan(REPLACE).warnings()).singleElement().asString().contains("If another", "mirror resync");
+        assertThat(plan(REPLACE).warnings()).isEmpty();
+
+        addMirrored("payments");
+        assertThat(plan(REPLACE).warnings()).isEmpty();
     }
 
     @Test

@@ -23,6 +23,7 @@ public final class BackupCommand {
         CommandLine backup = new CommandLine(new BackupCommand());
         backup.addSubcommand(new BackupRun(session));
         backup.addSubcommand(new BackupRestore(session));
+        backup.addSubcommand(new BackupFinish(session));
         backup.addSubcommand(new BackupRestoreAcls(session));
         backup.addSubcommand(new BackupRestoreUsers(session));
         backup.addSubcommand(new BackupList(session));

@@ -126,13 +126,13 @@ final class BackupRestore implements Callable<Integer> {
     public Integer call() {
         RestoreOptions options = options();
         ClientConfig config = cluster.clientConfig(RestoreSelection.CLIENT_DEFAULTS);
-        RestoreOutput printer = new RestoreOutput(session.terminal(), output);
         try (ObjectStore store = snapshot.openStore(session.terminal());
                 RestoreTarget target = RestoreTarget.connect(config)) {
             Repository repository = snapshot.open(store);
             Restore restore = Restore.prepare(repository, target, options);
             RestorePlan plan = restore.plan();
-            printer.plan(plan);
+            RestoreOutput printer = new RestoreOutput(session.terminal(), output, restore);
+            printer.plan(plan, consent.isConfirmed());
             if (!repository.acls().isEmpty()) {
                 session.terminal().news("ACLs are restored separately, by 'tidemark backup restore-acls'");
             }
@@ -145,12 +145,7 @@ final class BackupRestore implements Callable<Integer> {
             }
             long startMs = MonotonicClock.nowMs();
             RestoreResult result = run(restore);
-            printer.result(
-                    result,
-                    MonotonicClock.nowMs() - startMs,
-                    !releasesHold,
-                    restore.nextSteps(),
-                    restore.adoptedBytes());
+            printer.result(result, MonotonicClock.nowMs() - startMs, !releasesHold);
             return plan.omissions().isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY;
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.backup;
 
+import io.tidemark.backup.restore.Restore;
 import io.tidemark.backup.restore.RestoreResult;
 import io.tidemark.backup.restore.plan.Destination;
 import io.tidemark.backup.restore.plan.RestorePlan;
@@ -16,13 +17,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Prints the plan and the result of a restore. JSON is one document, printed last. */
-record RestoreOutput(Terminal terminal, OutputOptions output) {
+record RestoreOutput(Terminal terminal, OutputOptions output, Restore restore) {
     record Report(
             boolean restored,
             String time,
             long timeMs,
             List<Topic> topics,
             List<GroupOffset> groupOffsets,
+            List<GroupPartition> groupsWithoutOffsets,
             List<String> problems,
             List<String> warnings,
             List<String> omissions,
@@ -42,6 +44,8 @@ record RestoreOutput(Terminal terminal, OutputOptions output) {
 
     record GroupOffset(String group, String topic, int partition, long offset) {}
 
+    record GroupPartition(String group, String topic, int partition) {}
+
     record Totals(
             long records,
             long bytes,
@@ -50,7 +54,8 @@ record RestoreOutput(Terminal terminal, OutputOptions output) {
             Map<String, List<RestoreResult.Partition>> verified,
             long adoptedBytes) {}
 
-    void plan(RestorePlan plan) {
+    /** If the restore {@code runs}, its result gives the next steps. */
+    void plan(RestorePlan plan, boolean runs) {
         if (!output.isJson() && !plan.topics().isEmpty()) {
             terminal.line("Restore to " + BackupText.time(plan.timeMs()));
             Table table = new Table("TOPIC", "RESTORED AS", "PARTITIONS", "REPLICAS", "SIZE", "ACTION");
@@ -76,7 +81,9 @@ record RestoreOutput(Terminal terminal, OutputOptions output) {
                 offsets(plan);
             }
         }
-        plan.warnings().forEach(terminal::warn);
+        plan.warnings().stream()
+                .filter(text -> !runs || output.isJson() || !restore.nextSteps().contains(text))
+                .forEach(terminal::warn);
     }
 
     private void offsets(RestorePlan plan) {
@@ -99,7 +106,8 @@ record RestoreOutput(Terminal terminal, OutputOptions output) {
         terminal.news("nothing was changed" + (plan.problems().isEmpty() ? ": pass --yes to restore" : ""));
     }
 
-    void result(RestoreResult result, long durationMs, boolean held, List<String> nextSteps, long adoptedBytes) {
+    void result(RestoreResult result, long durationMs, boolean held) {
+        long adoptedBytes = restore.adoptedBytes();
         if (output.isJson()) {
             terminal.json(report(
                     result.plan(),
@@ -133,10 +141,10 @@ record RestoreOutput(Terminal terminal, OutputOptions output) {
         result.plan().omissions().forEach(text -> terminal.line("Incomplete: " + text));
         if (held) {
             terminal.line(
-                    "Retention and compaction are on hold. Check the retention settings, then run 'tidemark topic release "
+                    "Retention and compaction are on hold. Check the retention settings, then run 'tidemark backup finish' or 'tidemark topic release "
                             + (result.topics().size() == 1 ? result.topics().firstKey() : "NAME") + "'.");
         }
-        nextSteps.forEach(terminal::line);
+        restore.nextSteps().forEach(terminal::line);
     }
 
     /** Whoever reads the discarded records from the restored ends alone would get parts of these transactions. */
@@ -158,13 +166,17 @@ record RestoreOutput(Terminal terminal, OutputOptions output) {
         }
     }
 
-    private static Report report(RestorePlan plan, @Nullable Totals totals) {
+    private Report report(RestorePlan plan, @Nullable Totals totals) {
         return new Report(
                 totals != null,
                 BackupText.time(plan.timeMs()),
                 plan.timeMs(),
                 plan.topics().stream().map(RestoreOutput::topic).toList(),
                 groupOffsets(plan),
+                restore.groupsWithoutOffsets().entrySet().stream()
+                        .flatMap(group -> group.getValue().stream()
+                                .map(each -> new GroupPartition(group.getKey(), each.topic(), each.partition())))
+                        .toList(),
                 plan.problems(),
                 plan.warnings(),
                 plan.omissions(),

@@ -91,6 +91,83 @@ class MirroredRestoreTest {
     }
 
     @Test
+    void oneCommandFinishesARestoreAndDeletesNoOnlyCopyUnasked() throws IOException {
+        mirror("sales");
+        backUp("sales");
+        produce("sales", "bad");
+        await(west, "consume sales --from earliest", "bad");
+        run(east, 0, "backup restore --repo DIR/repo --replace --yes");
+        String alone = "backup finish --topic sales";
+        String finish = alone + " --timeout 45s --standby " + west.bootstrapServers();
+
+        assertThat(run(east, 0, finish).out()).contains("resync", "release", "only copy", "--delete-discarded");
+        assertThat(run(east, 0, "doctor sales").out()).contains("on hold");
+        assertThat(run(east, 3, alone + " --delete-discarded --yes").out()).contains("--standby");
+        run(west, 0, "mirror pause sales");
+        assertThat(run(east, 3, finish + " --delete-discarded --yes").out()).contains("paused");
+        assertThat(run(west, 0, "topic list").out()).contains("sales.diverged.1");
+        run(west, 0, "mirror resume sales");
+        run(east, 3, finish + " --yes");
+        assertThat(run(west, 0, "consume sales --from earliest").out()).isEqualTo("good\n");
+        assertThat(run(west, 0, "topic list").out()).doesNotContain("sales.diverged");
+        assertThat(run(east, 0, "topic list").out()).contains("sales.replaced-");
+
+        run(east, 0, finish + " --delete-discarded --yes");
+
+        assertThat(run(east, 0, "topic list").out()).doesNotContain("sales.replaced-");
+        assertThat(run(east, 0, "doctor sales").out()).doesNotContain("on hold");
+        assertThat(run(east, 0, finish + " --yes").out()).contains("Nothing is left");
+        run(east, 1, "backup finish --topic typo");
+        run(east, 1, alone + " --standby " + east.bootstrapServers());
+    }
+
+    @Test
+    @Tag("ci")
+    void aFinishKeepsAStandbysCopyWithRecordsThatThisClusterLacks() throws IOException {
+        mirror("bids");
+        backUp("bids");
+        produce("bids", "unsaved");
+        await(west, "consume bids --from earliest", "unsaved");
+        run(east, 0, "topic delete bids");
+        run(east, 0, "backup restore --repo DIR/repo --yes");
+        produce("bids", "other");
+
+        String finish = "backup finish --topic bids --delete-discarded --yes --standby " + west.bootstrapServers();
+
+        assertThat(run(east, 0, finish).out()).contains("only copy");
+        assertThat(run(west, 0, "consume bids --from earliest").out()).isEqualTo("good\nother\n");
+        assertThat(run(west, 0, "consume bids.diverged.1 --from earliest").out())
+                .isEqualTo("good\nunsaved\n");
+    }
+
+    @Test
+    void aRestoreNamesTheGroupsAndTheDeadLetterTopicThatItCannotGive() throws IOException {
+        run(east, 0, "topic create jobs --partitions 1");
+        run(east, 0, "topic create dlq.jobs --partitions 1 --config errors.deadletterqueue.group.enable=true");
+        produce("jobs", "good");
+        run(east, 0, "group reset workers --share --topic jobs --to earliest --yes");
+        run(east, 0, "group alter workers --set errors.deadletterqueue.topic.name=dlq.jobs");
+        backUp("jobs");
+        run(east, 0, "group reset readers --topic jobs --to earliest --yes");
+        run(east, 0, "group reset helpers --share --topic jobs --to earliest --yes");
+        run(east, 0, "topic delete dlq.jobs");
+        String restore = "backup restore --repo DIR/repo --replace";
+
+        assertThat(run(east, 0, restore + " -o json").out())
+                .containsPattern("groupsWithoutOffsets[^]]*helpers[^]]*readers");
+        assertThat(run(east, 0, restore + " --skip-groups").err()).contains("Group workers gets no offset");
+        CommandRun restored = run(east, 3, restore + " --yes");
+
+        assertThat(restored.out())
+                .contains(
+                        "Incomplete: Group readers gets no offset in jobs-0",
+                        "Incomplete: Group helpers gets no offset in jobs-0")
+                .containsPattern("Incomplete: The groups workers have a dead-letter topic .* dlq.jobs")
+                .doesNotContain("Group workers");
+        assertThat(restored.out() + restored.err()).doesNotContain("mirror", "rights");
+    }
+
+    @Test
     @Tag("ci")
     void aResyncFindsARestoreThatThePausedLinkHasNotSeen() throws IOException {
         mirror("quotes");

@@ -7,4 +7,7 @@ import io.tidemark.client.admin.GroupAdmin;
 public interface GroupTarget {
     /** The target closes it. */
     GroupAdmin groupAdmin();
+
+    /** Whether it refuses the requests that its ACLs deny. */
+    boolean enforcesAcls();
 }

@@ -25,6 +25,11 @@ public record RestoreOwner(UUID content, OptionalLong latestPointMs) {
         return topic.getStatus().getState() == TopicState.TOPIC_STATE_RESTORING ? of(topic) : Optional.empty();
     }
 
+    /** Whether a restore has created the topic and opened it to clients. */
+    public static boolean isRestored(TopicDescription topic) {
+        return of(topic).isPresent() && ofUnfinished(topic).isEmpty();
+    }
+
     static Optional<RestoreOwner> of(TopicDescription topic) {
         Matcher form = FORM.matcher(topic.getStatus().getOwner());
         if (!form.matches()) {

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.backup.restore.plan.RestoreOptions;
+import io.tidemark.backup.restore.plan.RestorePlan;
+import org.junit.jupiter.api.Test;
+
+/** A restore into a new cluster knows from the backup which groups read its topics later. */
+class MissingOffsetsTest {
+    private final SourceModel source = new SourceModel(1);
+    private final SourceModel.Topic orders = source.create("orders", 2);
+    private final RestoreOptions earlier;
+
+    MissingOffsetsTest() {
+        orders.write(0, 1);
+        orders.write(1, 1);
+        earlier = RestoreOptions.defaults().withTime(orders.commit("billing", 0, 1));
+    }
+
+    @Test
+    void groupsThatCommitOnlyLaterAreNamedWithTheirPartitions() {
+        orders.commit("billing", 1, 1);
+        orders.commit("audit", 0, 1);
+        orders.commit("audit", 1, 1);
+        source.create("other", 1).commit("stranger", 0, 0);
+        orders.commit("deleted", 0, 1);
+        orders.commit("deleted", 0, -1);
+        source.backUp();
+
+        assertThat(plan(earlier).omissions())
+                .satisfiesExactly(
+                        text -> assertThat(text).startsWith("Group audit gets no offset in orders-0, orders-1,"),
+                        text -> assertThat(text).startsWith("Group billing gets no offset in orders-1,"));
+        assertThat(plan(RestoreOptions.defaults()).warnings()).isEmpty();
+    }
+
+    @Test
+    void theGroupsOfADeletedTopicAreNamedAlthoughTheirOffsetsWentWithIt() {
+        source.backUp();
+        orders.commit("audit", 0, 1);
+        orders.delete();
+        orders.commit("audit", 0, -1);
+        source.backUp();
+
+        assertThat(plan(earlier).omissions()).singleElement().asString().contains("audit", "orders-0");
+    }
+
+    @Test
+    void theGroupsOfALaterTopicOfThatNameAreNamed() {
+        source.backUp();
+        orders.name = "aside";
+        source.create("orders", 2).commit("audit", 1, 0);
+        source.backUp();
+
+        assertThat(plan(earlier).omissions()).singleElement().asString().contains("audit", "orders-1");
+    }
+
+    @Test
+    void aPartitionThatTheGroupHasNeverCommittedInIsOnlyAWarning() {
+        source.backUp();
+
+        assertThat(plan(earlier).omissions()).isEmpty();
+        assertThat(plan(earlier).warnings()).singleElement().asString().contains("billing", "orders-1");
+    }
+
+    @Test
+    void aCopyADrillAndARestoreWithoutGroupsLeaveNothingOut() {
+        orders.commit("audit", 0, 1);
+        source.backUp();
+
+        assertThat(plan(earlier.withRename("orders", "copy")).omissions()).isEmpty();
+        assertThat(plan(earlier.withScratchPrefix("drill.")).warnings()).isEmpty();
+        assertThat(plan(earlier.with(RestoreOptions.Flag.SKIP_GROUPS)).omissions())
+                .isEmpty();
+    }
+
+    private RestorePlan plan(RestoreOptions options) {
+        return Restore.prepare(source.repository(), new TargetModel(), options).plan();
+    }
+}
