@@ -29,6 +29,7 @@ import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.ConfigSource;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.DescribeBackupsResponse;
+import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeReplicasResponse;
 import io.tidemark.v1.DescribeTierResponse;
 import io.tidemark.v1.ErrorCode;
@@ -115,6 +116,10 @@ final class ClusterTarget implements RestoreTarget, GroupTarget {
     @Override
     public boolean enforcesAcls() {
         return admin.security().whoAmI().getAuthorization() == AuthorizationMode.AUTHORIZATION_MODE_ENFORCE;
+    }
+
+    DescribeClusterResponse describeCluster() {
+        return admin.describeCluster();
     }
 
     private int rackCount(List<BrokerDescription> brokers) {

@@ -24,7 +24,7 @@ final class PartitionCopy {
     /** What is left to copy. */
     LogRange range;
 
-    private final long logStartOffset;
+    private long logStartOffset;
     private final long approximateEndOffset;
     private final ContentHash expected = new ContentHash();
     private final ContentHash actual = new ContentHash();
@@ -44,8 +44,9 @@ final class PartitionCopy {
         this.discardedFromOffset = range.endOffset();
     }
 
-    /** The log has its start and the records below this offset already, from tiered storage. */
-    void adoptedUntil(long offset) {
+    /** The log has its start, which can be later than planned, and the records below {@code offset} already, from tiered storage. */
+    void adopted(long startOffset, long offset) {
+        logStartOffset = Math.max(logStartOffset, startOffset);
         double share = (double) (range.endOffset() - offset) / Math.max(1, range.endOffset() - range.startOffset());
         range = new LogRange(
                 range.timelineId(),

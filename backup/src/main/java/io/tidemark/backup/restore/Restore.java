@@ -32,6 +32,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -81,8 +82,15 @@ public final class Restore {
         RestorePlan planned = withGroupConfigs(repository, state, RestorePlanner.plan(contents, state, options));
         this.tier = new TierTakeover(target, state, planned);
         if (options.has(Flag.FROM_TIER) && planned.problems().isEmpty()) {
-            tier.plan(planned, contents.lastSelected());
+            tier.plan(
+                    planned,
+                    contents.lastSelected(),
+                    target instanceof ClusterTarget cluster
+                            ? OldCluster.whyItMayRun(
+                                    repository, cluster.describeCluster(), options.has(Flag.OLD_CLUSTER_STOPPED))
+                            : Optional.empty());
         }
+        planned = tier.complete(planned);
         List<String> problems = planned.problems();
         if (problems.isEmpty() && options.scratchPrefix().isEmpty() && target instanceof ClusterTarget cluster) {
             problems = FencedNames.problems(planned.pending(), cluster);
@@ -98,7 +106,7 @@ public final class Restore {
                 planned.topics(),
                 planned.groups(),
                 problems,
-                Stream.of(planned.warnings(), tier.warnings(), missing.warnings(), nextSteps)
+                Stream.of(planned.warnings(), missing.warnings(), nextSteps)
                         .flatMap(List::stream)
                         .toList(),
                 Stream.of(planned.omissions(), missing.omissions())

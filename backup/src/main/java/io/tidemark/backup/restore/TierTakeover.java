@@ -6,6 +6,7 @@ import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.catalog.Chunk;
 import io.tidemark.backup.restore.plan.BackupContents;
+import io.tidemark.backup.restore.plan.Destination;
 import io.tidemark.backup.restore.plan.LogRange;
 import io.tidemark.backup.restore.plan.RestorePlan;
 import io.tidemark.backup.restore.plan.TargetState;
@@ -13,8 +14,11 @@ import io.tidemark.backup.restore.plan.TopicPlan;
 import io.tidemark.backup.source.TopicIds;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
+import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.internal.TierClient;
+import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.TakeOverTierRequest;
@@ -29,17 +33,21 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /**
  * The part of a restore that is taken over from a lost cluster's tiered storage instead of being copied. A partition's objects are
- * used only if their last batch is the backup's; otherwise the whole partition is copied.
+ * used only if their last batch is the backup's; otherwise the whole partition is copied. It can begin later than in the
+ * backup; see {@link LaterStarts}.
  */
 final class TierTakeover {
     private static final int WARNINGS_MAX = 20;
@@ -53,6 +61,7 @@ final class TierTakeover {
     private final Map<Integer, TierOffer> offers = new HashMap<>();
 
     private final Map<Integer, TierRecord> adopted = new HashMap<>();
+    private final LaterStarts laterStarts = new LaterStarts();
     private long bytes;
 
     /** A resumed restore keeps what it has adopted, with or without the flag. */
@@ -76,7 +85,12 @@ final class TierTakeover {
     }
 
     /** Asks what the store has, and compares it with the backup. Changes nothing. */
-    void plan(RestorePlan plan, BackupContents backup) {
+    void plan(RestorePlan plan, BackupContents backup, Optional<String> whyItMayRun) {
+        if (whyItMayRun.isPresent()) {
+            warnings.add("Nothing can be taken from the tier, because " + whyItMayRun.get()
+                    + ". The records are copied from the backup.");
+            return;
+        }
         Map<Integer, String> names = new TreeMap<>();
         Map<Integer, String> obstacles = new TreeMap<>();
         for (TopicPlan topic : plan.pending()) {
@@ -90,10 +104,11 @@ final class TierTakeover {
             ask(topic, ByteString.EMPTY, wanted).forEach((partition, offer) -> {
                 int timelineId = topic.partitions().get(partition).timelineId();
                 names.put(timelineId, topic.sourceName() + "-" + partition);
-                if (offer.getObstacle().isEmpty()) {
+                String obstacle = obstacle(topic, partition, offer, backup);
+                if (obstacle.isEmpty()) {
                     offers.put(timelineId, offer);
                 } else {
-                    obstacles.put(timelineId, offer.getObstacle());
+                    obstacles.put(timelineId, obstacle);
                 }
             });
         }
@@ -109,6 +124,55 @@ final class TierTakeover {
             warnings.add("So are " + (obstacles.size() - WARNINGS_MAX) + " more partitions.");
         }
         warnings.add(summary());
+    }
+
+    private String obstacle(TopicPlan topic, int partition, TierOffer offer, BackupContents backup) {
+        LogRange range = topic.partitions().get(partition);
+        if (offer.getStartOffset() <= range.startOffset()) {
+            return offer.getObstacle();
+        }
+        if (!LaterStarts.haveExpired(topic, range, offer, backup)) {
+            return "the store has deleted its records below offset " + offer.getStartOffset()
+                    + ", which had not expired";
+        }
+        Destination destination = topic.destination();
+        UUID resumed = destination.topicId();
+        boolean hasRecords = resumed != null
+                && Await.result(target.importedEnd(new TransferPartition(
+                                destination.workingName(), TopicIds.bytes(resumed), partition, destination.owner())))
+                        > 0;
+        return hasRecords ? "an earlier attempt has begun to copy it" : "";
+    }
+
+    /** The plan with the warnings and group offsets that follow from what is taken over. */
+    RestorePlan complete(RestorePlan plan) {
+        for (TopicPlan topic : plan.pending()) {
+            for (int partition = 0; partition < topic.partitions().size(); partition++) {
+                LogRange range = topic.partitions().get(partition);
+                TierRecord row = adopted.get(range.timelineId());
+                long startOffset = row != null
+                        ? row.getContent().getStartOffset()
+                        : offers.getOrDefault(range.timelineId(), TierOffer.getDefaultInstance())
+                                .getStartOffset();
+                if (startOffset > range.startOffset()) {
+                    laterStarts.add(topic, partition, startOffset);
+                }
+            }
+        }
+        SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups = laterStarts.raise(plan);
+        return new RestorePlan(
+                plan.timeMs(),
+                plan.topics(),
+                groups,
+                plan.problems(),
+                Stream.of(plan.warnings(), warnings, laterStarts.warnings())
+                        .flatMap(List::stream)
+                        .toList(),
+                Stream.of(plan.omissions(), laterStarts.omissions())
+                        .flatMap(List::stream)
+                        .toList(),
+                plan.shareStates(),
+                plan.groupConfigs());
     }
 
     private String summary() {
@@ -144,10 +208,6 @@ final class TierTakeover {
                 && offer.getLastBatchOffset() < chunk.endOffset();
     }
 
-    List<String> warnings() {
-        return warnings;
-    }
-
     /** The size of what has been adopted so far. */
     long bytes() {
         return bytes;
@@ -159,7 +219,7 @@ final class TierTakeover {
         for (PartitionCopy copy : copies) {
             TierRecord row = adopted.get(copy.range.timelineId());
             if (row != null) {
-                settle(copy, row.getAdoptedEndOffset());
+                settle(copy, row.getContent().getStartOffset(), row.getAdoptedEndOffset());
             } else if (offers.containsKey(copy.range.timelineId())
                     && Await.result(target.importedEnd(copy.partition)) == 0) {
                 empty.add(copy.range.timelineId());
@@ -172,7 +232,8 @@ final class TierTakeover {
         ask(topic, topicId, wanted).forEach((partition, taken) -> {
             PartitionCopy copy = copies.get(partition);
             TierOffer checked = Objects.requireNonNull(offers.get(copy.range.timelineId()));
-            if (!taken.getLastBatchSha256().equals(checked.getLastBatchSha256())) {
+            if (!taken.getLastBatchSha256().equals(checked.getLastBatchSha256())
+                    || taken.getStartOffset() > Math.max(checked.getStartOffset(), copy.range.startOffset())) {
                 throw new BackupException(
                         BackupException.Kind.REFUSED,
                         "The tier of " + copy.partition + " has changed since the restore was planned"
@@ -181,12 +242,12 @@ final class TierTakeover {
                                         : ": " + taken.getObstacle() + ". Repeat the command."));
             }
             bytes += taken.getSizeBytes();
-            settle(copy, taken.getEndOffset());
+            settle(copy, taken.getStartOffset(), taken.getEndOffset());
         });
     }
 
     /** Waits until the partition's leader has moved its log to the adopted end. */
-    private void settle(PartitionCopy copy, long endOffset) {
+    private void settle(PartitionCopy copy, long startOffset, long endOffset) {
         long deadlineMs = MonotonicClock.nowMs() + SETTLE_TIMEOUT_MS;
         while (Await.result(target.importedEnd(copy.partition)) < endOffset) {
             if (MonotonicClock.nowMs() > deadlineMs || Thread.currentThread().isInterrupted()) {
@@ -197,7 +258,7 @@ final class TierTakeover {
             }
             LockSupport.parkNanos(SETTLE_PAUSE_NANOS);
         }
-        copy.adoptedUntil(endOffset);
+        copy.adopted(startOffset, endOffset);
     }
 
     private static List<TierRange> ranges(TopicPlan topic, Predicate<LogRange> filter, ToLongFunction<LogRange> end) {
@@ -209,6 +270,7 @@ final class TierTakeover {
                         .setPartition(partition)
                         .setStartOffset(range.startOffset())
                         .setEndOffset(end.applyAsLong(range))
+                        .setAllowLaterStart(true)
                         .setUntilMs(range.untilMs())
                         .setMaxTimestampMs(range.maxTimestampMs())
                         .build());

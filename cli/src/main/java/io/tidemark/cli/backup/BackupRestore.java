@@ -109,6 +109,12 @@ final class BackupRestore implements Callable<Integer> {
                             + " later records. The old cluster must never run again.")
     private boolean fromTier;
 
+    @Option(
+            names = "--old-cluster-stopped",
+            description =
+                    "With --from-tier, confirm that an unidentified server at an address of the old cluster is not that cluster.")
+    private boolean oldClusterStopped;
+
     @Mixin
     private ConsentOptions consent = new ConsentOptions();
 
@@ -177,6 +183,7 @@ final class BackupRestore implements Callable<Integer> {
         options = replaces ? options.with(Flag.REPLACE) : options;
         options = allowsGaps ? options.with(Flag.ALLOW_GAPS) : options;
         options = fromTier ? options.with(Flag.FROM_TIER) : options;
+        options = oldClusterStopped ? options.with(Flag.OLD_CLUSTER_STOPPED) : options;
         options = forced ? options.with(Flag.FILTER_COMPACTED) : options;
         return releasesHold ? options.with(Flag.RELEASE_HOLD) : options;
     }

@@ -19,6 +19,7 @@ import io.tidemark.v1.TopicFence;
 import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicState;
 import io.tidemark.wire.ReservedNames;
+import io.tidemark.wire.internal.DiscardedTopics;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -85,7 +86,7 @@ final class FinishPlanner {
         }
         List<TopicDescription> restored = topics.stream()
                 .filter(topic -> RestoreOwner.isRestored(topic) && selects.test(topic.getName()))
-                .filter(topic -> !topic.getName().endsWith(TopicNames.replaced("", Uuids.of(topic.getTopicId()))))
+                .filter(topic -> !DiscardedTopics.contain(topic))
                 .toList();
         for (Pattern pattern : patterns) {
             if (restored.stream().map(TopicDescription::getName).noneMatch(pattern.asMatchPredicate())) {

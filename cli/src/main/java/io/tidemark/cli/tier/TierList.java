@@ -7,11 +7,13 @@ import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Table;
+import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.internal.TierClient;
 import io.tidemark.metadata.image.Uuids;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -57,8 +59,12 @@ final class TierList implements Callable<Integer> {
                     .sorted(Comparator.comparing(Row::name).thenComparingLong(Row::uploadedMs))
                     .toList();
         }
+        ForeignObjects foreign;
+        try (Admin admin = session.clients().admin(cluster.clientConfig(Map.of()))) {
+            foreign = new ForeignObjects(admin);
+        }
         if (output.isJson()) {
-            session.terminal().json(Map.of("topics", rows));
+            session.terminal().json(new TreeMap<>(Map.of("topics", rows, "uses", foreign.uses())));
         } else {
             Table table = new Table("TOPIC", "TOPIC ID", "CLUSTER", "PARTITIONS", "UPLOADED");
             rows.forEach(row -> table.row(
@@ -68,6 +74,8 @@ final class TierList implements Callable<Integer> {
                     row.partitions(),
                     BackupText.time(row.uploadedMs())));
             table.print(session.terminal());
+            foreign.print(
+                    rows.stream().filter(row -> !row.own()).map(Row::tierId).toList(), session.terminal());
         }
         return ExitCode.OK;
     }

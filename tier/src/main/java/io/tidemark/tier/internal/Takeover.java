@@ -104,12 +104,16 @@ final class Takeover {
         return obstacle(first);
     }
 
-    private TierOffer offer(String sourceTierId, TierKey root, TierRange range)
+    private TierOffer offer(String sourceTierId, TierKey root, TierRange wanted)
             throws TierException, InterruptedException {
         TierContent all = tree.content(root.toString(), Long.MAX_VALUE);
-        if (all.getStartOffset() > range.getStartOffset()) {
+        if (all.getStartOffset() > wanted.getStartOffset()
+                && (!wanted.getAllowLaterStart() || all.getStartOffset() >= wanted.getEndOffset())) {
             return obstacle("the store has deleted its records below offset " + all.getStartOffset());
         }
+        TierRange range = wanted.toBuilder()
+                .setStartOffset(Math.max(wanted.getStartOffset(), all.getStartOffset()))
+                .build();
         Selection selection = new Selection(tree, all, range);
         ByteBuffer last = selection.lastVisibleBatch();
         if (last == null || (adopts() && selection.endOffset() != range.getEndOffset())) {
@@ -145,6 +149,8 @@ final class Takeover {
                 .setContent(content.toBuilder().setSizeBytes(sizeBytes))
                 .addAllPrefixes(prefixes));
         return TierOffer.newBuilder()
+                .setStartOffset(range.getStartOffset())
+                .setStoredBytes(all.getSizeBytes())
                 .setEndOffset(selection.endOffset())
                 .setSizeBytes(sizeBytes)
                 .setLastBatchOffset(RecordBatch.baseOffset(last))

@@ -40,7 +40,9 @@ public final class RestoreOptions {
         /** Accepts a backup of a mirror or a failed-over source, which may lack what the other site had. */
         ALLOW_MIRROR,
         /** Takes over the objects that a lost cluster left in the target's tiered storage, and copies only the later records. */
-        FROM_TIER
+        FROM_TIER,
+        /** With {@link #FROM_TIER}, confirms that a server at one of the old cluster's addresses is not that cluster. */
+        OLD_CLUSTER_STOPPED
     }
 
     private OptionalLong timeMs = OptionalLong.empty();

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore;
+
+import io.tidemark.backup.catalog.TopicSettings;
+import io.tidemark.backup.restore.plan.BackupContents;
+import io.tidemark.backup.restore.plan.LogRange;
+import io.tidemark.backup.restore.plan.RestorePlan;
+import io.tidemark.backup.restore.plan.TopicPlan;
+import io.tidemark.client.TopicPartition;
+import io.tidemark.client.consumer.OffsetAndMetadata;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.text.Durations;
+import io.tidemark.text.Sizes;
+import io.tidemark.text.internal.Names;
+import io.tidemark.v1.TierOffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The partitions that a restore from the tier begins at the store's start, because the old cluster's retention had reached that offset
+ * after the restored time. What a trim has deleted is not given up, since undoing the trim may be the purpose of the restore.
+ */
+final class LaterStarts {
+    private static final int LINES_MAX = 20;
+    private static final long DEFAULT_RETENTION_MS = 7 * 86_400_000L;
+
+    private final Map<TopicPartition, Long> starts = new TreeMap<>();
+    private final List<String> lines = new ArrayList<>();
+    private final List<String> omissions = new ArrayList<>();
+
+    /** Whether the topic's retention explains that the store lacks the range's offsets below those of the offer. */
+    static boolean haveExpired(TopicPlan topic, LogRange range, TierOffer offer, BackupContents backup) {
+        TopicSettings settings =
+                backup.catalog().topic(topic.sourceId()).orElseThrow().latest().settings();
+        long limitBytes =
+                settings.effective("retention.bytes").map(LaterStarts::bytes).orElse(-1L);
+        // The newest records were only on the old cluster's disks.
+        if (limitBytes > 0 && offer.getStoredBytes() >= limitBytes / 2) {
+            return true;
+        }
+        long limitMs = settings.effective("retention.ms")
+                .map(text -> text.strip().startsWith("-") ? -1 : Durations.parseMillis(text, 1))
+                .orElse(DEFAULT_RETENTION_MS);
+        return limitMs > 0
+                && lastDeletedMs(range, offer.getStartOffset(), backup) <= System.currentTimeMillis() - limitMs;
+    }
+
+    private static long bytes(String text) {
+        return text.strip().startsWith("-") ? -1 : Sizes.parseBytes(text.strip());
+    }
+
+    /** The age of the last record below an offset, by the earlier of its timestamp and its arrival. */
+    private static long lastDeletedMs(LogRange range, long offset, BackupContents backup) {
+        long[] lastMs = {Long.MAX_VALUE};
+        backup.read(
+                backup.packs(),
+                chunk -> chunk.timelineId() == range.timelineId()
+                        && chunk.startOffset() < offset
+                        && offset <= chunk.endOffset(),
+                (chunk, batches) -> batches.stream()
+                        .filter(arrived -> RecordBatch.baseOffset(arrived.batch()) < offset)
+                        .forEach(arrived -> lastMs[0] =
+                                Math.min(arrived.arrivalMs(), RecordBatch.maxTimestampMs(arrived.batch()))));
+        return lastMs[0];
+    }
+
+    void add(TopicPlan topic, int number, long startOffset) {
+        TopicPartition partition = new TopicPartition(topic.destination().name(), number);
+        starts.put(partition, startOffset);
+        lines.add(partition + " begins at offset " + startOffset + " instead of "
+                + topic.partitions().get(number).startOffset());
+    }
+
+    /** Moves the groups up to the starts. Below them, a consumer would reset its position, by default to the end. */
+    SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> raise(RestorePlan plan) {
+        SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups = new TreeMap<>(plan.groups());
+        plan.groups().forEach((group, offsets) -> {
+            SortedMap<TopicPartition, OffsetAndMetadata> raised = new TreeMap<>(offsets);
+            List<String> skipped = new ArrayList<>();
+            offsets.forEach((partition, offset) -> {
+                long start = starts.getOrDefault(partition, 0L);
+                if (offset.offset() < start) {
+                    skipped.add(partition + " (offsets " + offset.offset() + " to " + (start - 1) + ")");
+                    raised.put(partition, new OffsetAndMetadata(start, OptionalInt.empty(), offset.metadata()));
+                }
+            });
+            if (!skipped.isEmpty() && omissions.size() < LINES_MAX) {
+                omissions.add("Group " + Names.brief(List.of(group))
+                        + " had not read records that the tier no longer has, and skips them: " + Names.brief(skipped)
+                        + ". To get them, restore the topic without --from-tier.");
+            }
+            // A share group continues at the log start by itself, and its state is relative to its offset.
+            if (!skipped.isEmpty() && !plan.shareStates().containsKey(group)) {
+                groups.put(group, raised);
+            }
+        });
+        return Collections.unmodifiableSortedMap(groups);
+    }
+
+    /** They include the omissions. */
+    List<String> warnings() {
+        return lines.isEmpty()
+                ? List.of()
+                : Stream.concat(
+                                Stream.of(
+                                        "The old cluster's retention has deleted records from the tier since the restored time: "
+                                                + Names.brief(lines)
+                                                + ". To copy all that the backup has, restore those topics without --from-tier."),
+                                omissions.stream())
+                        .toList();
+    }
+
+    List<String> omissions() {
+        return omissions;
+    }
+}
