@@ -131,6 +131,35 @@ class TierCrossingsTest {
     }
 
     @Test
+    void aCopyIsTieredWithItsSourceAndKeepsTheRecordsThatTheSourceLosesWithItsTier() {
+        try (Site east = new Site(store);
+                Site west = new Site(store)) {
+            east.run(0, "topic create orders --partitions 1" + Site.TIERED.replace("enable=true", "enable=false"));
+            east.write("orders", "a", 40);
+            west.run(0, "mirror create dr --sync-interval 50ms --source " + east.cluster.bootstrapServers());
+            Site.eventually(() -> assertThat(west.read("orders")).hasSize(40));
+            east.run(0, "topic alter orders --set remote.storage.enable=true");
+            east.awaitRemote("orders", 0, 20);
+            west.awaitRemote("orders", 0, 20);
+
+            east.run(0, "topic alter orders --set remote.storage.enable=false --set remote.log.delete.on.disable=true");
+            Site.eventually(() -> assertThat(east.read("orders")).hasSizeLessThan(21));
+            for (int size = 41; size <= 42; size++) {
+                int expected = size;
+                east.write("orders", "b" + size, 1);
+                Site.eventually(
+                        () -> assertThat(west.read("orders")).last().asString().contains("b" + expected));
+            }
+            assertThat(west.read("orders")).hasSize(42);
+
+            east.run(0, "topic trim orders --partition 0 --before 5 --yes");
+            Site.eventually(() -> assertThat(west.read("orders")).hasSize(37));
+            east.run(0, "topic trim orders --partition 0 --before 41 --yes");
+            Site.eventually(() -> assertThat(west.read("orders")).hasSize(1));
+        }
+    }
+
+    @Test
     void aTopicOutgrowsItsVolumeWithDefaultsAndRecoversFromAnOutageThatFillsIt() throws IOException {
         Path volume = Files.createDirectory(directory.resolve("volume"));
         assumeTrue(shell("mount", "-t", "tmpfs", "-o", "size=64m", "tmpfs", volume.toString()));

@@ -103,6 +103,7 @@ public sealed interface Effect {
      * @param completeUntilMs every batch from the high watermark on has a later arrival time; 0 if unknown
      * @param sealed whether the log end is final
      * @param lastStableOffset every transaction that begins below it has ended
+     * @param requestedStartOffset for a transfer, the highest log start that retention or a trim has asked of this replica; else 0
      */
     record ServeFetch(
             long replyToken,
@@ -116,8 +117,39 @@ public sealed interface Effect {
             long arrivalFloorMs,
             long completeUntilMs,
             boolean sealed,
-            long lastStableOffset)
+            long lastStableOffset,
+            long requestedStartOffset)
             implements Effect {
+        /** A read that vouches for no deletion. */
+        public ServeFetch(
+                long replyToken,
+                long fetchOffset,
+                int maxBytes,
+                long upperOffset,
+                int leaderEpoch,
+                long highWatermark,
+                long logStartOffset,
+                long logEndOffset,
+                long arrivalFloorMs,
+                long completeUntilMs,
+                boolean sealed,
+                long lastStableOffset) {
+            this(
+                    replyToken,
+                    fetchOffset,
+                    maxBytes,
+                    upperOffset,
+                    leaderEpoch,
+                    highWatermark,
+                    logStartOffset,
+                    logEndOffset,
+                    arrivalFloorMs,
+                    completeUntilMs,
+                    sealed,
+                    lastStableOffset,
+                    0);
+        }
+
         /** A read of a log without open transactions. */
         public ServeFetch(
                 long replyToken,

@@ -377,14 +377,21 @@ final class LeaderReads {
     }
 
     private void serve(FetchInput.Consumer fetch, Effects out) {
-        serve(fetch.replyToken(), fetch.fetchOffset(), fetch.maxBytes(), log.readableEnd(fetch.readsCommitted()), out);
+        serve(
+                fetch.replyToken(),
+                fetch.fetchOffset(),
+                fetch.maxBytes(),
+                log.readableEnd(fetch.readsCommitted()),
+                fetch.wantsCompleteness(),
+                out);
     }
 
     private void serve(FetchInput.Follower fetch, long upperOffset, Effects out) {
-        serve(fetch.replyToken(), fetch.fetchOffset(), fetch.maxBytes(), upperOffset, out);
+        serve(fetch.replyToken(), fetch.fetchOffset(), fetch.maxBytes(), upperOffset, false, out);
     }
 
-    private void serve(long replyToken, long fetchOffset, int maxBytes, long upperOffset, Effects out) {
+    private void serve(
+            long replyToken, long fetchOffset, int maxBytes, long upperOffset, boolean transfer, Effects out) {
         out.emit(new Effect.ServeFetch(
                 replyToken,
                 fetchOffset,
@@ -397,6 +404,7 @@ final class LeaderReads {
                 log.arrivals().floorMs(),
                 completeness.untilMs(),
                 leadership.isSealed(),
-                log.lastStableOffset()));
+                log.lastStableOffset(),
+                transfer ? log.tier().requestedStartOffset() : 0));
     }
 }

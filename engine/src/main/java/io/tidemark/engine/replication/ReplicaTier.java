@@ -15,6 +15,7 @@ final class ReplicaTier {
     private final ReplicaLog log;
     private @Nullable TierBounds bounds;
     private long wantedStartOffset;
+    private long requestedStartOffset;
 
     ReplicaTier(ReplicaLog log) {
         this.log = log;
@@ -47,11 +48,17 @@ final class ReplicaTier {
 
     /** A leader raises the log start. Returns whether it moved, which in a tiered partition it does only with the metadata. */
     boolean raiseStart(long offset, Effects out) {
+        requestedStartOffset = Math.max(requestedStartOffset, Math.min(offset, log.highWatermark()));
         if (bounds == null) {
             return log.trim(offset, out);
         }
         wantedStartOffset = Math.max(wantedStartOffset, Math.min(offset, log.highWatermark()));
         return false;
+    }
+
+    /** The highest offset of a {@link #raiseStart} since this replica was opened. Leaving the tier raises the start without one. */
+    long requestedStartOffset() {
+        return requestedStartOffset;
     }
 
     /** Whether a {@link #raiseStart} to the offset still waits for the metadata. */

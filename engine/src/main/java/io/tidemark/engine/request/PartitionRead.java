@@ -286,6 +286,9 @@ final class PartitionRead {
                 transferInfo.setCleanedEndOffset(limits.logEndOffset());
             }
             transferInfo.setMayEndInTransaction(found != null && found.mayEndInTransaction());
+            if (topics.mayBeDropped(key(), limits.logStartOffset())) {
+                transferInfo.setRequestedStartOffset(limits.requestedStartOffset());
+            }
         }
         batches = ByteString.EMPTY;
         unpin();
@@ -368,6 +371,9 @@ final class PartitionRead {
         }
         if (refusal != null) {
             partition.setError(refusal.error()).setErrorMessage(refusal.message());
+            if (transfer && key != null && topics.mayBeDropped(key, logStartOffset)) {
+                partition.getTransferBuilder().setRequestedStartOffset(0);
+            }
         } else if (diverging != null) {
             partition.setDivergingEpoch(diverging);
         } else if (transferInfo != null) {

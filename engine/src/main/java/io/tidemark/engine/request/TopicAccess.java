@@ -13,6 +13,7 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.SiteMoves;
+import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.LeaderHint;
 import io.tidemark.v1.TopicState;
@@ -194,6 +195,11 @@ public final class TopicAccess {
     boolean hasTransactions(PartitionKey key) {
         return image.get().topic(TransactionTopic.NAME) != null
                 || visibility(key, false).isCut();
+    }
+
+    /** Ask after the read: the image then has every change that the replica had applied. */
+    boolean mayBeDropped(PartitionKey key, long startOffset) {
+        return Tiers.mayBeDropped(image.get(), key, startOffset);
     }
 
     MirrorCuts.Visibility visibility(PartitionKey key, boolean mayBeFollower) {

@@ -140,6 +140,12 @@ public final class FeatureLevel {
     /** A cluster without uploaded records can take a new tier id, for a new store. */
     public static final int NEW_TIER_STORES = 12;
 
+    /** A tier's row keeps its end from when tiering was turned off, even after it is turned on again. */
+    public static final int DROPPED_TIERS = 12;
+
+    /** A link records the age of its users and ACLs and their state at the promotion, and its reversal undoes no revocation. */
+    public static final int KEPT_REVOCATIONS = 12;
+
     /** The highest level that this software supports. */
     public static final int LATEST = 12;
 

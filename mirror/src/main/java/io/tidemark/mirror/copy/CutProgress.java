@@ -122,7 +122,7 @@ final class CutProgress {
      * outlives the first new record. With one, a failover may need them.
      */
     void onAllDeleted(long endOffset, Checkpoint checkpoint) {
-        if (cutMs() < 0) {
+        if (cutMs() < 0 && !trims.keepsDropped()) {
             trims.release(endOffset);
         } else {
             checkpoint.putUnverified(endOffset);

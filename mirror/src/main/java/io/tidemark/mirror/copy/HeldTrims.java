@@ -1,13 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.copy;
 
+import io.tidemark.mirror.source.SourceRead;
+
 /**
  * Delays the source's trims until the link's cut has passed them. An application may delete the input of a transaction as soon as
- * that has committed, as Kafka Streams does, and needs it again if a failover drops the transaction.
+ * that has committed, as Kafka Streams does, and needs it again if a failover drops the transaction. It also holds back a start that
+ * the source got by turning tiering off, because nobody has asked the copy to delete those records, and it may have the only ones.
  */
 final class HeldTrims {
     /** The log start that the copy may have. */
     private long released;
+
+    /** The highest start of the source that retention or a trim accounts for, and the highest of all. */
+    private long requested;
+
+    private long reported;
 
     private Trim held = Trim.NONE;
     private Trim latest = Trim.NONE;
@@ -26,6 +34,28 @@ final class HeldTrims {
             latest = new Trim(offset, wallMs, nowMs);
         }
         release(copiedUntilMs - held.wallMs() >= CopyLimits.TRIM_DELAY_MAX_MS ? held.offset() : 0);
+    }
+
+    /** Takes the cause of the source's log start. An empty copy has nothing to keep. */
+    void onRead(SourceRead read, boolean isEmpty) {
+        if (read instanceof SourceRead.BelowStart below) {
+            onStart(below.logStartOffset(), isEmpty ? Long.MAX_VALUE : below.requestedStartOffset());
+        } else if (read instanceof SourceRead.Records records) {
+            SourceRead.History history = records.history();
+            onStart(
+                    records.logStartOffset(),
+                    isEmpty || history == null ? Long.MAX_VALUE : history.requestedStartOffset());
+        }
+    }
+
+    private void onStart(long offset, long requestedOffset) {
+        reported = Math.max(reported, offset);
+        requested = Math.max(requested, Math.min(offset, requestedOffset));
+    }
+
+    /** Whether the copy keeps records that the source has dropped with its tier. */
+    boolean keepsDropped() {
+        return requested < reported;
     }
 
     /** Ends an old delay, which may be what fills the disk, and gives up the cuts that need its records. */
@@ -49,7 +79,7 @@ final class HeldTrims {
     }
 
     long released() {
-        return released;
+        return keepsDropped() ? Math.min(released, requested) : released;
     }
 
     boolean isWaiting() {

@@ -164,6 +164,7 @@ final class PartitionCopier {
         flight = null;
         behind = true;
         standstill.onRead(read, queue.endOffset(), clock.monotonicMs());
+        cut.trims().onRead(read, queue.isEmptyFrom(0));
         if (read instanceof SourceRead.Failed failed) {
             onFailed(failed);
         } else if (read instanceof SourceRead.Diverged diverged

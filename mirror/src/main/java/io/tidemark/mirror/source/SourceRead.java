@@ -41,8 +41,17 @@ public sealed interface SourceRead {
         }
     }
 
-    /** The offset is below the source's log start. */
-    record BelowStart(long logStartOffset) implements SourceRead {}
+    /**
+     * The offset is below the source's log start.
+     *
+     * @param requestedStartOffset as in {@link History}
+     */
+    record BelowStart(long logStartOffset, long requestedStartOffset) implements SourceRead {
+        /** After retention or a trim. */
+        public BelowStart(long logStartOffset) {
+            this(logStartOffset, Long.MAX_VALUE);
+        }
+    }
 
     /** The source lacks the position's epoch or records. Its nearest {@code epoch} ends at {@code endOffset}. */
     record Diverged(long endOffset, int epoch) implements SourceRead {
@@ -64,6 +73,7 @@ public sealed interface SourceRead {
      * @param compactedEndOffset values that were replaced or deleted below this offset had been removed before the read
      * @param hasTransactions whether the partition may get batches with a commit time
      * @param lacksRecords whether a stored batch may have lost records, or its commit time, to compaction or an earlier copy
+     * @param requestedStartOffset the source may lack the records from here to its log start only because it has turned tiering off
      */
     record History(
             List<Long> arrivalTimesMs,
@@ -71,7 +81,26 @@ public sealed interface SourceRead {
             long completeUntilMs,
             long compactedEndOffset,
             boolean hasTransactions,
-            boolean lacksRecords) {
+            boolean lacksRecords,
+            long requestedStartOffset) {
+        /** For a log whose start only retention and trims have raised. */
+        public History(
+                List<Long> arrivalTimesMs,
+                long approximateEndOffset,
+                long completeUntilMs,
+                long compactedEndOffset,
+                boolean hasTransactions,
+                boolean lacksRecords) {
+            this(
+                    arrivalTimesMs,
+                    approximateEndOffset,
+                    completeUntilMs,
+                    compactedEndOffset,
+                    hasTransactions,
+                    lacksRecords,
+                    Long.MAX_VALUE);
+        }
+
         /** For complete batches. */
         public History(
                 List<Long> arrivalTimesMs,

@@ -68,7 +68,7 @@ public final class FetchWire {
             case ERROR_CODE_UNSPECIFIED -> records(read, connection);
             case ERROR_CODE_OFFSET_OUT_OF_RANGE ->
                 position.offset() < read.getLogStartOffset()
-                        ? new SourceRead.BelowStart(read.getLogStartOffset())
+                        ? new SourceRead.BelowStart(read.getLogStartOffset(), requestedStart(read.getTransfer()))
                         : new SourceRead.Diverged(position.offset() - 1);
             case ERROR_CODE_CORRUPT_BATCH -> new SourceRead.Failed(SourceRead.Cause.UNREADABLE, read.getErrorMessage());
             default ->
@@ -76,6 +76,10 @@ public final class FetchWire {
                         SourceRead.Cause.UNAVAILABLE,
                         "cannot read source partition " + position.partition() + ": " + read.getErrorMessage());
         };
+    }
+
+    private static long requestedStart(TransferInfo info) {
+        return info.hasRequestedStartOffset() ? info.getRequestedStartOffset() : Long.MAX_VALUE;
     }
 
     private static SourceRead records(FetchedPartition read, String connection) {
@@ -98,7 +102,8 @@ public final class FetchWire {
                         info.getCompleteUntilMs(),
                         info.getCompactedEndOffset(),
                         info.getHasTransactions(),
-                        info.getCleanedEndOffset() > 0),
+                        info.getCleanedEndOffset() > 0,
+                        requestedStart(info)),
                 ReadSession.of(connection, info),
                 read.hasLastStableOffset() ? read.getLastStableOffset() : read.getHighWatermark());
     }

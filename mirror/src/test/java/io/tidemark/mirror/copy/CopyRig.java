@@ -152,7 +152,8 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
                                             : 0,
                                     log.compactedEnd,
                                     hasTransactions,
-                                    position.offset() < log.sparseEnd)
+                                    position.offset() < log.sparseEnd,
+                                    log.requestedStart)
                             : null);
             bytes += read instanceof SourceRead.Records records
                     ? records.batches().remaining()

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class ModelLog {
     final List<ByteBuffer> batches = new ArrayList<>();
     long start;
+    long requestedStart = Long.MAX_VALUE;
 
     /** Whether the responding leader finds every position beyond its log end. */
     boolean endsEarlier;
@@ -87,7 +88,7 @@ final class ModelLog {
             return new SourceRead.Diverged(position.offset() - 1);
         }
         if (position.offset() < start) {
-            return new SourceRead.BelowStart(start);
+            return new SourceRead.BelowStart(start, requestedStart);
         }
         if (position.lastEpoch() >= 0) {
             EpochHistory.End known = Objects.requireNonNull(epochs().endOffsetFor(position.lastEpoch(), end));

@@ -94,6 +94,17 @@ public final class Tiers {
         return topic == null || !isEnabled(topic) ? null : row(image.rows(TABLE), key);
     }
 
+    /** Whether turning tiering off, and not retention or a trim, may have raised a partition's log start to this offset. */
+    public static boolean mayBeDropped(ClusterImage image, PartitionKey key, long startOffset) {
+        TierRecord row = image.rows(TABLE).get(key);
+        if (row == null || startOffset <= 0) {
+            return false;
+        }
+        // A closed row has its last end at every feature level.
+        return startOffset <= row.getDroppedEndOffset()
+                || (row.getClosed() && startOffset <= row.getContent().getEndOffset());
+    }
+
     /** The stored rows of a topic, by partition. */
     public static Collection<TierRecord> rowsOf(NavigableMap<PartitionKey, TierRecord> rows, UUID topicId) {
         return rows.subMap(new PartitionKey(topicId, 0), true, new PartitionKey(topicId, Integer.MAX_VALUE), true)

@@ -89,7 +89,8 @@ public final class VisibleEnd {
                         fetch.arrivalFloorMs(),
                         fetch.completeUntilMs(),
                         fetch.sealed(),
-                        Math.min(fetch.lastStableOffset(), endOffset));
+                        Math.min(fetch.lastStableOffset(), endOffset),
+                        fetch.requestedStartOffset());
     }
 
     private Progress resume(ReaderCut cut) {

@@ -61,10 +61,29 @@ public final class TierRules {
             if (topic != null && problem != null) {
                 return cluster.refused(ErrorCode.ERROR_CODE_INVALID_CONFIG, "topic " + topic.name() + ": " + problem);
             }
+            recordDrop(before.topics().get(topicId), topic);
         }
         return changes.isEmpty()
                 ? decision
                 : new Decision(delta.withTables(delta.tables().then(changes)), decision.answer());
+    }
+
+    /** Mirrors must not follow a log start that comes from turning tiering off, even if it is turned on again before they ask. */
+    private void recordDrop(@Nullable TopicImage old, @Nullable TopicImage topic) {
+        if (before.featureLevel() < FeatureLevel.DROPPED_TIERS
+                || old == null
+                || topic == null
+                || !Tiers.isEnabled(old)
+                || Tiers.isEnabled(topic)) {
+            return;
+        }
+        for (TierRecord row : Tiers.rowsOf(after.tables().apply(changes).rows(Tiers.TABLE), topic.topicId())) {
+            changes = changes.put(
+                    Tiers.TABLE,
+                    row.toBuilder()
+                            .setDroppedEndOffset(row.getContent().getEndOffset())
+                            .build());
+        }
     }
 
     private @Nullable String adjust(@Nullable TopicImage old, TopicImage topic) {
