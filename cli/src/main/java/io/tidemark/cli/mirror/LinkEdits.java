@@ -75,6 +75,12 @@ final class LinkEdits {
         private boolean noAccess;
 
         @Option(
+                names = "--overwrite-access",
+                description =
+                        "After a failback, copy the source's users, quotas and ACLs even where that undoes changes that were made here.")
+        private boolean overwriteAccess;
+
+        @Option(
                 names = "--redirect-clients",
                 arity = "0..1",
                 fallbackValue = "true",
@@ -89,7 +95,7 @@ final class LinkEdits {
 
         @Override
         int run(MirrorAdmin mirrors) {
-            var request = AlterMirrorRequest.newBuilder();
+            var request = AlterMirrorRequest.newBuilder().setOverwriteAccess(overwriteAccess);
             Optional.ofNullable(throttle).ifPresent(request::setThrottleBytesPerS);
             Optional.ofNullable(source).ifPresent(request::setSource);
             Optional.ofNullable(redirectClients).ifPresent(request::setRedirectClients);

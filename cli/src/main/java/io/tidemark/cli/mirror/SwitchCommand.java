@@ -7,6 +7,7 @@ import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Units;
 import io.tidemark.client.admin.MirrorAdmin;
+import io.tidemark.text.internal.AccessNotices;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPlan;
@@ -143,7 +144,15 @@ abstract class SwitchCommand extends LinkCommand {
                     + " Check 'tidemark mirror describe " + name + "' on the old source.");
             link.getReversalProblemsList().forEach(terminal::warn);
         }
-        return leftTopics || leftRecords || link.getReversalProblemsCount() > 0 ? ExitCode.UNHEALTHY : ExitCode.OK;
+        boolean accessDiffers =
+                (kind == MirrorSwitch.MIRROR_SWITCH_FAILBACK || kind == MirrorSwitch.MIRROR_SWITCH_SWITCHOVER)
+                        && AccessNotices.areAmong(link.getFullCopiesList());
+        if (accessDiffers) {
+            terminal.warn("This cluster lacks the listed changes of users, quotas or ACLs. Repeat them here.");
+        }
+        return leftTopics || leftRecords || accessDiffers || link.getReversalProblemsCount() > 0
+                ? ExitCode.UNHEALTHY
+                : ExitCode.OK;
     }
 
     private static Report report(

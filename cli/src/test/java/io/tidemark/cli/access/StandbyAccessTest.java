@@ -71,9 +71,49 @@ class StandbyAccessTest {
             east.run("shop-local", 0, "topic list");
             assertThat(audit(west)).contains("MirrorUsers", "MirrorQuotas", "MirrorAcls", "[hidden]");
             assertThat(audit(east).lines().filter(line -> line.contains("ExportUsers")))
-                    .singleElement()
-                    .asString()
-                    .contains("User:link");
+                    .as("the link's first copy, and the comparisons of the failback")
+                    .hasSizeBetween(2, 3)
+                    .allMatch(line -> line.contains("User:link"));
+        }
+    }
+
+    @Test
+    void aFailbackListsAndKeepsWhatWasRevokedWhileTheLinkWasPaused(@TempDir Path directory) throws IOException {
+        try (SecuredSite east = new SecuredSite(directory.resolve("east"), 1, "User:link");
+                SecuredSite west = new SecuredSite(directory.resolve("west"), 1, "User:back")) {
+            east.admin("topic create shop.orders --partitions 1");
+            east.addUser("link", COPYING);
+            east.admin("acl add --user link --operation alter --topic * --cluster-resource");
+            east.addUser("shop-app", "--operation write --topic shop. --prefixed");
+            east.addUser("shop-old");
+            west.addUser("back", COPYING);
+            west.addSource(east, "link");
+            east.addSource(west, "back");
+            west.admin("mirror create dr --sync-interval 200ms --sync-users --sync-all-acls --user shop-.* --source "
+                    + east.cluster.bootstrapServers());
+            west.await("user list", users -> users.contains("shop-app") && users.contains("shop-old"));
+            west.await("mirror failover dr --dry-run -o json", plan -> !plan.contains("of unknown age"));
+            west.admin("mirror pause dr");
+            east.admin("user delete shop-old --yes");
+            east.admin("acl remove --user shop-app --operation write --topic shop. --prefixed --yes");
+            try (Admin admin = Admin.create(east.cluster.clientConfig())) {
+                admin.security().setPassword("shop-app", "changed");
+            }
+            String failover = west.admin("mirror failover dr --yes");
+
+            assertThat(west.run("admin", 3, "mirror failback dr --yes --timeout 60s"))
+                    .contains("deleted user shop-old", "password of shop-app", "revoked");
+            assertThat(failover).containsPattern("ACLs were last copied at 2.*ago");
+            east.await("mirror describe dr", text -> text.contains("deleted user shop-old"));
+            assertThat(east.admin("user list")).doesNotContain("shop-old");
+            assertThat(east.admin("acl list")).doesNotContain("shop-app");
+            assertThat(principal(east.cluster.security().passwordConfig("shop-app", "changed")))
+                    .isEqualTo("User:shop-app");
+
+            west.admin("acl add --user back --operation alter --topic * --cluster-resource");
+            east.admin("mirror switchover dr --yes --timeout 60s");
+            west.await("user list", users -> !users.contains("shop-old"));
+            west.await("acl list", acls -> !acls.contains("shop-app"));
         }
     }
 

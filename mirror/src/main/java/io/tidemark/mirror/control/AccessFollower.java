@@ -18,6 +18,7 @@ import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.internal.AccessSync;
 import io.tidemark.mirror.sync.internal.SourceAccess;
+import io.tidemark.mirror.sync.internal.WithheldAccess;
 import io.tidemark.security.internal.AccessCopies;
 import io.tidemark.v1.Acl;
 import io.tidemark.v1.AlterQuotasRequest;
@@ -60,26 +61,31 @@ final class AccessFollower {
                 "passwords are copied only into a cluster with TLS and an audit log; set authorizer.mode=enforce on its nodes");
     }
 
-    AccessSync compare(MirrorLink link, List<Acl> acls, Predicate<Acl> isMirrored) {
+    AccessSync compare(MirrorLink link, List<Acl> acls, Predicate<Acl> isMirrored, WithheldAccess withheld) {
         MirrorAccess access = link.getSpec().getAccess();
         requireSupport(target, access);
         if (!(source instanceof InspectedSource inspected)) {
             throw new LinkException("this kind of source has no users or quotas");
         }
         SourceAccess read = new SourceAccess(
-                access.getPasswords() ? inspected.users().orElse(null) : null,
-                access.getQuotas() || access.getDefaultQuotas() ? inspected.quotas() : List.of(),
+                access.getPasswords() ? inspected.users().map(withheld::users).orElse(null) : null,
+                access.getQuotas() || access.getDefaultQuotas() ? withheld.quotas(inspected.quotas()) : List.of(),
                 acls,
                 inspected.carriedFrom(target.image().clusterId()));
         return new AccessSync(target.image(), link, read, authorizer(target).credentialExporters(), isMirrored);
     }
 
-    /** Stores the keys of what a link carries, and returns the link with its new version. */
-    MirrorLink store(MirrorLink link, Set<ByteString> keys) {
-        if (keys.equals(new HashSet<>(link.getCarriedList()))) {
+    /** Stores the keys of what a link carries and withholds, and returns the link with its new version. */
+    MirrorLink store(MirrorLink link, Set<ByteString> keys, Set<ByteString> withheld) {
+        if (keys.equals(new HashSet<>(link.getCarriedList()))
+                && withheld.equals(new HashSet<>(link.getWithheldAccessList()))) {
             return link;
         }
-        MirrorLink.Builder next = link.toBuilder().clearCarried().addAllCarried(keys);
+        MirrorLink.Builder next = link.toBuilder()
+                .clearCarried()
+                .addAllCarried(keys)
+                .clearWithheldAccess()
+                .addAllWithheldAccess(withheld);
         target.submit(Links.change(link).setLink(next));
         MirrorLink stored = next.setVersion(target.image()
                         .rows(MirrorLinks.TABLE)

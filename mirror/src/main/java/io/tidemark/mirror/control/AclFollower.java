@@ -5,7 +5,9 @@ import static io.tidemark.v1.AclPatternType.ACL_PATTERN_TYPE_LITERAL;
 import static io.tidemark.v1.AclResourceType.ACL_RESOURCE_TYPE_GROUP;
 import static io.tidemark.v1.AclResourceType.ACL_RESOURCE_TYPE_TOPIC;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.metadata.command.SecurityCommands;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.SecurityTables;
 import io.tidemark.mirror.source.MirrorSource;
@@ -16,6 +18,7 @@ import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.mirror.sync.internal.AccessSync;
+import io.tidemark.mirror.sync.internal.WithheldAccess;
 import io.tidemark.security.Acls;
 import io.tidemark.v1.Acl;
 import io.tidemark.v1.AclResourceType;
@@ -25,6 +28,7 @@ import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorProblemKind;
 import io.tidemark.v1.MirrorReport;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -34,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 /** Copies the ACLs of a link's topics and groups, together with the passwords, quotas and ACLs of its users. One thread at a time. */
 final class AclFollower {
     private static final int ACLS_PER_COMMAND = 250;
+
+    /** Each new time of the last copy takes a metadata entry. */
+    private static final long DATE_MS = 10_000;
 
     private final TargetCluster target;
     private final MirrorSource source;
@@ -71,9 +78,12 @@ final class AclFollower {
                 // A change that this last comparison missed would be undone by the reversed link.
                 inspected.catchUp();
             }
-            List<Acl> acls =
-                    link.getSpec().getSyncAcls() || link.getSpec().getAccess().getAcls() ? source.acls() : List.of();
-            AccessSync users = copiesAccess ? compareUsers(link, acls, topics, groups, report) : null;
+            long readMs = target.broker().clock().wallMs();
+            WithheldAccess withheld = new WithheldAccess(target.image(), link);
+            List<Acl> acls = read(source, link, withheld);
+            Set<String> names = topics.stream().map(pair -> pair.local().name()).collect(Collectors.toSet());
+            AccessSync users =
+                    copiesAccess ? compareUsers(link, acls, isMirrored(link, names, groups), withheld, report) : null;
             AclSync sync =
                     new AclSync(acls, target.image().rows(SecurityTables.ACLS).values());
             if (users != null) {
@@ -85,15 +95,15 @@ final class AclFollower {
             sync.problems().stream()
                     .limit(LinkCoordinator.PROBLEMS_MAX)
                     .forEach(problem -> report.addProblems(problem(problem)));
-            if (users == null) {
+            report.addAllProblems(withheld.problems());
+            if (users == null && copiesAccess) {
                 apply(link, sync);
-                return !copiesAccess;
+                return false;
             }
-            MirrorLink current = access.store(link, users.during());
-            access.deleteUsers(current, users);
-            apply(current, sync);
-            access.setQuotasAndUsers(current, users);
-            access.store(current, users.after());
+            apply(link, sync, users, withheld.remaining());
+            if (groups != null || !link.getSpec().getSyncAcls()) {
+                date(link, report, readMs);
+            }
             return true;
         } catch (SourceException | LinkException failure) {
             report.addProblems(obstacle(
@@ -102,24 +112,56 @@ final class AclFollower {
         }
     }
 
+    static List<Acl> read(MirrorSource source, MirrorLink link, WithheldAccess withheld) {
+        return link.getSpec().getSyncAcls() || link.getSpec().getAccess().getAcls()
+                ? withheld.acls(source.acls())
+                : List.of();
+    }
+
+    /** Tests for the local ACLs that follow the source as those of a mirrored topic or group. */
+    static Predicate<Acl> isMirrored(MirrorLink link, Set<String> topics, @Nullable Set<String> groups) {
+        return acl -> link.getSpec().getSyncAcls()
+                && acl.getPatternType() == ACL_PATTERN_TYPE_LITERAL
+                && !acl.getResourceName().equals(Acls.WILDCARD)
+                && switch (acl.getResourceType()) {
+                    case ACL_RESOURCE_TYPE_TOPIC -> topics.contains(acl.getResourceName());
+                    case ACL_RESOURCE_TYPE_GROUP -> groups != null && groups.contains(acl.getResourceName());
+                    default -> false;
+                };
+    }
+
+    private void apply(MirrorLink link, AclSync sync, @Nullable AccessSync users, Set<ByteString> withheld) {
+        if (users == null) {
+            apply(access.store(link, new LinkedHashSet<>(link.getCarriedList()), withheld), sync);
+            return;
+        }
+        MirrorLink current = access.store(link, users.during(), withheld);
+        access.deleteUsers(current, users);
+        apply(current, sync);
+        access.setQuotasAndUsers(current, users);
+        access.store(current, users.after(), withheld);
+    }
+
+    /** A failover reports the age of the copies, when this broker may be gone too. */
+    private void date(MirrorLink link, MirrorReport.Builder report, long readMs) {
+        long storedMs = target.image()
+                .rows(MirrorLinks.REPORTS)
+                .getOrDefault(link.getSpec().getName(), MirrorReport.getDefaultInstance())
+                .getAccessCopiedMs();
+        if (target.image().featureLevel() >= FeatureLevel.KEPT_REVOCATIONS && Math.abs(readMs - storedMs) >= DATE_MS) {
+            report.setAccessCopiedMs(readMs);
+        }
+    }
+
     /** Null after a failure, which must not keep the ACLs of topics and groups from being copied. */
     private @Nullable AccessSync compareUsers(
             MirrorLink link,
             List<Acl> acls,
-            List<TopicSync.Pair> topics,
-            @Nullable Set<String> groups,
+            Predicate<Acl> isMirrored,
+            WithheldAccess withheld,
             MirrorReport.Builder report) {
-        Set<String> names = topics.stream().map(pair -> pair.local().name()).collect(Collectors.toSet());
-        Predicate<Acl> isMirrored = acl -> link.getSpec().getSyncAcls()
-                && acl.getPatternType() == ACL_PATTERN_TYPE_LITERAL
-                && !acl.getResourceName().equals(Acls.WILDCARD)
-                && switch (acl.getResourceType()) {
-                    case ACL_RESOURCE_TYPE_TOPIC -> names.contains(acl.getResourceName());
-                    case ACL_RESOURCE_TYPE_GROUP -> groups != null && groups.contains(acl.getResourceName());
-                    default -> false;
-                };
         try {
-            AccessSync users = access.compare(link, acls, isMirrored);
+            AccessSync users = access.compare(link, acls, isMirrored, withheld);
             omissions = users.omissions();
             return users;
         } catch (SourceException | LinkException failure) {

@@ -139,6 +139,9 @@ final class LinkCoordinator implements Runnable {
                 report.setUnseen(stored.getUnseen());
             }
         }
+        if (report.getAccessCopiedMs() == 0) {
+            report.setAccessCopiedMs(stored.getAccessCopiedMs());
+        }
         MirrorReport next = report.clearProblems().addAllProblems(problems).build();
         if (next.equals(stored) || !link.equals(image.rows(MirrorLinks.TABLE).get(name))) {
             return;

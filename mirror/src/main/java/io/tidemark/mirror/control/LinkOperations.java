@@ -230,7 +230,8 @@ final class LinkOperations {
         ClusterImage image = target.image();
         SwitchDecision decision = request.getKind() == MIRROR_SWITCH_RESYNC && request.getTopicsCount() == 0
                 ? ResyncCheck.decide(target, image, mirror, request)
-                : new SwitchDecision(image, mirror, request);
+                : new SwitchDecision(
+                        image, mirror, request, target.broker().clock().wallMs());
         MirrorPlan.Builder plan = decision.plan().toBuilder();
         ChangeMirror.Builder change = decision.change().toBuilder();
         MirrorPhase next = change.getLink().getPhase();

@@ -24,6 +24,7 @@ import io.tidemark.mirror.sync.Reversal;
 import io.tidemark.mirror.sync.SwitchoverCheck;
 import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.mirror.sync.internal.FormerChains;
+import io.tidemark.mirror.sync.internal.PromotedAccess;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionStatus;
@@ -204,7 +205,7 @@ final class LinkSession implements AutoCloseable {
         }
         ChangeMirror.Builder promotion = Links.replace(
                 link,
-                link.toBuilder()
+                PromotedAccess.record(target.image(), link.toBuilder())
                         .setPhase(MIRROR_PHASE_SWITCHING_OVER)
                         .setPromotedMs(target.promotionTimeMs())
                         .setSourceFenced(controlled)
@@ -386,6 +387,7 @@ final class LinkSession implements AutoCloseable {
                 return unsealed;
             }
             ReverseMirrorRequest request = Failback.reversal(target, control(), link, switched, ends, false);
+            request = new AccessReview(target, source, link).addTo(request, control());
             target.submit(Links.change(link));
             reversed = control().reverse(request);
         }
@@ -396,6 +398,7 @@ final class LinkSession implements AutoCloseable {
                 link,
                 link.toBuilder()
                         .setPhase(done)
+                        .clearPromotedAccess()
                         .setSourceFenced(true)
                         .setFenceVersion(fenceVersion)
                         .addAllReversalProblems(problems)

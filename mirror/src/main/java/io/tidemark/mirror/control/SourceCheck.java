@@ -30,6 +30,8 @@ import java.util.stream.Collectors;
 /** Asks the source for the obstacles to a switchover or failback, before anything becomes read-only. Calls block. */
 final class SourceCheck {
     private static final int NAMES_MAX = 20;
+    private static final List<String> DURABILITY =
+            List.of("durability", "flush.messages", "unclean.leader.election.enable", "unclean.recovery.strategy");
 
     private final TargetCluster target;
     private final ClusterImage image;
@@ -94,7 +96,7 @@ final class SourceCheck {
             SwitchoverCheck.require(Fencing.rival(image.clusterId(), link, topics.affected()));
         }
         if (reverses) {
-            checkReversal(control, topics);
+            checkReversal(source, control, topics);
         }
         control.requireMayAlter(topics.affected());
         return failback
@@ -140,7 +142,23 @@ final class SourceCheck {
         }
     }
 
-    private void checkReversal(SourceControl control, SwitchedTopics topics) {
+    /** These configs follow the active cluster, which lacks a change that the old source made during the outage. */
+    private void warnOfDurability(SwitchedTopics topics) {
+        List<String> differences = topics.copied().stream()
+                .flatMap(match -> DURABILITY.stream()
+                        .filter(key -> match.source().containsConfigs(key)
+                                && !match.source()
+                                        .getConfigsOrThrow(key)
+                                        .equals(match.local().configs().get(key)))
+                        .map(key -> key + " of " + match.source().getName()))
+                .toList();
+        if (!differences.isEmpty()) {
+            plan.addWarnings("The reversed link replaces the old source's " + Names.brief(differences)
+                    + " with this cluster's. To keep a value, set it here too.");
+        }
+    }
+
+    private void checkReversal(MirrorSource source, SourceControl control, SwitchedTopics topics) {
         Links.require(
                 !Links.excludes(link.getSpec()) || control.featureLevel() >= FeatureLevel.MIRROR_OPERATIONS,
                 "the reversed link has exclude filters, which need feature level " + FeatureLevel.MIRROR_OPERATIONS
@@ -164,6 +182,10 @@ final class SourceCheck {
         }
         ReverseMirrorRequest preview =
                 Failback.reversal(target, control, link, topics, control.stableEnds(topics.affected()), true);
+        if (failback) {
+            preview = new AccessReview(target, source, link).addTo(preview, control);
+            warnOfDurability(topics);
+        }
         Links.require(
                 Reversal.sizeBoundBytes(image, link, preview) < CommandParts.ENTRY_MAX_BYTES,
                 "the mirror has too many topics to reverse in one metadata entry; use several mirrors with fewer topics each");

@@ -57,6 +57,9 @@ public final class LinkEdit {
         if (request.hasSource()) {
             next.clearSourceBrokers().getSpecBuilder().setSource(request.getSource());
         }
+        if (request.getOverwriteAccess()) {
+            next.clearWithheldAccess();
+        }
         if (request.hasAccess()) {
             Links.require(
                     isSteady() || link.getPhase() == MIRROR_PHASE_FAILED_OVER,

@@ -26,6 +26,7 @@ import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.source.internal.UnlistedStates;
+import io.tidemark.mirror.sync.internal.PromotedAccess;
 import io.tidemark.text.internal.StreamsState;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.MirrorDescription;
@@ -54,8 +55,13 @@ public final class SwitchDecision {
     private final MirrorPlan.Builder plan = MirrorPlan.newBuilder();
     private final ChangeMirror.Builder change;
 
-    /** Decides; throws {@link LinkException} if the switch is not possible in the link's state. */
+    /** For a plan that need not give the age of the link's users and ACLs. */
     public SwitchDecision(ClusterImage image, MirrorDescription mirror, SwitchMirrorRequest request) {
+        this(image, mirror, request, mirror.getReport().getAccessCopiedMs());
+    }
+
+    /** Decides; throws {@link LinkException} if the switch is not possible in the link's state. */
+    public SwitchDecision(ClusterImage image, MirrorDescription mirror, SwitchMirrorRequest request, long wallMs) {
         this.mirror = mirror;
         this.link = mirror.getLink();
         this.request = request;
@@ -63,7 +69,7 @@ public final class SwitchDecision {
         plan.setMirror(mirror);
         switch (request.getKind()) {
             case MIRROR_SWITCH_SWITCHOVER -> switchover(image);
-            case MIRROR_SWITCH_FAILOVER -> failover(image);
+            case MIRROR_SWITCH_FAILOVER -> failover(image, wallMs);
             case MIRROR_SWITCH_FAILBACK -> failback(image);
             case MIRROR_SWITCH_RESYNC -> resync(image);
             case MIRROR_SWITCH_ABORT -> abort(image);
@@ -182,7 +188,7 @@ public final class SwitchDecision {
                 .setReport(MirrorReport.getDefaultInstance());
     }
 
-    private void failover(ClusterImage image) {
+    private void failover(ClusterImage image, long wallMs) {
         if (hasStarted(MIRROR_PHASE_FAILING_OVER, MIRROR_PHASE_FAILED_OVER)) {
             plan.addAllWarnings(link.getFailoverWarningsList());
             return;
@@ -208,22 +214,7 @@ public final class SwitchDecision {
             plan.addSteps("Keep trying to make the topics read-only on " + source() + ", with retention suspended.");
         }
         if (MirrorLinks.isFollowing(link)) {
-            List<MirrorPartitionStatus> partitions = mirror.getPartitionsList();
-            long lossMs = partitions.stream()
-                    .mapToLong(MirrorPartitionStatus::getRecoveryPointMs)
-                    .max()
-                    .orElse(0);
-            plan.addWarnings(
-                    partitions.isEmpty()
-                            ? "No topic has been copied, so all of the source's records are missing here."
-                            : partitions.stream().anyMatch(partition -> partition.getRecoveryPointMs() < 0)
-                                    ? "The recovery point of some partitions is unknown; any number of their records may be missing here."
-                                    : "Records that the source acknowledged in the last " + lossMs
-                                            + " ms may be missing here.");
-            plan.addWarnings(
-                    "Topics and partitions that the source has created since the last contact are missing here.");
-            plan.addWarnings(
-                    "Producers that still reach the source can write there until it is read-only. Redirect or stop them.");
+            warnOfLosses(wallMs);
         }
         plan.addAllWarnings(transactions.getWarningsList());
         if (MirrorLinks.isFollowing(link) && image.featureLevel() < FeatureLevel.MIRROR_OMISSIONS) {
@@ -234,11 +225,33 @@ public final class SwitchDecision {
         mirror.getReport().getOmissionsList().forEach(this::warnOf);
         warnOfProblems();
         enter(MIRROR_PHASE_FAILING_OVER);
+        if (MirrorLinks.isFollowing(link)) {
+            PromotedAccess.record(image, change.getLinkBuilder());
+        }
         // The response may be lost, and a repeated request could not derive them again.
         change.getLinkBuilder()
                 .addAllUncopiedTopics(uncopied)
                 .addAllFailoverWarnings(
                         plan.getWarningsList().stream().limit(KEPT_WARNINGS_MAX).toList());
+    }
+
+    private void warnOfLosses(long wallMs) {
+        List<MirrorPartitionStatus> partitions = mirror.getPartitionsList();
+        long lossMs = partitions.stream()
+                .mapToLong(MirrorPartitionStatus::getRecoveryPointMs)
+                .max()
+                .orElse(0);
+        plan.addWarnings(
+                partitions.isEmpty()
+                        ? "No topic has been copied, so all of the source's records are missing here."
+                        : partitions.stream().anyMatch(partition -> partition.getRecoveryPointMs() < 0)
+                                ? "The recovery point of some partitions is unknown; any number of their records may be missing here."
+                                : "Records that the source acknowledged in the last " + lossMs
+                                        + " ms may be missing here.");
+        plan.addWarnings("Topics and partitions that the source has created since the last contact are missing here.");
+        plan.addWarnings(
+                "Producers that still reach the source can write there until it is read-only. Redirect or stop them.");
+        PromotedAccess.warning(link, mirror.getReport(), wallMs).ifPresent(plan::addWarnings);
     }
 
     private void failback(ClusterImage image) {

@@ -2,7 +2,6 @@
 package io.tidemark.mirror.sync.internal;
 
 import com.google.protobuf.ByteString;
-import io.tidemark.metadata.image.ClientQuotaRules;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.SecurityTables;
 import io.tidemark.mirror.sync.AclSync;
@@ -49,6 +48,7 @@ public final class AccessSync {
     private final ClusterImage image;
     private final SourceAccess source;
     private final Set<ByteString> before;
+    private final Administrators administrators;
     private final Map<String, UserRecord> passwords = new TreeMap<>();
     private final Map<QuotaEntity, Quota> sourceQuotas = new TreeMap<>();
     private final Map<QuotaEntity, Quota> localQuotas = new TreeMap<>();
@@ -67,6 +67,7 @@ public final class AccessSync {
     private final List<Acl> obsoleteAcls = new ArrayList<>();
     private final List<UserRecord> changedUsers = new ArrayList<>();
     private final List<QuotaChange> changedQuotas = new ArrayList<>();
+    private final List<Quota> replacedQuotas = new ArrayList<>();
     private final Map<String, Set<String>> omitted = new LinkedHashMap<>();
 
     /**
@@ -87,7 +88,8 @@ public final class AccessSync {
         this.source = source;
         this.before = new HashSet<>(link.getCarriedList());
         read();
-        chooseUsers(Administrators.of(configured, localAcls()), isMirrored);
+        this.administrators = Administrators.of(configured, localAcls());
+        chooseUsers(isMirrored);
         comparePasswords();
         compareQuotas();
         compareAcls();
@@ -108,10 +110,7 @@ public final class AccessSync {
                 sourceQuotas.put(QuotaEntity.of(quota), quota);
             }
         }
-        Stream.concat(
-                        image.rows(SecurityTables.QUOTAS).values().stream(),
-                        image.rows(ClientQuotaRules.TABLE).values().stream())
-                .forEach(quota -> localQuotas.put(QuotaEntity.of(quota), quota));
+        localQuotas.putAll(PromotedAccess.quotas(image));
         AclScope scope = new AclScope(link, source.acls());
         int count = 0;
         for (Acl acl : access.getAcls() ? source.acls() : List.<Acl>of()) {
@@ -124,7 +123,7 @@ public final class AccessSync {
         }
     }
 
-    private void chooseUsers(Administrators administrators, Predicate<Acl> isMirrored) {
+    private void chooseUsers(Predicate<Acl> isMirrored) {
         Set<String> ofSource = new TreeSet<>(passwords.keySet());
         source.acls().stream()
                 .filter(acl -> Acls.problem(acl) == null)
@@ -253,12 +252,14 @@ public final class AccessSync {
             }
             if (wanted == null) {
                 changedQuotas.add(AccessCopies.replacement(entity.newQuota().build()));
+                Stream.ofNullable(present).forEach(replacedQuotas::add);
             } else if (present == null
                     || before.contains(key)
                     || access.getAdoptedUsersList().contains(userOf(entity))) {
                 after.add(key);
                 if (!wanted.equals(present)) {
                     changedQuotas.add(AccessCopies.replacement(wanted));
+                    Stream.ofNullable(present).forEach(replacedQuotas::add);
                 }
             } else if (!wanted.equals(present)) {
                 omit("this cluster keeps its own quotas for", entity.toString());
@@ -366,6 +367,20 @@ public final class AccessSync {
 
     public List<QuotaChange> changedQuotas() {
         return changedQuotas;
+    }
+
+    /** The local quotas that those changes replace or remove. */
+    List<Quota> replacedQuotas() {
+        return replacedQuotas;
+    }
+
+    /** The selected users whose password only this cluster has, and that a reversed link would copy. */
+    List<String> localOnlyUsers() {
+        NameFilter filter = new NameFilter(access.getUsersList());
+        return image.rows(SecurityTables.USERS).keySet().stream()
+                .filter(user -> source.users() != null && !passwords.containsKey(user))
+                .filter(user -> filter.selects(user) && !administrators.includes(user))
+                .toList();
     }
 
     /** What the link selects and does not copy, with the reason. */

@@ -49,6 +49,21 @@ final class AclScope {
                 .toList();
     }
 
+    /** A link that renames topics in the other direction. */
+    static MirrorLink opposite(MirrorLink link) {
+        MirrorLink.Builder other =
+                link.toBuilder().setSourcePrefix(link.getSpec().getPrefix());
+        other.getSpecBuilder().setPrefix(link.getSourcePrefix());
+        return other.build();
+    }
+
+    /** Only renames, whatever prefixes the link's ACLs are limited to. */
+    static AclScope renaming(MirrorLink link) {
+        MirrorLink.Builder unlimited = link.toBuilder();
+        unlimited.getSpecBuilder().clearAccess();
+        return new AclScope(unlimited.build(), List.of());
+    }
+
     /** The local ACLs for one of the source; none if it is not copied. */
     List<Acl> localize(Acl acl) {
         if (Acls.problem(acl) != null

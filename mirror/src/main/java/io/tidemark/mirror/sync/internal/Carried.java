@@ -7,7 +7,11 @@ import com.google.protobuf.ByteString;
 import io.tidemark.security.QuotaEntity;
 import io.tidemark.security.ScramVerifiers;
 import io.tidemark.v1.Acl;
+import io.tidemark.v1.Quota;
+import io.tidemark.v1.UserRecord;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.stream.Collectors;
 
 /**
  * The keys of {@link MirrorLink#getCarriedList}, which tells the copies of a link from what the target has of its own. They are
@@ -40,6 +44,22 @@ public final class Carried {
         String kind = acl.getResourceTypeValue() + "," + acl.getPatternTypeValue() + "," + acl.getOperationValue() + ","
                 + acl.getPermissionTypeValue();
         return digest("acl", kind, acl.getResourceName(), acl.getPrincipal(), acl.getHost());
+    }
+
+    /** Identifies one password of a user by its salts, which a login reveals to anyone. */
+    static ByteString version(UserRecord user) {
+        return digest(
+                "salts",
+                user.getName(),
+                user.getVerifiersList().stream()
+                        .map(verifier ->
+                                HexFormat.of().formatHex(verifier.getSalt().toByteArray()))
+                        .sorted()
+                        .collect(Collectors.joining(",")));
+    }
+
+    static ByteString version(Quota quota) {
+        return digest("limits", HexFormat.of().formatHex(quota.toByteArray()));
     }
 
     /** No valid name has a control character. */

@@ -23,10 +23,7 @@ final class OriginalAcls {
 
     /** {@code wanted} has the local form of the ACLs that the reversed link's source still has. */
     OriginalAcls(MirrorLink reversed, Collection<Acl> local, Set<ByteString> carried, Set<Acl> wanted) {
-        MirrorLink.Builder first =
-                reversed.toBuilder().setSourcePrefix(reversed.getSpec().getPrefix());
-        first.getSpecBuilder().setPrefix(reversed.getSourcePrefix());
-        this.outward = new AclScope(first.build(), List.copyOf(local));
+        this.outward = new AclScope(AclScope.opposite(reversed), List.copyOf(local));
         this.back = new AclScope(reversed, List.of());
         this.carried = carried;
         this.wanted = wanted;
