@@ -23,14 +23,18 @@ import io.tidemark.v1.ConsumerHeartbeatResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.GroupServiceGrpc;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -123,6 +127,98 @@ class ShareCommandsTest {
             worker.commitSync();
             Polling.await().untilAsserted(() -> assertThat(run(0, "consume", "dlq.mail"))
                     .isEqualTo("kept\n"));
+        }
+    }
+
+    @Test
+    void aCommandUsesNoDeliveryOfARecordThatItDoesNotPrint() {
+        create("piped", Collections.nCopies(600, "job").toArray(String[]::new));
+        run(0, "group", "reset", "pipes", "--share", "--topic", "piped", "--to", "earliest", "--yes");
+        OutputStream closed = new OutputStream() {
+            @Override
+            public void write(int value) throws IOException {
+                throw new IOException("Broken pipe");
+            }
+        };
+
+        execute(closed, new ByteArrayOutputStream(), "consume", "piped", "--share", "pipes");
+        assertThat(run(0, "consume", "piped", "--share", "pipes", "--max", "501"))
+                .hasLineCount(501);
+
+        try (ShareConsumer worker = worker("pipes", "piped")) {
+            assertThat(receive(worker, 99))
+                    .extracting(ShareRecord::deliveryCount)
+                    .containsOnly(1);
+        }
+    }
+
+    @Test
+    @Tag("ci")
+    void aCommandKeepsItsLocksWhileItsReaderIsSlow() {
+        create("blocked", "a");
+        create("clock", "a");
+        for (String group : List.of("blocked", "clock")) {
+            run(0, "group", "alter", group, "--set", "share.record.lock.duration.ms=2s");
+            run(0, "group", "reset", group, "--share", "--topic", group, "--to", "earliest", "--yes");
+        }
+        OutputStream slow = new OutputStream() {
+            private boolean hasWaited;
+
+            @Override
+            public void write(int value) {
+                if (!hasWaited) {
+                    hasWaited = true;
+                    // A later lock of the same duration expires.
+                    try (ShareConsumer worker = worker("clock", "clock")) {
+                        receive(worker, 2);
+                    }
+                }
+            }
+        };
+
+        assertThat(execute(slow, new ByteArrayOutputStream(), "consume", "blocked", "--share", "blocked", "--max", "1"))
+                .isZero();
+    }
+
+    @Test
+    void aWorkerThatHasStoppedPollingUsesNoDeliveryOfALaterRecord() {
+        create("late", "first");
+        run(0, "group", "reset", "idlers", "--share", "--topic", "late", "--to", "earliest", "--yes");
+        try (ShareConsumer idler = ShareConsumer.create(
+                CLUSTER.clientConfig().with("group.id", "idlers").with("fetch.max.wait.ms", "30000"))) {
+            idler.subscribe(List.of("late"));
+            idler.acknowledge(receive(idler, 1).get(0), Acknowledgement.ACCEPT);
+            idler.commitSync();
+            assertThat(idler.poll(Duration.ofMillis(100))).isEmpty();
+            write("late", "second");
+            idler.subscribe(List.of());
+        }
+
+        try (ShareConsumer worker = worker("idlers", "late")) {
+            assertThat(receive(worker, 1).get(0).deliveryCount()).isOne();
+        }
+    }
+
+    @Test
+    void aWorkerThatCommitsEachPollGetsEveryPartitionInTurn() {
+        List<String> topics = List.of("left", "right");
+        for (String topic : topics) {
+            create(topic, Collections.nCopies(100, "job").toArray(String[]::new));
+        }
+        run(0, "group", "alter", "turns", "--set", "share.auto.offset.reset=earliest");
+        try (ShareConsumer worker = ShareConsumer.create(
+                CLUSTER.clientConfig().with("group.id", "turns").with("max.poll.records", "1"))) {
+            worker.subscribe(topics);
+            List<String> served = IntStream.range(0, 60)
+                    .mapToObj(poll -> {
+                        ShareRecord job = receive(worker, 1).get(0);
+                        worker.acknowledge(job, Acknowledgement.ACCEPT);
+                        worker.commitSync();
+                        return job.record().topic();
+                    })
+                    .toList();
+
+            assertThat(Collections.frequency(served.subList(40, 60), "left")).isEqualTo(10);
         }
     }
 
@@ -232,15 +328,18 @@ class ShareCommandsTest {
         }
     }
 
-    /** Returns the standard output of a success, and the standard error of a failure. */
-    private static String run(int exitCode, String... words) {
+    private static int execute(OutputStream out, OutputStream err, String... words) {
         List<String> all = new ArrayList<>(List.of(words));
         all.addAll(List.of("--bootstrap-server", CLUSTER.bootstrapServers()));
+        return TidemarkCommand.commandLine(new Session(new Terminal(out, err, false, false), new NetworkClients()))
+                .execute(all.toArray(String[]::new));
+    }
+
+    /** Returns the standard output of a success, and the standard error of a failure. */
+    private static String run(int exitCode, String... words) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
-        int actual = TidemarkCommand.commandLine(
-                        new Session(new Terminal(out, err, false, false), new NetworkClients()))
-                .execute(all.toArray(String[]::new));
+        int actual = execute(out, err, words);
         assertThat(actual).as(err.toString(StandardCharsets.UTF_8)).isEqualTo(exitCode);
         return (exitCode == 0 ? out : err).toString(StandardCharsets.UTF_8);
     }

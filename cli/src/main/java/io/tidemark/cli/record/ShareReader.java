@@ -12,14 +12,28 @@ import io.tidemark.client.consumer.ShareRecord;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ListGroupConfigsResponse;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
-/** Prints the records that a share group gives to this member, and accepts them once they are printed: each at least once. */
+/**
+ * Prints the records that a share group gives to this member, and accepts them once they are printed: each at least once. A record
+ * that it does not print uses up no delivery.
+ */
 record ShareReader(Terminal terminal, RecordWriter writer, OutputStream out) {
     private static final Duration POLL = Duration.ofMillis(500);
+
+    /** Well within the shortest lock that a group can have. */
+    private static final long RENEW_MS = 300;
+
     private static final String RESET = "share.auto.offset.reset";
 
     /** Unlike every other way to consume, a new share group prints none of the existing records by default. */
@@ -46,22 +60,72 @@ record ShareReader(Terminal terminal, RecordWriter writer, OutputStream out) {
     /** Runs until {@code recordsMax} records are printed, it is stopped or the output fails. Returns the exit code. */
     int copy(ShareConsumer consumer, String topic, long recordsMax, BooleanSupplier isStopped) throws IOException {
         consumer.subscribe(List.of(topic));
+        ExecutorService printer = Executors.newSingleThreadExecutor(task -> {
+            Thread thread = new Thread(task, "tidemark-share-output");
+            thread.setDaemon(true);
+            return thread;
+        });
         long printed = 0;
         boolean isAccepted = true;
-        while (printed < recordsMax && !isStopped.getAsBoolean() && !terminal.isOutputGone()) {
-            List<ShareRecord> polled = consumer.poll(POLL);
-            List<ShareRecord> records = polled.subList(0, (int) Math.min(polled.size(), recordsMax - printed));
-            for (ShareRecord record : records) {
-                writer.write(record.record());
+        try {
+            while (printed < recordsMax && !isStopped.getAsBoolean() && !terminal.isOutputGone()) {
+                List<ShareRecord> polled = consumer.poll(POLL);
+                List<ShareRecord> records = polled.subList(0, (int) Math.min(polled.size(), recordsMax - printed));
+                polled.subList(records.size(), polled.size()).forEach(consumer::giveBack);
+                boolean isPrinted = false;
+                try {
+                    isPrinted = await(printer.submit(() -> print(records)), consumer, records, isStopped);
+                } finally {
+                    if (!isPrinted) {
+                        records.forEach(consumer::giveBack);
+                    }
+                }
+                if (isPrinted) {
+                    records.forEach(record -> consumer.acknowledge(record, Acknowledgement.ACCEPT));
+                    isAccepted &= commit(consumer);
+                    printed += records.size();
+                }
             }
-            out.flush();
-            if (!terminal.isOutputGone()) {
-                records.forEach(record -> consumer.acknowledge(record, Acknowledgement.ACCEPT));
-                isAccepted &= commit(consumer);
-                printed += records.size();
-            }
+        } finally {
+            printer.shutdown();
         }
         return isAccepted ? ExitCode.OK : ExitCode.UNHEALTHY;
+    }
+
+    /** Returns whether the output has taken the records. */
+    private boolean print(List<ShareRecord> records) throws IOException {
+        for (ShareRecord record : records) {
+            writer.write(record.record());
+        }
+        out.flush();
+        return !terminal.isOutputGone();
+    }
+
+    /** Renews the locks while a slow reader blocks the output. Returns whether the records are printed. */
+    private boolean await(
+            Future<Boolean> printing, ShareConsumer consumer, List<ShareRecord> records, BooleanSupplier isStopped)
+            throws IOException {
+        boolean renews = true;
+        while (true) {
+            try {
+                return printing.get(RENEW_MS, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException blocked) {
+                if (isStopped.getAsBoolean()) {
+                    return false;
+                } else if (renews) {
+                    records.forEach(record -> consumer.acknowledge(record, Acknowledgement.RENEW));
+                    renews = commit(consumer);
+                }
+            } catch (ExecutionException failed) {
+                if (failed.getCause() instanceof RuntimeException cause) {
+                    throw cause;
+                }
+                throw new IOException("print a record: " + failed.getCause(), failed);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("interrupted while printing");
+            }
+        }
     }
 
     /** A leader change must not end a worker. */

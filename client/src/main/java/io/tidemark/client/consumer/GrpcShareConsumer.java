@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.consumer;
 
-import io.tidemark.client.Outcome;
 import io.tidemark.client.TopicPartition;
-import io.tidemark.client.metadata.Backoff;
+import io.tidemark.client.consumer.internal.share.AssignedPartition;
+import io.tidemark.client.consumer.internal.share.ShareDelivery;
+import io.tidemark.client.consumer.internal.share.ShareFetcher;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.client.metadata.ClusterMetadata;
@@ -15,7 +16,6 @@ import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.client.metadata.Pause;
 import io.tidemark.client.metadata.ThreadInbox;
 import io.tidemark.client.metadata.TopicView;
-import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ShareAcknowledgeType;
 import io.tidemark.v1.ShareFetchRequest;
 import io.tidemark.v1.TopicPartitions;
@@ -23,39 +23,40 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** {@link ShareConsumer} over the wire. It fetches only while a poll waits, so that few locks age in its buffers. */
+/** {@link ShareConsumer} over the wire: the waiting and the threads around a {@link ShareFetcher}. */
 final class GrpcShareConsumer implements ShareConsumer {
     private static final int WAIT_MAX_MS = 60_000;
     private static final int CLOSE_TIMEOUT_MS = 5_000;
-    private static final int RETRY_FIRST_MS = 20;
-    private static final int RETRY_MAX_MS = 500;
-
-    /** How often a wait checks for overdue responses and ended backoffs. */
-    private static final int CHECK_MS = 50;
 
     private final Connections connections;
     private final ClusterMetadata metadata;
     private final ThreadInbox inbox = new ThreadInbox();
     private final AtomicBoolean isWoken = new AtomicBoolean();
     private final ShareMember member;
-    private final ShareFailures failures;
-    private final ShareSession.Owner owner;
     private final int apiTimeoutMs;
 
-    /** In the order in which polls take their records. */
-    private final Map<NodeAddress, ShareSession> sessions = new LinkedHashMap<>();
+    /** Its monitor guards it, and {@link #isTending}. */
+    private final ShareFetcher fetcher;
 
-    private final Map<NodeAddress, Backoff> backoffs = new HashMap<>();
-    private long uncommitted;
+    /** Gives back unseen records while the application is busy. Its thread starts on first use, and it holds one task. */
+    private final ScheduledThreadPoolExecutor tender = new ScheduledThreadPoolExecutor(1, task -> {
+        Thread thread = new Thread(task, "tidemark-share-unseen");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    private boolean isTending;
     private boolean isClosed;
 
     GrpcShareConsumer(ClientConfig config) {
@@ -64,7 +65,6 @@ final class GrpcShareConsumer implements ShareConsumer {
             throw new IllegalArgumentException("a share consumer needs group.id");
         }
         this.apiTimeoutMs = config.get(ClientKeys.DEFAULT_API_TIMEOUT_MS);
-        this.failures = new ShareFailures(groupId);
         this.connections = Connections.of(config);
         this.metadata = ClusterMetadata.following(config, connections);
         this.member = new ShareMember(config, metadata, connections, inbox::wake);
@@ -76,8 +76,10 @@ final class GrpcShareConsumer implements ShareConsumer {
                 .setMaxRecords(config.get(ClientKeys.MAX_POLL_RECORDS))
                 .setExactMaxRecords(true)
                 .build();
-        this.owner = new ShareSession.Owner(
-                template, config.get(ClientKeys.REQUEST_TIMEOUT_MS), connections, metadata, inbox::wake, failures);
+        this.fetcher = new ShareFetcher(
+                template,
+                config.get(ClientKeys.REQUEST_TIMEOUT_MS),
+                new GrpcShareTransport(connections, metadata, inbox::wake));
         metadata.onChange(inbox::wake);
     }
 
@@ -85,6 +87,9 @@ final class GrpcShareConsumer implements ShareConsumer {
     public void subscribe(Collection<String> topics) {
         requireOpen();
         member.subscribe(List.copyOf(new TreeSet<>(topics)));
+        synchronized (fetcher) {
+            fetcher.subscribe(member.topics());
+        }
     }
 
     @Override
@@ -96,45 +101,50 @@ final class GrpcShareConsumer implements ShareConsumer {
         inbox.own();
         long startMs = MonotonicClock.nowMs();
         long timeoutMs = TimeUnit.MILLISECONDS.convert(timeout);
-        while (true) {
-            List<TopicPartitions> assignment = member.onPoll();
-            long nowMs = receive();
-            failures.throwRefusal();
-            boolean stops = isWoken.getAndSet(false);
-            List<ShareRecord> records = stops ? List.of() : takeRecords(nowMs);
-            send(stops || !records.isEmpty() ? Map.of() : byLeader(assignment, nowMs), nowMs);
-            if (stops || !records.isEmpty() || nowMs - startMs >= timeoutMs) {
-                return records;
+        try {
+            for (boolean isFirst = true; ; isFirst = false) {
+                long leftMs = timeoutMs - (MonotonicClock.nowMs() - startMs);
+                List<ShareDelivery> records = pollOnce(isFirst, leftMs <= 0);
+                if (records != null) {
+                    return records.stream().map(ShareRecord::new).collect(Collectors.toCollection(ArrayList::new));
+                }
+                await("a poll", leftMs > 0 ? leftMs : ShareFetcher.STEP_MS);
             }
-            await("a poll", timeoutMs - (nowMs - startMs));
+        } finally {
+            tendLater();
         }
     }
 
-    /** Handles the responses that have arrived, and returns the time. */
-    private long receive() {
-        long nowMs = MonotonicClock.nowMs();
-        sessions.forEach((node, session) -> {
-            boolean wasBusy = session.isBusy();
-            if (!session.receive(nowMs)) {
-                backoffs.computeIfAbsent(node, absent -> new Backoff(RETRY_FIRST_MS, RETRY_MAX_MS))
-                        .onFailure(nowMs);
-            } else if (wasBusy && !session.isBusy()) {
-                backoffs.remove(node);
+    private @Nullable List<ShareDelivery> pollOnce(boolean isFirst, boolean isOver) {
+        List<TopicPartitions> assignment = member.onPoll();
+        synchronized (fetcher) {
+            if (isWoken.getAndSet(false)) {
+                fetcher.sendVerdicts();
+                return List.of();
             }
-        });
-        sessions.values().removeIf(ShareSession::isEnded);
-        return nowMs;
+            return fetcher.poll(() -> byLeader(assignment), isFirst, isOver);
+        }
     }
 
-    private List<ShareRecord> takeRecords(long nowMs) {
-        List<ShareRecord> records = new ArrayList<>();
-        sessions.values()
-                .forEach(session -> session.drainTo(records, owner.template().getMaxRecords(), nowMs));
-        return records;
+    private void tendLater() {
+        synchronized (fetcher) {
+            if (!isTending && fetcher.hasUnseen()) {
+                isTending = true;
+                var unused = tender.schedule(this::tend, ShareFetcher.STEP_MS, TimeUnit.MILLISECONDS);
+            }
+        }
     }
 
-    private Map<NodeAddress, Set<ShareSession.Partition>> byLeader(List<TopicPartitions> assignment, long nowMs) {
-        Map<NodeAddress, Set<ShareSession.Partition>> wanted = new HashMap<>();
+    private void tend() {
+        synchronized (fetcher) {
+            isTending = false;
+            fetcher.tend();
+            tendLater();
+        }
+    }
+
+    private Map<NodeAddress, Set<AssignedPartition>> byLeader(List<TopicPartitions> assignment) {
+        Map<NodeAddress, Set<AssignedPartition>> wanted = new HashMap<>();
         ClusterView view = metadata.view();
         for (TopicPartitions topic : assignment) {
             if (!member.topics().contains(topic.getTopic())) {
@@ -151,49 +161,43 @@ final class GrpcShareConsumer implements ShareConsumer {
                     metadata.requestUpdate(topic.getTopic());
                 } else {
                     wanted.computeIfAbsent(node, absent -> new LinkedHashSet<>())
-                            .add(new ShareSession.Partition(topic.getTopicId(), name));
+                            .add(new AssignedPartition(topic.getTopicId(), name));
                 }
             }
         }
-        backoffs.keySet().retainAll(wanted.keySet());
-        backoffs.forEach((node, backoff) -> {
-            if (!backoff.isOver(nowMs)) {
-                wanted.remove(node);
-            }
-        });
         return wanted;
-    }
-
-    private void send(Map<NodeAddress, Set<ShareSession.Partition>> wanted, long nowMs) {
-        wanted.keySet().forEach(node -> sessions.computeIfAbsent(node, absent -> new ShareSession(node, owner)));
-        sessions.forEach((node, session) -> session.send(wanted.getOrDefault(node, Set.of()), nowMs));
     }
 
     private void await(String what, long leftMs) {
         if (Thread.currentThread().isInterrupted()) {
             throw new Pause(what).interrupted();
         }
-        inbox.await(Math.min(leftMs, CHECK_MS));
+        inbox.await(Math.min(leftMs, ShareFetcher.STEP_MS));
     }
 
     @Override
     public void acknowledge(ShareRecord record, Acknowledgement verdict) {
-        requireOpen();
-        if (!record.session.belongsTo(owner)) {
-            throw new IllegalArgumentException("another consumer has received " + record);
-        } else if (record.isDecided) {
-            throw new IllegalStateException(record + " has already been acknowledged");
-        }
-        ShareAcknowledgeType type =
+        acknowledge(
+                record,
                 switch (verdict) {
                     case ACCEPT -> ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_ACCEPT;
                     case RELEASE -> ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_RELEASE;
                     case REJECT -> ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_REJECT;
                     case RENEW -> ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_RENEW;
-                };
-        record.isDecided = verdict != Acknowledgement.RENEW;
-        record.session.acknowledge(record, type);
-        uncommitted++;
+                });
+    }
+
+    @Override
+    public void giveBack(ShareRecord record) {
+        acknowledge(record, ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_UNSEEN);
+        tendLater();
+    }
+
+    private void acknowledge(ShareRecord record, ShareAcknowledgeType type) {
+        requireOpen();
+        synchronized (fetcher) {
+            fetcher.acknowledge(record.delivery, type);
+        }
     }
 
     @Override
@@ -202,24 +206,15 @@ final class GrpcShareConsumer implements ShareConsumer {
         inbox.own();
         long deadlineMs = MonotonicClock.nowMs() + apiTimeoutMs;
         while (true) {
-            long nowMs = receive();
-            send(Map.of(), nowMs);
-            List<ShareSession> waiting =
-                    sessions.values().stream().filter(ShareSession::hasVerdicts).toList();
-            if (waiting.isEmpty()) {
-                break;
-            } else if (nowMs >= deadlineMs) {
-                waiting.forEach(session -> session.end(
-                        ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT,
-                        "no response within " + apiTimeoutMs + " ms",
-                        Outcome.UNKNOWN));
-            } else {
-                await("a commit of acknowledgements", deadlineMs - nowMs);
+            long leftMs = deadlineMs - MonotonicClock.nowMs();
+            synchronized (fetcher) {
+                if (fetcher.sendVerdicts() || leftMs <= 0) {
+                    fetcher.endCommit("no response within " + apiTimeoutMs + " ms");
+                    return;
+                }
             }
+            await("a commit of acknowledgements", leftMs);
         }
-        long total = uncommitted;
-        uncommitted = 0;
-        failures.throwLosses(total);
     }
 
     @Override
@@ -246,6 +241,7 @@ final class GrpcShareConsumer implements ShareConsumer {
             closeSessions();
             member.close();
         } finally {
+            tender.shutdownNow();
             metadata.close();
             connections.close();
             if (wasInterrupted) {
@@ -257,19 +253,16 @@ final class GrpcShareConsumer implements ShareConsumer {
     private void closeSessions() {
         inbox.own();
         long deadlineMs = MonotonicClock.nowMs() + Math.min(apiTimeoutMs, CLOSE_TIMEOUT_MS);
-        for (long nowMs = receive();
-                nowMs < deadlineMs && !Thread.currentThread().isInterrupted();
-                nowMs = receive()) {
-            for (ShareSession session : sessions.values()) {
-                session.sendClose(nowMs);
+        while (true) {
+            boolean isOver = MonotonicClock.nowMs() >= deadlineMs
+                    || Thread.currentThread().isInterrupted();
+            synchronized (fetcher) {
+                if (fetcher.sendClose() || isOver) {
+                    fetcher.endClose();
+                    return;
+                }
             }
-            if (sessions.values().stream().allMatch(ShareSession::isEnded)) {
-                return;
-            }
-            inbox.await(CHECK_MS);
+            inbox.await(ShareFetcher.STEP_MS);
         }
-        sessions.values()
-                .forEach(session ->
-                        session.end(ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT, "the consumer is closed", Outcome.UNKNOWN));
     }
 }

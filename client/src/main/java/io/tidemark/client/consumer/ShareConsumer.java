@@ -42,7 +42,8 @@ public interface ShareConsumer extends AutoCloseable {
 
     /**
      * Sends the acknowledgements so far, and returns up to {@code max.poll.records} records as soon as there are some; empty after
-     * {@code timeout}. Records of earlier polls stay locked.
+     * {@code timeout}. A poll that finds records waits for their locks, for up to a second beyond its timeout. Records of earlier
+     * polls stay locked. A record that no poll returns uses up no delivery.
      *
      * @throws io.tidemark.client.TidemarkException if access is denied, the id belongs to a consumer group, the cluster has no share
      *     groups, or a batch is corrupt
@@ -57,6 +58,15 @@ public interface ShareConsumer extends AutoCloseable {
      * @throws IllegalArgumentException if another consumer returned the record
      */
     void acknowledge(ShareRecord record, Acknowledgement verdict);
+
+    /**
+     * Releases a record that the application has not started to process, as when it stops in the middle of a poll's records. Unlike
+     * {@link Acknowledgement#RELEASE}, that delivery does not count towards the limit, except on a broker of release 0.4.0. Otherwise
+     * it is a verdict like those of {@link #acknowledge}.
+     */
+    default void giveBack(ShareRecord record) {
+        acknowledge(record, Acknowledgement.RELEASE);
+    }
 
     /**
      * Returns once all acknowledgements since the last call are committed. Blocks for at most {@code default.api.timeout.ms}.

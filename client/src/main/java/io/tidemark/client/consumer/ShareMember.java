@@ -3,6 +3,7 @@ package io.tidemark.client.consumer;
 
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
+import io.tidemark.client.consumer.internal.share.ShareFailures;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.client.metadata.ClusterMetadata;
@@ -147,7 +148,7 @@ final class ShareMember {
                     "join share group " + identity.getGroupId() + ": " + response.getErrorMessage(),
                     Outcome.NOT_WRITTEN));
         } catch (TidemarkException e) {
-            if (ShareSession.isPermanent(e.code())) {
+            if (ShareFailures.isPermanent(e.code())) {
                 fail(e);
             } else {
                 LOG.debug("A heartbeat to share group {} failed; retrying", identity.getGroupId(), e);

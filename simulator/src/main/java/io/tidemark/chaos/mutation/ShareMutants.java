@@ -9,6 +9,9 @@ public final class ShareMutants {
 
     private static final String CORE = "group.internal.share.";
     private static final String HOST = "request.internal.share.";
+    private static final String CLIENT = "io.tidemark.client.consumer.internal.share.";
+    private static final Site KEEPS_UNSEEN =
+            new Site(CLIENT + "ShareSession", "canGiveBack", new Change.Returns(false));
 
     private ShareMutants() {}
 
@@ -24,7 +27,19 @@ public final class ShareMutants {
                 mutant("locks-never-expire", CORE + "SharePartition", "expireLocks", new Change.Returns(null)),
                 mutant("leaders-unfenced", "group.ShareOffsets", "isOlder", new Change.Returns(false)),
                 mutant("truncation-ignored", CORE + "LogHistory", "commonEnd", new Change.Returns(Long.MAX_VALUE)),
-                mutant("dead-letters-dropped", HOST + "DeadLetterBatch", "add", new Change.Returns(true)));
+                mutant("dead-letters-dropped", HOST + "DeadLetterBatch", "add", new Change.Returns(true)),
+                mutant("partitions-out-of-turn", HOST + "ShareFetchCall", "putInTurn", new Change.Returns(null)),
+                ofClient("leaders-out-of-turn", new Site(CLIENT + "ShareFetcher", "endTurn", new Change.Returns(null))),
+                ofClient("unseen-records-kept", KEEPS_UNSEEN),
+                // Giving records back would make up for the extra locks.
+                ofClient(
+                        "every-leader-locks",
+                        new Site(CLIENT + "ShareFetcher", "hasTurn", new Change.Returns(true)),
+                        KEEPS_UNSEEN));
+    }
+
+    private static Mutant ofClient(String name, Site... sites) {
+        return new Mutant("share-" + name, GUARD, List.of(sites));
     }
 
     private static Mutant mutant(String name, String className, String method, Change change) {

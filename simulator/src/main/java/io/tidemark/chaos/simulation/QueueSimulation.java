@@ -77,7 +77,9 @@ final class QueueSimulation {
             "share acknowledgement INVALID_RECORD_STATE",
             "share acknowledgement NOT_LEADER_OR_FOLLOWER",
             "deposed leader is asked to confirm",
-            "late copy of a SHARE_STATE");
+            "late copy of a SHARE_STATE",
+            "worker leaves a poll that is acquiring",
+            LoneWorkerRun.FINISHED);
 
     /** A record comes back if its leader fails before the successor has heard of the deletion. */
     static final String PASSES_DELETED = "queue passes a record that an earlier leader has deleted";
@@ -156,6 +158,9 @@ final class QueueSimulation {
         World world = started.get(0).world;
         if (world.violation() == null && !started.get(0).stage.oracle().isBeyondBudget()) {
             started.get(0).finish(beforeJudging);
+            if (world.violation() == null && seed % 4 == 1) {
+                new LoneWorkerRun(started.get(0).stage).run();
+            }
         }
         return new Simulation.Outcome(
                 seed, world.steps(), world.nowMs(), world.hash(), Violation.in(world), world.coverage(), world.lines());

@@ -32,9 +32,16 @@ class ShareMutantsTest {
                         new Site(HISTORY, "endOf", new Change.Returns(Long.MAX_VALUE))));
     }
 
-    /** These seeds have only the faults that {@code QueueFaults} adds for the guard. Some of them break another invariant first. */
+    /** These seeds have only the faults that {@code QueueFaults} adds for the guard, or a lone worker. Some of them break another invariant first. */
     @ParameterizedTest
-    @CsvSource({"share-leaders-unfenced, 2, Q[18]", "share-truncation-ignored, 4, Q3"})
+    @CsvSource({
+        "share-leaders-unfenced, 2, Q[18]",
+        "share-truncation-ignored, 4, Q3",
+        "share-every-leader-locks, 1, Q9",
+        "share-unseen-records-kept, 1, Q9",
+        "share-partitions-out-of-turn, 1, Q10",
+        "share-leaders-out-of-turn, 1, Q10"
+    })
     void theSimulatorNamesTheInvariantThatAMissingGuardBreaks(String name, long firstSeed, String invariant) {
         Mutant mutant = ShareMutants.all().stream()
                 .filter(each -> each.name().equals(name))

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 class QueueSimulationTest {
     @Test
     void aSeedBreaksNoInvariant() {
-        assertThat(run(false, 1).coverage()).containsKeys("queue history judged", "share acknowledgement stored");
+        assertThat(run(false, 1).coverage())
+                .containsKeys("queue history judged", "share acknowledgement stored", LoneWorkerRun.FINISHED);
     }
 
     @Test

@@ -24,6 +24,9 @@ public final class SimShares {
     /** Reads uncommitted records. */
     public static final String EAGER = "eager";
 
+    /** Has one worker, which runs the Java client's sessions. */
+    public static final String LONE = "lone";
+
     public static final int LOCK_MS = 1_200;
     public static final int DELIVERY_LIMIT = 3;
 
@@ -55,7 +58,9 @@ public final class SimShares {
     private static ShareSettings settingsOf(ClusterImage image, String groupId) {
         boolean isCareful = groupId.equals(CAREFUL);
         return new ShareSettings(
-                ShareNodeSettings.inForce(image, groupId, Map.of()).start(),
+                groupId.equals(LONE)
+                        ? ShareSettings.Start.EARLIEST
+                        : ShareNodeSettings.inForce(image, groupId, Map.of()).start(),
                 isCareful,
                 LOCK_MS,
                 DELIVERY_LIMIT,

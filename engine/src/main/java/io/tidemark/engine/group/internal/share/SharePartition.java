@@ -4,6 +4,7 @@ package io.tidemark.engine.group.internal.share;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_RECORD_STATE;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_REQUEST;
 import static io.tidemark.v1.ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_RENEW;
+import static io.tidemark.v1.ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_UNSEEN;
 import static io.tidemark.v1.ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_UNSPECIFIED;
 import static io.tidemark.v1.ShareRecordState.SHARE_RECORD_STATE_EXHAUSTED;
 import static io.tidemark.v1.ShareRecordState.SHARE_RECORD_STATE_FINISHED;
@@ -20,6 +21,7 @@ import io.tidemark.v1.ShareAcknowledgement;
 import io.tidemark.v1.ShareRange;
 import io.tidemark.v1.ShareRecordState;
 import io.tidemark.v1.ShareState;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
@@ -186,6 +188,7 @@ public final class SharePartition {
 
     /**
      * Applies all of a member's acknowledgements, or none. As in Kafka, those below the start offset succeed without an effect.
+     * Unseen records are taken back even if the others are refused.
      *
      * @return null on success
      */
@@ -193,14 +196,15 @@ public final class SharePartition {
             String memberId, List<ShareAcknowledgement> acknowledgements, ShareSettings settings, long nowMs) {
         expireLocks(settings, nowMs);
         Refused refused = malformed(acknowledgements);
-        for (int i = 0; refused == null && i < acknowledgements.size(); i++) {
-            refused = check(memberId, acknowledgements.get(i), settings);
+        List<ShareAcknowledgement> verdicts = refused == null ? takeBackUnseen(memberId, acknowledgements) : List.of();
+        for (int i = 0; refused == null && i < verdicts.size(); i++) {
+            refused = check(memberId, verdicts.get(i), settings);
         }
         if (refused != null) {
             return refused;
         }
         boolean hasChanged = false;
-        for (ShareAcknowledgement each : acknowledgements) {
+        for (ShareAcknowledgement each : verdicts) {
             for (long offset = firstOpen(each); offset < each.getEndOffset(); offset++) {
                 apply(offset, each.getType(), settings, nowMs);
                 hasChanged |= each.getType() != SHARE_ACKNOWLEDGE_TYPE_RENEW;
@@ -208,6 +212,21 @@ public final class SharePartition {
         }
         settle(hasChanged);
         return null;
+    }
+
+    /** Returns the other acknowledgements. The stored state stays the same, because it has no delivery in flight. */
+    private List<ShareAcknowledgement> takeBackUnseen(String memberId, List<ShareAcknowledgement> acknowledgements) {
+        List<ShareAcknowledgement> others = new ArrayList<>();
+        for (ShareAcknowledgement each : acknowledgements) {
+            if (each.getType() == SHARE_ACKNOWLEDGE_TYPE_UNSEEN) {
+                LongStream.range(firstOpen(each), Math.min(each.getEndOffset(), window.end()))
+                        .filter(offset -> window.isHeldBy(offset, memberId))
+                        .forEach(window::cancelDelivery);
+            } else {
+                others.add(each);
+            }
+        }
+        return others;
     }
 
     /** Null if the ranges are in order and have known types. */

@@ -115,6 +115,12 @@ final class Window {
         slots.deadlinesMs[at] = deadlineMs;
     }
 
+    /** Undoes {@link #lock}. */
+    void cancelDelivery(long offset) {
+        slots.deliveryCounts[slots.index(offset)]--;
+        unlock(offset, State.AVAILABLE);
+    }
+
     void renew(long offset, long deadlineMs) {
         slots.deadlinesMs[slots.index(offset)] = deadlineMs;
     }

@@ -48,6 +48,9 @@ final class HostedShare {
 
     final Set<ShareFetchCall> awaitingCommit = new LinkedHashSet<>();
 
+    /** Orders the broker's share-partitions by their last delivery; 0 before the first. */
+    long turn;
+
     private final ShareParts parts;
     private final String user;
     private final TopicStatus status;
@@ -109,8 +112,17 @@ final class HostedShare {
 
     /** Where a fetch should read now, or {@link SharePartition#NONE}. */
     long readableOffset() {
+        return isReading ? SharePartition.NONE : nextOffset();
+    }
+
+    /** False if a read is certain to find nothing. */
+    boolean mayHaveRecords() {
+        return nextOffset() != SharePartition.NONE;
+    }
+
+    private long nextOffset() {
         SharePartition partition = partition();
-        long offset = partition == null || isReading || !keeper.isReady()
+        long offset = partition == null || !keeper.isReady()
                 ? SharePartition.NONE
                 : partition.nextOffset(settings, windowMax(partition));
         return log.isEmptyAt(offset) ? SharePartition.NONE : offset;
@@ -171,11 +183,14 @@ final class HostedShare {
         }
     }
 
+    /** One record must not make every idle member fetch. If the notified one does not, the next tick notifies another. */
     private void wakeReaders() {
         if (!awaitingRecords.isEmpty() && readableOffset() != SharePartition.NONE) {
+            boolean hasNotified = false;
             for (ShareFetchCall call : List.copyOf(awaitingRecords)) {
-                if (!isReading) {
+                if (!isReading && !(hasNotified && call.onlyWaits())) {
                     call.proceed();
+                    hasNotified |= call.onlyWaits() && !awaitingRecords.contains(call);
                 }
             }
         }

@@ -32,6 +32,7 @@ final class HostedShares {
     private final FetchRequests reads;
     private final SortedMap<ShareId, HostedShare> hosted = new TreeMap<>();
     private long followedIndex = -1;
+    private long turns;
 
     /** Exactly one of the two is not null. */
     record Opened(@Nullable HostedShare share, @Nullable Refusal refusal) {}
@@ -51,6 +52,16 @@ final class HostedShares {
     HostedShare find(ShareId id) {
         HostedShare share = hosted.get(id);
         return share == null || share.closed() != null ? null : share;
+    }
+
+    /** Lower for a share-partition that has gone longer without a delivery. */
+    long turnOf(ShareId id) {
+        HostedShare share = hosted.get(id);
+        return share == null ? 0 : share.turn;
+    }
+
+    void onDelivered(HostedShare share) {
+        share.turn = ++turns;
     }
 
     /** Why this broker cannot serve the partition; null if it can. */

@@ -27,6 +27,7 @@ import io.tidemark.v1.ShareFetchedPartition;
 import io.tidemark.v1.SharePartitionRequest;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -79,6 +80,7 @@ final class ShareFetchCall {
     private int bytes;
     private boolean isThrottled;
     private boolean hasNewError;
+    private boolean hasFoundRecords;
     private boolean isDone;
 
     /** One partition of the request or the session. */
@@ -149,14 +151,27 @@ final class ShareFetchCall {
         listed.values().forEach(this::acknowledge);
         if (request.getSessionEpoch() == ShareSessions.CLOSING_EPOCH) {
             sessions.close(entered);
-        } else if (!request.getOnlyAcknowledge() && request.getMaxRecords() > 0) {
+        } else if (!request.getOnlyAcknowledge() && (request.getMaxRecords() > 0 || onlyWaits())) {
             entered.partitions.forEach((key, entry) -> include(partOf(key), entry));
-            Collections.rotate(readable, -request.getSessionEpoch());
+            putInTurn();
         }
         if (listed.values().stream().allMatch(part -> part.entry == null)) {
             deadlineMs = arrivalMs;
         }
         proceed();
+    }
+
+    /**
+     * The partition that has waited longest comes first. The order belongs to the group, because a session may last for only one
+     * fetch. For the same reason, members differ in where they begin among partitions that have not delivered yet.
+     */
+    private void putInTurn() {
+        Collections.rotate(readable, request.getMemberId().hashCode());
+        readable.sort(Comparator.comparingLong(part -> shares.turnOf(part.id)));
+    }
+
+    boolean onlyWaits() {
+        return request.getOnlyWait();
     }
 
     private Part partOf(PartitionKey key) {
@@ -237,13 +252,13 @@ final class ShareFetchCall {
         if (isThrottled) {
             deadlineMs =
                     Math.max(deadlineMs, Math.min(parts.nowMs() + throttleMs, arrivalMs + ByteRateQuota.DELAY_MAX_MS));
-        } else if (records < request.getMaxRecords()
+        } else if ((records < request.getMaxRecords() || onlyWaits())
                 && bytes < maxBytes()
                 && parts.nowMs() <= lastReadMs
                 && startRead()) {
             return;
         }
-        if (records > 0 || hasNewError || parts.nowMs() >= deadlineMs) {
+        if (records > 0 || hasFoundRecords || hasNewError || parts.nowMs() >= deadlineMs) {
             finish();
         }
     }
@@ -271,7 +286,7 @@ final class ShareFetchCall {
         return request.getMaxBytes() == 0 ? DEFAULT_MAX_BYTES : request.getMaxBytes();
     }
 
-    /** Returns false if no partition is ready, and then waits for all of them. */
+    /** Returns false if it starts no read, and then waits for all partitions. */
     private boolean startRead() {
         for (Iterator<Part> candidates = readable.iterator(); candidates.hasNext(); ) {
             Part part = candidates.next();
@@ -286,7 +301,9 @@ final class ShareFetchCall {
             share.awaitingRecords.add(this);
             long offset =
                     isChecked(share, Objects.requireNonNull(part.entry)) ? share.readableOffset() : SharePartition.NONE;
-            if (offset != SharePartition.NONE) {
+            if (offset != SharePartition.NONE && onlyWaits()) {
+                hasFoundRecords = true;
+            } else if (offset != SharePartition.NONE) {
                 ShareRead started = new ShareRead(parts, share, request, offset);
                 read = started;
                 readUntilMs = parts.nowMs() + (records == 0 ? READ_WAIT_MS : FURTHER_READ_WAIT_MS);
@@ -335,6 +352,7 @@ final class ShareFetchCall {
             bytes += part.result.build().getSerializedSize();
             readable.remove(part);
             held.add(ended);
+            shares.onDelivered(ended.share());
         } else {
             ended.close();
         }
@@ -384,6 +402,8 @@ final class ShareFetchCall {
 
     private ShareFetchResponse response() {
         ShareFetchResponse.Builder response = ShareFetchResponse.newBuilder()
+                .setSupportsUnseen(true)
+                .setHasRecords(listed.values().stream().anyMatch(this::mayHaveRecords))
                 .setLockDurationMs(parts.settingsOf(request.getGroupId()).lockDurationMs())
                 .setThrottleTimeMs(parts.path().quotas().fetch().charge(context, bytes));
         for (Part part : listed.values()) {
@@ -407,6 +427,17 @@ final class ShareFetchCall {
             }
         }
         return response.build();
+    }
+
+    private boolean mayHaveRecords(Part part) {
+        ShareSession.Entry entry = part.entry;
+        HostedShare share = entry == null ? null : shares.find(part.id);
+        return entry != null
+                && share != null
+                && part.result.getError() == ERROR_CODE_UNSPECIFIED
+                && entry.serial == share.serial
+                && share.keeper.isCommitted(entry.checkedVersion)
+                && share.mayHaveRecords();
     }
 
     /** The response has left, or the caller is gone. */

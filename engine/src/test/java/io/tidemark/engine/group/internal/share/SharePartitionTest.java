@@ -8,6 +8,7 @@ import static io.tidemark.v1.ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_ACCEPT;
 import static io.tidemark.v1.ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_REJECT;
 import static io.tidemark.v1.ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_RELEASE;
 import static io.tidemark.v1.ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_RENEW;
+import static io.tidemark.v1.ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_UNSEEN;
 import static io.tidemark.v1.ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_UNSPECIFIED;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -325,6 +326,21 @@ class SharePartitionTest {
         accept("a", 0, 10);
         failOver(next);
         assertThat(partition.startOffset()).isEqualTo(expectedStart);
+    }
+
+    @Test
+    void anUnseenRecordUsesNoDeliveryEvenIfTheOtherVerdictsAreRefused() {
+        append(4);
+        acquire("a", 2, true);
+        acquire("b", 2, true);
+
+        assertThat(acknowledge(
+                        "a", range(0, 1, SHARE_ACKNOWLEDGE_TYPE_UNSEEN), range(2, 3, SHARE_ACKNOWLEDGE_TYPE_ACCEPT)))
+                .isEqualTo(ErrorCode.ERROR_CODE_INVALID_RECORD_STATE);
+        assertThat(acquire("c")).isEqualTo("0-0#1");
+        assertThat(acknowledge("a", range(0, Long.MAX_VALUE, SHARE_ACKNOWLEDGE_TYPE_UNSEEN)))
+                .isEqualTo(ERROR_CODE_UNSPECIFIED);
+        assertThat(acquire("c")).as("only the member's own records").isEqualTo("1-1#1");
     }
 
     @Test

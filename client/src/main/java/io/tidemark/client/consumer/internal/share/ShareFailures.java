@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.client.consumer;
+package io.tidemark.client.consumer.internal.share;
 
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
+import io.tidemark.client.metadata.CallFault;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.v1.ErrorCode;
 import java.util.List;
@@ -11,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The failures that a share consumer has yet to report. It keeps the first of each kind. Not thread-safe. */
-final class ShareFailures {
+public final class ShareFailures {
     private static final Logger LOG = LoggerFactory.getLogger(ShareFailures.class);
     private static final long WARNING_INTERVAL_MS = 30_000;
 
@@ -26,8 +27,16 @@ final class ShareFailures {
         this.groupId = groupId;
     }
 
+    /** Whether retrying cannot overcome an error. */
+    public static boolean isPermanent(ErrorCode error) {
+        return CallFault.isAccessFailure(error)
+                || error == ErrorCode.ERROR_CODE_INVALID_REQUEST
+                || error == ErrorCode.ERROR_CODE_GROUP_NOT_FOUND
+                || error == ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL;
+    }
+
     /** The verdicts on these records have failed. */
-    void onLost(List<ShareRecord> records, ErrorCode error, String reason, Outcome outcome) {
+    void onLost(List<ShareDelivery> records, ErrorCode error, String reason, Outcome outcome) {
         if (records.isEmpty()) {
             return;
         }
@@ -39,9 +48,21 @@ final class ShareFailures {
         mayBeApplied |= outcome != Outcome.NOT_WRITTEN;
     }
 
+    /** The broker counts a delivery of these records, which no poll has returned. */
+    void onUnseenLost(List<ShareDelivery> records, String reason) {
+        if (!records.isEmpty()) {
+            LOG.warn(
+                    "Share group {} counts a delivery of {} records that no poll returned, starting with {}: {}",
+                    groupId,
+                    records.size(),
+                    records.get(0),
+                    reason);
+        }
+    }
+
     /** A fetch has failed, and is retried. The application learns of it only if that cannot help. */
     void onFetchFailed(ErrorCode error, String reason) {
-        if (ShareSession.isPermanent(error)) {
+        if (isPermanent(error)) {
             onRefused(error, reason);
         } else if (isLimit(error) && MonotonicClock.nowMs() >= nextWarningMs) {
             nextWarningMs = MonotonicClock.nowMs() + WARNING_INTERVAL_MS;

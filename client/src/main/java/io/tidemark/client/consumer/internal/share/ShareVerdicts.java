@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.client.consumer;
+package io.tidemark.client.consumer.internal.share;
 
 import io.tidemark.v1.ShareAcknowledgeType;
 import io.tidemark.v1.ShareAcknowledgement;
@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The acknowledgements of one share session that travel in one request. Not thread-safe. */
 final class ShareVerdicts {
-    private final Map<ShareSession.Partition, SortedMap<Long, Verdict>> byPartition = new LinkedHashMap<>();
+    private final Map<AssignedPartition, SortedMap<Long, Verdict>> byPartition = new LinkedHashMap<>();
 
     /** A gap, or a record that the application never saw, has no {@code record}. */
     private record Verdict(
-            ShareAcknowledgeType type, @Nullable ShareRecord record) {}
+            ShareAcknowledgeType type, @Nullable ShareDelivery record) {}
 
-    void add(ShareSession.Partition partition, long offset, ShareAcknowledgeType type, @Nullable ShareRecord record) {
+    void add(AssignedPartition partition, long offset, ShareAcknowledgeType type, @Nullable ShareDelivery record) {
         byPartition.computeIfAbsent(partition, absent -> new TreeMap<>()).put(offset, new Verdict(type, record));
     }
 
@@ -31,12 +31,18 @@ final class ShareVerdicts {
         return byPartition.isEmpty();
     }
 
-    Set<ShareSession.Partition> partitions() {
+    boolean hasUnseen() {
+        return byPartition.values().stream()
+                .flatMap(verdicts -> verdicts.values().stream())
+                .anyMatch(verdict -> verdict.type == ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_UNSEEN);
+    }
+
+    Set<AssignedPartition> partitions() {
         return byPartition.keySet();
     }
 
     /** The records that the application has acknowledged in a partition. */
-    List<ShareRecord> records(ShareSession.Partition partition) {
+    List<ShareDelivery> records(AssignedPartition partition) {
         return of(partition).values().stream()
                 .map(Verdict::record)
                 .filter(Objects::nonNull)
@@ -44,8 +50,8 @@ final class ShareVerdicts {
     }
 
     /** Removes and returns the records whose lock has expired. A broker would refuse all verdicts of their partition. */
-    List<ShareRecord> removeExpired(long nowMs) {
-        List<ShareRecord> expired = new ArrayList<>();
+    List<ShareDelivery> removeExpired(long nowMs) {
+        List<ShareDelivery> expired = new ArrayList<>();
         for (SortedMap<Long, Verdict> verdicts : byPartition.values()) {
             verdicts.values()
                     .removeIf(verdict -> verdict.record != null
@@ -57,7 +63,7 @@ final class ShareVerdicts {
     }
 
     /** Applies the new lock time to the records that a partition has renewed. */
-    void onRenewed(ShareSession.Partition partition, long lockedUntilMs) {
+    void onRenewed(AssignedPartition partition, long lockedUntilMs) {
         for (Verdict verdict : of(partition).values()) {
             if (verdict.record != null && verdict.type == ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_RENEW) {
                 verdict.record.lockedUntilMs = lockedUntilMs;
@@ -66,7 +72,7 @@ final class ShareVerdicts {
     }
 
     /** A partition's verdicts, with consecutive equal ones merged. */
-    SharePartitionRequest toWire(ShareSession.Partition partition) {
+    SharePartitionRequest toWire(AssignedPartition partition) {
         SharePartitionRequest.Builder request = SharePartitionRequest.newBuilder()
                 .setTopicId(partition.topicId())
                 .setPartition(partition.name().partition());
@@ -83,7 +89,7 @@ final class ShareVerdicts {
         return request.build();
     }
 
-    private SortedMap<Long, Verdict> of(ShareSession.Partition partition) {
+    private SortedMap<Long, Verdict> of(AssignedPartition partition) {
         return byPartition.getOrDefault(partition, Collections.emptySortedMap());
     }
 }
