@@ -218,6 +218,31 @@ groups:
           summary: "Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind on {{ $labels.topic }}"
           runbook_url: docs/operations/alerts.md#tidemarkconsumerlag
 
+      - alert: TidemarkDeadLettersWaiting
+        expr: max by (cluster, group) (tidemark_share_dead_letters_blocked) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The dead letters of share group {{ $labels.group }} cannot be written"
+          runbook_url: docs/operations/alerts.md#tidemarkdeadletterswaiting
+
+      - alert: TidemarkJobsExhausted
+        expr: increase(tidemark_share_unprocessed_records_total{outcome="exhausted"}[1h]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "A share group gave up on jobs at their delivery limit on {{ $labels.instance }}"
+          runbook_url: docs/operations/alerts.md#tidemarkjobsexhausted
+
+      - alert: TidemarkJobsLostToRetention
+        expr: increase(tidemark_share_unprocessed_records_total{outcome="lost_to_retention"}[1h]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Unfinished jobs of a share group were deleted on {{ $labels.instance }}"
+          runbook_url: docs/operations/alerts.md#tidemarkjobslosttoretention
+
       - alert: TidemarkArrivalTimesAhead
         expr: tidemark_arrival_ahead_seconds > 1 * 60
         for: 1m

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.client.TidemarkException;
-import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.Acknowledgement;
 import io.tidemark.client.consumer.CoordinatorCalls;
 import io.tidemark.client.consumer.ShareConsumer;
@@ -99,35 +98,33 @@ class ShareCommandsTest {
     }
 
     @Test
-    void aRejectedRecordGetsADeadLetterOnceItsTopicAllowsThat() {
-        create("mail", "dropped");
-        run(0, "topic", "create", "dlq.other", "--config", "errors.deadletterqueue.group.enable=true");
-        run(0, "topic", "create", "dlq.mail", "--partitions", "1");
-        run(
-                0,
-                "group",
-                "alter",
-                "mailers",
-                "--set",
-                "share.auto.offset.reset=earliest",
-                "--set",
-                "errors.deadletterqueue.topic.name=dlq.mail",
-                "--set",
-                "errors.deadletterqueue.copy.record.enable=true");
-        try (ShareConsumer worker = worker("mailers", "mail");
-                Admin admin = Admin.create(CLUSTER.clientConfig())) {
-            worker.acknowledge(receive(worker, 1).get(0), Acknowledgement.REJECT);
-            worker.commitSync();
-            Polling.await().untilAsserted(() -> assertThat(admin.describeSharePartitions())
-                    .anyMatch(partition -> partition.getDeadLetterProblem().contains("dlq.mail")));
+    void deadLettersWaitAndTheCauseIsReportedUntilTheirTopicTakesThem() {
+        create("mail", "kept");
+        run(0, "group", "reset", "mailers", "--share", "--topic", "mail", "--to", "earliest", "--yes");
+        String missing = "\"dlq.mail\" does not exist";
 
-            run(0, "topic", "alter", "dlq.mail", "--set", "errors.deadletterqueue.group.enable=true");
-            write("mail", "kept");
+        assertThat(everything("group", "alter", "mailers", "--set", "errors.deadletterqueue.topic.name=dlq.mail"))
+                .contains(missing);
+        assertThat(everything("group", "describe", "mailers")).contains(missing);
+        assertThat(everything("doctor")).contains(missing);
+
+        try (ShareConsumer worker = worker("mailers", "mail")) {
             worker.acknowledge(receive(worker, 1).get(0), Acknowledgement.REJECT);
             worker.commitSync();
-            Polling.await().untilAsserted(() -> assertThat(run(0, "consume", "dlq.mail"))
-                    .isEqualTo("kept\n"));
         }
+        run(0, "topic", "create", "dlq.mail", "--partitions", "1", "--config", "cleanup.policy=compact");
+        assertThat(everything("group", "describe", "mailers")).contains("does not accept them");
+        run(0, "topic", "alter", "dlq.mail", "--set", "errors.deadletterqueue.group.enable=true");
+        assertThat(everything("group", "describe", "mailers")).contains("is compacted");
+        run(0, "group", "alter", "mailers", "--set", "errors.deadletterqueue.copy.record.enable=true");
+        Polling.await().untilAsserted(() -> assertThat(everything("group", "describe", "mailers"))
+                .contains("refuses the letter of offset 0"));
+
+        run(0, "topic", "alter", "dlq.mail", "--set", "cleanup.policy=delete");
+        Polling.await()
+                .untilAsserted(() -> assertThat(run(0, "consume", "dlq.mail")).isEqualTo("kept\n"));
+        Polling.await().untilAsserted(() -> assertThat(everything("group", "describe", "mailers"))
+                .doesNotContain("dead letters"));
     }
 
     @Test
@@ -326,6 +323,13 @@ class ShareCommandsTest {
                     .toList()
                     .forEach(CompletableFuture::join);
         }
+    }
+
+    /** Both outputs, whatever the exit code. */
+    private static String everything(String... words) {
+        ByteArrayOutputStream both = new ByteArrayOutputStream();
+        execute(both, both, words);
+        return both.toString(StandardCharsets.UTF_8);
     }
 
     private static int execute(OutputStream out, OutputStream err, String... words) {

@@ -121,7 +121,7 @@ public final class Diagnostics {
             if (names.contains(ReservedNames.TRANSACTION_TOPIC)) {
                 TransactionCheckup.oldTransactions(admin, nowMs).ifPresent(findings::add);
             }
-            if (names.contains(ReservedNames.OFFSETS_TOPIC)) {
+            if (topics.isEmpty() || names.contains(ReservedNames.OFFSETS_TOPIC)) {
                 findings.addAll(DeadLetterCheckup.run(admin));
             }
         }

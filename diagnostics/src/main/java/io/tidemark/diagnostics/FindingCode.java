@@ -101,7 +101,7 @@ public enum FindingCode {
     BALANCER_BLOCKED(Severity.WARNING),
     /** A topic config has no effect or exceeds a limit. */
     TOPIC_CONFIG_NOT_APPLIED(Severity.WARNING),
-    /** A share group drops its dead letters, or cannot write them. */
+    /** A share group's dead letters cannot be written, so their records stay unfinished. */
     DEAD_LETTERS_NOT_WRITTEN(Severity.WARNING),
     /** A transaction has been unfinished for more than ten minutes. */
     TRANSACTION_OPEN_LONG(Severity.WARNING),

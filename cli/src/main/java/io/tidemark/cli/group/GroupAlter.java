@@ -7,7 +7,9 @@ import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Printable;
 import io.tidemark.cli.terminal.Session;
+import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.GroupAdmin;
+import io.tidemark.v1.ErrorCode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,6 +30,8 @@ import picocli.CommandLine.Parameters;
             "  tidemark group alter workers --remove share.record.lock.duration.ms"
         })
 final class GroupAlter implements Callable<Integer> {
+    private static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
+
     private final Session session;
 
     @Parameters(paramLabel = "GROUP", description = "Group.")
@@ -56,6 +60,7 @@ final class GroupAlter implements Callable<Integer> {
         }
         try (GroupAdmin admin = session.clients().groups(cluster.clientConfig(Map.of()))) {
             admin.alterGroupConfigs(groupId, set, remove);
+            checkDeadLetters(admin);
         }
         if (output.isJson()) {
             session.terminal().json(Map.of("altered", groupId));
@@ -63,5 +68,16 @@ final class GroupAlter implements Callable<Integer> {
             session.terminal().line("Altered group " + Printable.inline(groupId) + ".");
         }
         return ExitCode.OK;
+    }
+
+    /** The change has succeeded, whatever becomes of this check. It needs Describe on the group, which the change does not. */
+    private void checkDeadLetters(GroupAdmin admin) {
+        try {
+            ShareActivity.warnOfLastingCauses(admin, groupId, session.terminal());
+        } catch (TidemarkException e) {
+            if (e.code() != ErrorCode.ERROR_CODE_NOT_AUTHORIZED || set.containsKey(DEAD_LETTER_TOPIC)) {
+                session.terminal().warn("failed to check whether dead letters can be written: " + e.getMessage());
+            }
+        }
     }
 }

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.group;
 
-import io.tidemark.cli.terminal.Printable;
 import io.tidemark.cli.terminal.Table;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.admin.GroupLag;
+import io.tidemark.v1.DeadLetterProblem;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.SharePartitionActivity;
 import java.util.HashMap;
@@ -27,11 +27,13 @@ record ShareActivity(@Nullable Map<TopicPartition, SharePartitionActivity> parti
     static ShareActivity read(GroupAdmin admin, String groupId, Terminal terminal) {
         try {
             List<SharePartitionActivity> all = admin.describeSharePartitions(groupId);
-            all.stream()
-                    .map(SharePartitionActivity::getDeadLetterProblem)
-                    .filter(problem -> !problem.isEmpty())
-                    .distinct()
-                    .forEach(problem -> terminal.warn("dead letters are not written: " + Printable.inline(problem)));
+            if (!warnOfLastingCauses(admin, groupId, terminal)) {
+                all.stream()
+                        .map(SharePartitionActivity::getDeadLetterProblem)
+                        .filter(problem -> !problem.isEmpty())
+                        .distinct()
+                        .forEach(terminal::warn);
+            }
             Map<TopicPartition, SharePartitionActivity> byPartition = new HashMap<>();
             all.forEach(each -> byPartition.put(new TopicPartition(each.getTopic(), each.getPartition()), each));
             return new ShareActivity(byPartition);
@@ -39,6 +41,14 @@ record ShareActivity(@Nullable Map<TopicPartition, SharePartitionActivity> parti
             terminal.warn("the records in flight are unknown: " + e.getMessage());
             return new ShareActivity(null);
         }
+    }
+
+    /** Warns about the configs, topics and ACLs that keep the group's dead letters waiting. Returns whether there are any. */
+    static boolean warnOfLastingCauses(GroupAdmin admin, String groupId, Terminal terminal) {
+        List<DeadLetterProblem> problems = admin.describeDeadLetterProblems(groupId);
+        problems.forEach(problem -> terminal.warn(
+                "dead letters cannot be written, so their records stay unfinished: " + problem.getMessage()));
+        return !problems.isEmpty();
     }
 
     /** Null if unknown. */

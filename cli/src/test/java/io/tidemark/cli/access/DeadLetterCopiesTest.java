@@ -75,11 +75,12 @@ class DeadLetterCopiesTest {
     }
 
     @Test
-    void afterAFailoverLettersWaitForATopicThatTheLinkDidNotCopy() throws IOException {
+    void aLinksSourceCannotWriteToATopicOutsideTheLink() throws IOException {
         try (SecuredSite east = new SecuredSite(directory.resolve("east"), 1);
                 SecuredSite west = new SecuredSite(directory.resolve("west"), 1)) {
             startQueue(east);
             west.addSource(east, "admin");
+            west.admin(CREATE_TARGET);
             west.admin(
                     "mirror create dr --topic jobs --sync-interval 50ms --source " + east.cluster.bootstrapServers());
             west.await("consume jobs", text -> text.contains("a\nb\n"));
@@ -88,12 +89,33 @@ class DeadLetterCopiesTest {
 
             reject(west, 2);
 
-            Polling.await().untilAsserted(() -> assertThat(west.admin("group describe workers"))
-                    .contains("dlq.jobs\" does not exist"));
-            assertThat(west.admin("group describe workers")).contains("are waiting");
-            west.admin(CREATE_TARGET);
-            west.await("consume dlq.jobs", text -> text.contains("a\nb\n"));
+            assertLettersWaitUntilConfirmed(west);
         }
+    }
+
+    @Test
+    void aBackupCannotWriteToATopicThatTheClusterAlreadyHad() throws IOException {
+        try (SecuredSite site = new SecuredSite(directory.resolve("site"), 1);
+                SecuredSite target = new SecuredSite(directory.resolve("target"), 1)) {
+            startQueue(site);
+            String repo = " --repo " + directory.resolve("repo");
+            site.admin("backup run" + repo);
+            target.admin(CREATE_TARGET);
+            target.admin("backup restore --yes --topic jobs" + repo);
+
+            reject(target, 2);
+
+            assertLettersWaitUntilConfirmed(target);
+        }
+    }
+
+    private static void assertLettersWaitUntilConfirmed(SecuredSite site) {
+        assertThat(site.admin("group describe workers"))
+                .contains("copied from another cluster")
+                .containsPattern("jobs-0 +0 +2 ");
+        assertThat(site.admin("consume dlq.jobs")).doesNotContain("a\nb\n");
+        site.admin("group alter workers --set " + TOPIC + "=dlq.jobs");
+        site.await("consume dlq.jobs", text -> text.contains("a\nb\n"));
     }
 
     @Test

@@ -65,7 +65,7 @@ class DeadLetterRightsTest {
 
             rejectTwo(site.cluster);
             Polling.await().untilAsserted(() -> assertThat(site.admin("group describe workers"))
-                    .contains("are waiting: User:owner lacks"));
+                    .contains("stay unfinished: User:owner lacks"));
             assertThat(site.admin("consume dlq.jobs")).doesNotContain("a\nb\n");
             site.admin("acl add --user owner --operation write --topic dlq.jobs");
             site.await("consume dlq.jobs", text -> text.contains("a\nb\n"));

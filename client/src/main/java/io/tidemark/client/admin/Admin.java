@@ -11,6 +11,7 @@ import io.tidemark.v1.ChangeDrillRequest;
 import io.tidemark.v1.ChangeQuorumRequest;
 import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.CreateTopicRequest;
+import io.tidemark.v1.DeadLetterProblem;
 import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.DescribeBalancerResponse;
 import io.tidemark.v1.DescribeClusterResponse;
@@ -216,6 +217,11 @@ public interface Admin extends AutoCloseable {
 
     /** As {@link GroupAdmin#describeSharePartitions}, for all share groups. */
     default List<SharePartitionActivity> describeSharePartitions() {
+        return List.of();
+    }
+
+    /** As {@link GroupAdmin#describeDeadLetterProblems}, for all groups. */
+    default List<DeadLetterProblem> describeDeadLetterProblems() {
         return List.of();
     }
 

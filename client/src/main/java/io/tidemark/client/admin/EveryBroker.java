@@ -13,6 +13,7 @@ import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.client.metadata.UnaryCall;
 import io.tidemark.v1.AdminServiceGrpc;
 import io.tidemark.v1.BrokerDescription;
+import io.tidemark.v1.DeadLetterProblem;
 import io.tidemark.v1.DescribeClusterRequest;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeSharePartitionsRequest;
@@ -51,18 +52,29 @@ record EveryBroker(AnyNodeCalls anyNode, Connections connections, int timeoutMs)
 
     /** An empty id selects all share groups. */
     List<SharePartitionActivity> sharePartitions(String groupId) {
-        return ask(
-                        new Question<>(
-                                "share partitions",
-                                ShareServiceGrpc.getDescribeSharePartitionsMethod(),
-                                DescribeSharePartitionsRequest.newBuilder()
-                                        .setGroupId(groupId)
-                                        .build(),
-                                DescribeSharePartitionsResponse::getError),
-                        DescribeSharePartitionsResponse::getErrorMessage)
-                .stream()
+        return shares(groupId).stream()
                 .flatMap(response -> response.getPartitionsList().stream())
                 .toList();
+    }
+
+    /** Brokers can differ in their settings, and only a group's coordinator knows the topics that it reads. */
+    List<DeadLetterProblem> deadLetterProblems(String groupId) {
+        return shares(groupId).stream()
+                .flatMap(response -> response.getDeadLetterProblemsList().stream())
+                .distinct()
+                .toList();
+    }
+
+    private List<DescribeSharePartitionsResponse> shares(String groupId) {
+        return ask(
+                new Question<>(
+                        "share partitions",
+                        ShareServiceGrpc.getDescribeSharePartitionsMethod(),
+                        DescribeSharePartitionsRequest.newBuilder()
+                                .setGroupId(groupId)
+                                .build(),
+                        DescribeSharePartitionsResponse::getError),
+                DescribeSharePartitionsResponse::getErrorMessage);
     }
 
     private <Q, R> R ask(BrokerDescription broker, Question<Q, R> listing, Function<R, String> messageOf) {

@@ -6,6 +6,7 @@ import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.v1.AlterGroupConfigsRequest;
 import io.tidemark.v1.ConfigEntry;
+import io.tidemark.v1.DeadLetterProblem;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.GroupListing;
 import io.tidemark.v1.ListGroupConfigsResponse;
@@ -67,6 +68,16 @@ public interface GroupAdmin extends AutoCloseable {
      */
     default List<SharePartitionActivity> describeSharePartitions(String groupId) {
         throw new UnsupportedOperationException("this implementation has no share groups");
+    }
+
+    /**
+     * The configs, topics and ACLs that keep dead letters waiting. The group need not exist or be in use. Fails if a broker does not
+     * respond. Brokers up to release 0.4.0 report none.
+     *
+     * @param groupId empty for all groups
+     */
+    default List<DeadLetterProblem> describeDeadLetterProblems(String groupId) {
+        return List.of();
     }
 
     /** Deletes a group without members, and its offsets. */

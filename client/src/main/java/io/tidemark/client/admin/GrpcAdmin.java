@@ -25,6 +25,7 @@ import io.tidemark.v1.ChangeQuorumResponse;
 import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.ControllerServiceGrpc;
 import io.tidemark.v1.CreateTopicRequest;
+import io.tidemark.v1.DeadLetterProblem;
 import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.DescribeBalancerRequest;
 import io.tidemark.v1.DescribeBalancerResponse;
@@ -321,6 +322,11 @@ final class GrpcAdmin implements Admin {
     @Override
     public List<SharePartitionActivity> describeSharePartitions() {
         return new EveryBroker(calls, connections, timeoutMs).sharePartitions("");
+    }
+
+    @Override
+    public List<DeadLetterProblem> describeDeadLetterProblems() {
+        return new EveryBroker(calls, connections, timeoutMs).deadLetterProblems("");
     }
 
     @Override

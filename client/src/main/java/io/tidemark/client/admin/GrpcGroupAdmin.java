@@ -15,6 +15,7 @@ import io.tidemark.client.metadata.ClusterMetadata;
 import io.tidemark.client.metadata.Connections;
 import io.tidemark.v1.AlterGroupConfigsRequest;
 import io.tidemark.v1.ConfigEntry;
+import io.tidemark.v1.DeadLetterProblem;
 import io.tidemark.v1.DeleteGroupRequest;
 import io.tidemark.v1.DeleteGroupResponse;
 import io.tidemark.v1.DescribeGroupRequest;
@@ -113,6 +114,11 @@ final class GrpcGroupAdmin implements GroupAdmin {
     @Override
     public List<SharePartitionActivity> describeSharePartitions(String groupId) {
         return new EveryBroker(anyNode, connections, timeoutMs).sharePartitions(groupId);
+    }
+
+    @Override
+    public List<DeadLetterProblem> describeDeadLetterProblems(String groupId) {
+        return new EveryBroker(anyNode, connections, timeoutMs).deadLetterProblems(groupId);
     }
 
     @Override

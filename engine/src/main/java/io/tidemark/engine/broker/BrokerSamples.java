@@ -11,6 +11,7 @@ import io.tidemark.engine.observe.ReplicaSamples;
 import io.tidemark.engine.observe.Samples;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.internal.share.ShareRequests;
+import io.tidemark.engine.request.internal.share.ShareSample;
 import io.tidemark.engine.runtime.GroupHost;
 import io.tidemark.engine.runtime.ReplicaSurvey;
 import io.tidemark.engine.transport.LagClient;
@@ -77,7 +78,13 @@ final class BrokerSamples implements AutoCloseable {
                 .flatMap(each -> each.byId().values().stream())
                 .toList();
         Samples samples = GroupSamples.of(all, metadata.image(), this::send, detailLimit);
-        samples.addAll(ShareSamples.of(shares.samples().get(), shares.sessionCount(), metadata.image(), detailLimit));
+        List<ShareSample> loaded = shares.samples().get();
+        samples.addAll(ShareSamples.of(loaded, shares.sessionCount(), metadata.image(), detailLimit));
+        samples.addAll(ShareSamples.ofLosses(
+                loaded,
+                shares.deadLetterProblems(group -> true, topic -> true).get(),
+                shares.unprocessed().get(),
+                detailLimit));
         return samples;
     }
 

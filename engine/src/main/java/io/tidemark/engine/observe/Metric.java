@@ -212,6 +212,16 @@ public enum Metric {
             "outcome",
             "partition",
             "topic"),
+    SHARE_UNPROCESSED_RECORDS(
+            Section.GROUP,
+            "tidemark_share_unprocessed_records_total",
+            "The outcomes exhausted, lost_to_retention and dead_letter_dropped of all share groups since this broker started",
+            "outcome"),
+    SHARE_DEAD_LETTERS_BLOCKED(
+            Section.GROUP,
+            "tidemark_share_dead_letters_blocked",
+            "1 while a share group's dead letters cannot be written, even if it is idle; otherwise absent",
+            "group"),
     SHARE_SESSIONS(
             Section.GROUP,
             "tidemark_share_sessions",

@@ -61,7 +61,7 @@ class MetricsPageTest {
             case GROUP ->
                 "Consumer groups\nA group's coordinator reports these for the partitions with a committed offset, for gRPC and Kafka consumers alike."
                         + " The lag of a [share group](../guide/queues.md) leaves out its finished records. Partition leaders report the `tidemark_share_` series,"
-                        + " and forget a group that has not fetched for a minute.";
+                        + " and forget a group that has not fetched for a minute, unless its dead letters are waiting.";
             case TRANSACTION -> "Transactions\nEach broker reports the transactional ids that it coordinates.";
             case REQUEST ->
                 "Requests\nThe `code` label is an [error code](errors.md), a gRPC status or a Kafka error name. A series appears with its first error.";

@@ -254,7 +254,7 @@ class KafkaShareGroupsTest {
     }
 
     @Test
-    void theStartFollowsDeletedRecordsAndAMissingDeadLetterTopicStallsNothing() throws Exception {
+    void theStartFollowsDeletedRecordsOnceTheirDeadLettersAreWritten() throws Exception {
         prepare(6, "errors.deadletterqueue.topic.name", "dlq.missing");
         ShareSocket member = join("m");
         assertThat(member.acquire(2)).isEqualTo("0-1#1");
@@ -262,10 +262,12 @@ class KafkaShareGroupsTest {
         admin.deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(4)))
                 .all()
                 .get();
-        assertThat(member.acquire(5)).isEqualTo("4-5#1");
-        assertThat(member.acknowledge(batch(1, 1, RELEASE), batch(4, 5, ACCEPT)))
-                .isEqualTo(Errors.NONE);
         try (GroupAdmin groups = GroupAdmin.create(cluster.clientConfig())) {
+            assertThat(groups.describeGroup(topic).getOffsets(0).getOffset()).isZero();
+            ShareClients.create(admin, ShareClients.forDeadLetters(new NewTopic("dlq.missing", 1, (short) 1)));
+            assertThat(member.acquire(5)).isEqualTo("4-5#1");
+            assertThat(member.acknowledge(batch(1, 1, RELEASE), batch(4, 5, ACCEPT)))
+                    .isEqualTo(Errors.NONE);
             assertThat(groups.describeGroup(topic).getOffsets(0).getOffset()).isEqualTo(6);
         }
     }

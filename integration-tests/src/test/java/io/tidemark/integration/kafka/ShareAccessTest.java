@@ -151,14 +151,20 @@ class ShareAccessTest {
         }
         Map<String, Object> explicit = Map.of("share.acknowledgement.mode", "explicit");
         try (var consumer = ShareClients.consumer(as(ClusterSecurity.ADMIN), "readers", "secret", explicit);
-                var letters = DataClients.consumer(cluster.kafkaBootstrap(), "dlq.bob", as(ClusterSecurity.ADMIN))) {
-            for (int i = 0; i < 2; i++) {
-                write("secret", i, i + 1);
-                consumer.acknowledge(ShareClients.poll(consumer).get(0), AcknowledgeType.REJECT);
-                assertThat(consumer.commitSync().values()).allMatch(Optional::isEmpty);
-                allow("bob", AclOperation.READ, ResourceType.TOPIC, "secret");
-            }
-            assertThat(DataClients.values(letters, 1)).containsExactly("v1");
+                var letters = DataClients.consumer(cluster.kafkaBootstrap(), "dlq.bob", as(ClusterSecurity.ADMIN));
+                GroupAdmin groups = GroupAdmin.create(cluster.clientConfig())) {
+            write("secret", 0, 1);
+            consumer.acknowledge(ShareClients.poll(consumer).get(0), AcknowledgeType.REJECT);
+            assertThat(consumer.commitSync().values()).allMatch(Optional::isEmpty);
+            Polling.await().untilAsserted(() -> assertThat(groups.describeSharePartitions("readers"))
+                    .anyMatch(
+                            each -> each.getDeadLetterProblem().contains("bob") && each.getPendingDeadLetters() == 1));
+            assertThat(groups.describeDeadLetterProblems("readers"))
+                    .singleElement()
+                    .matches(problem -> problem.getMessage().contains("\"secret\""));
+
+            allow("bob", AclOperation.READ, ResourceType.TOPIC, "secret");
+            assertThat(DataClients.values(letters, 1)).containsExactly("v0");
         }
     }
 }

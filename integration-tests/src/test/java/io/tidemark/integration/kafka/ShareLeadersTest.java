@@ -23,13 +23,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 
 /** One worker at a time reads from three leaders, which have two partitions each. */
 @Tag("ci")
 @Timeout(180)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ShareLeadersTest {
     private static final int PARTITIONS = 6;
     private static final int JOBS = 40;
@@ -111,6 +115,33 @@ class ShareLeadersTest {
                         .filter(number -> leaderOf("pairs", number) == leader)
                         .distinct())
                 .hasSize(2);
+    }
+
+    /** Last, because it moves leaders. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void aNewLeaderReportsAndWritesWaitingDeadLettersWithoutAWorker() {
+        fill("mail", 1, 3);
+        startAtTheBeginning("mailers");
+        groups.alterGroupConfigs("mailers", Map.of("errors.deadletterqueue.topic.name", "dlq.mail"), List.of());
+        try (ShareConsumer worker = worker("mailers", "mail")) {
+            worker.acknowledge(next(worker), Acknowledgement.REJECT);
+            worker.commitSync();
+        }
+
+        int leader = leaderOf("mail", 0);
+        cluster.stop(leader);
+        cluster.start(leader);
+        cluster.awaitReady();
+
+        Polling.await().ignoreExceptions().untilAsserted(() -> assertThat(groups.describeSharePartitions("mailers"))
+                .anyMatch(each -> each.getPendingDeadLetters() == 1));
+        assertThat(groups.describeDeadLetterProblems("mailers")).hasSize(1);
+        admin.createTopic("dlq.mail", 1, 3, Map.of("errors.deadletterqueue.group.enable", "true"));
+        Polling.await()
+                .until(() -> groups.describeGroup("mailers").getOffsets(0).getOffset() == 1);
+        assertThat(ShareClients.deadLetters(cluster.kafkaBootstrap(), "dlq.mail", 1))
+                .hasSize(1);
     }
 
     private static int leaderOf(String topic, int partition) {

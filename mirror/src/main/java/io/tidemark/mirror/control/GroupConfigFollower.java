@@ -5,7 +5,10 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.metadata.command.internal.group.AlterGroupConfigs;
+import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.MirrorLinks;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.GroupConfigs;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceException;
@@ -43,11 +46,12 @@ record GroupConfigFollower(TargetCluster target, MirrorSource source) {
                     target.image().rows(GroupConfigs.TABLE),
                     followed,
                     this::isUnused,
-                    target.broker().admin().authorizer().mode() != AuthorizationMode.AUTHORIZATION_MODE_OFF);
+                    new GroupConfigSync.Target(
+                            target.broker().admin().authorizer().mode() != AuthorizationMode.AUTHORIZATION_MODE_OFF,
+                            name -> hasOwnTopic(link, name)));
             sync.problems().entrySet().stream()
                     .limit(LinkCoordinator.PROBLEMS_MAX)
-                    .forEach(problem -> report.addProblems(
-                            problem(problem.getKey(), "a config is not copied: " + problem.getValue())));
+                    .forEach(problem -> report.addProblems(problem(problem.getKey(), problem.getValue())));
             if (!sync.changes().isEmpty() && target.image().featureLevel() < FeatureLevel.GROUP_CONFIGS) {
                 report.addProblems(problem(
                         SUBJECT,
@@ -61,6 +65,14 @@ record GroupConfigFollower(TargetCluster target, MirrorSource source) {
             report.addProblems(Links.obstacle(SUBJECT, "not copied: " + failure.getMessage()));
             return false;
         }
+    }
+
+    private boolean hasOwnTopic(MirrorLink link, String name) {
+        ClusterImage image = target.image();
+        TopicImage topic = image.topic(name);
+        return topic != null
+                && MirrorLinks.topicsOf(image, link.getSpec().getName()).stream()
+                        .noneMatch(copy -> copy.topicId().equals(topic.topicId()));
     }
 
     private boolean isUnused(String groupId) {

@@ -7,6 +7,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Table;
 import io.tidemark.metadata.image.internal.GroupConfigKey.Bounds;
 import io.tidemark.metadata.image.internal.GroupConfigKey.Use;
+import io.tidemark.v1.DeadLetterAuthor;
 import io.tidemark.v1.GroupConfigRecord;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,15 @@ public final class GroupConfigs {
 
     /** The size of the table: about 10,000 groups with a few configs each. */
     public static final int TABLE_BYTES_MAX = 2 << 20;
+
+    /**
+     * Replaces the authors of copied dead-letter configs that name a topic outside the copy. The letters wait until the configs are
+     * set in this cluster. It has the form of a user without rights, so that older nodes and backups keep it.
+     */
+    public static final DeadLetterAuthor UNCONFIRMED_AUTHOR = DeadLetterAuthor.newBuilder()
+            .setUser("(unconfirmed copy)")
+            .setProvisional(true)
+            .build();
 
     private static final int TEXT_MAX_CHARS = 255;
     private static final SortedMap<String, GroupConfigKey> KEYS = new TreeMap<>();
@@ -204,6 +214,11 @@ public final class GroupConfigs {
     /** Whether setting this config makes the caller the author of the group's dead letters. */
     public static boolean concernsDeadLetters(String name) {
         return name.equals(DEAD_LETTER_TOPIC.name()) || name.equals(DEAD_LETTER_COPY_RECORD.name());
+    }
+
+    /** Whether one of these stands for {@link #UNCONFIRMED_AUTHOR}. */
+    public static boolean isUnconfirmed(List<DeadLetterAuthor> authors) {
+        return authors.stream().anyMatch(author -> author.getUser().equals(UNCONFIRMED_AUTHOR.getUser()));
     }
 
     /** Why no node accepts a config; null if it is valid. */

@@ -4,8 +4,10 @@ package io.tidemark.mirror.sync.internal;
 import io.tidemark.metadata.image.internal.GroupConfigs;
 import io.tidemark.mirror.sync.LinkFilter;
 import io.tidemark.v1.ChangeGroupConfigs;
+import io.tidemark.v1.DeadLetterAuthor;
 import io.tidemark.v1.GroupConfigRecord;
 import io.tidemark.v1.ListGroupConfigsResponse;
+import io.tidemark.v1.MirrorAccess;
 import io.tidemark.v1.MirrorLink;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -15,6 +17,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Compares the configs of a link's groups. The source's configs replace this cluster's for a group whose offsets the link follows.
@@ -22,15 +25,23 @@ import java.util.function.Predicate;
  */
 public final class GroupConfigSync {
     private final LinkFilter filter;
-    private final boolean hasAcls;
+    private final MirrorLink link;
+    private final Target target;
     private final List<ChangeGroupConfigs> changes = new ArrayList<>();
     private final SortedMap<String, String> problems = new TreeMap<>();
+
+    /**
+     * What this cluster protects from the source.
+     *
+     * @param hasAcls whether it has an authorizer
+     * @param hasOwnTopic whether it has a topic of that name which is not the link's
+     */
+    public record Target(boolean hasAcls, Predicate<String> hasOwnTopic) {}
 
     /**
      * Decides the changes.
      *
      * @param isUnusedHere whether a group has neither members nor commits of its own in this cluster; called only if that matters
-     * @param hasAcls whether this cluster has an authorizer
      */
     public GroupConfigSync(
             MirrorLink link,
@@ -38,8 +49,9 @@ public final class GroupConfigSync {
             Map<String, GroupConfigRecord> local,
             Set<String> followed,
             Predicate<String> isUnusedHere,
-            boolean hasAcls) {
-        this.hasAcls = hasAcls;
+            Target target) {
+        this.link = link;
+        this.target = target;
         String name = link.getSpec().getName();
         filter = new LinkFilter(link);
         Set<String> listed = new HashSet<>(source.getHiddenGroupIdsList());
@@ -48,7 +60,7 @@ public final class GroupConfigSync {
             listed.add(groupId);
             if (filter.selectsGroup(groupId)) {
                 GroupConfigRecord present = local.getOrDefault(groupId, GroupConfigRecord.getDefaultInstance());
-                GroupConfigRecord wanted = copyOf(row, name);
+                GroupConfigRecord wanted = copyOf(row, present);
                 boolean isOurs =
                         present.getConfigsCount() == 0 || present.getMirror().equals(name);
                 // Links from two clusters must not keep replacing each other's copy.
@@ -75,32 +87,67 @@ public final class GroupConfigSync {
         });
     }
 
-    private GroupConfigRecord copyOf(GroupConfigRecord row, String link) {
-        GroupConfigRecord.Builder copy =
-                GroupConfigRecord.newBuilder().setGroupId(row.getGroupId()).setMirror(link);
+    private GroupConfigRecord copyOf(GroupConfigRecord row, GroupConfigRecord present) {
+        GroupConfigRecord.Builder copy = GroupConfigRecord.newBuilder()
+                .setGroupId(row.getGroupId())
+                .setMirror(link.getSpec().getName());
         new TreeMap<>(row.getConfigsMap()).forEach((name, value) -> {
             String problem = GroupConfigs.problem(name, value);
             if (problem == null) {
                 copy.putConfigs(name, value);
             } else {
-                problems.putIfAbsent(row.getGroupId(), problem);
+                problems.putIfAbsent(row.getGroupId(), "a config is not copied: " + problem);
             }
         });
+        return copy.addAllDeadLetterAuthors(authorsOf(row, present)).build();
+    }
+
+    /** The source can name any user and any topic. Letters that it may not cause wait, because removing their topic would drop them. */
+    private List<DeadLetterAuthor> authorsOf(GroupConfigRecord row, GroupConfigRecord present) {
         String topic = row.getConfigsOrDefault(GroupConfigs.DEAD_LETTER_TOPIC.name(), "");
-        boolean isMirrored =
-                filter.selectsTopic(topic) && filter.localName(topic).equals(topic);
-        // Without an author, the brokers write with their own rights, which must not reach beyond the link's topics.
-        if (hasAcls && row.getDeadLetterAuthorsCount() == 0 && !topic.isEmpty() && !isMirrored) {
-            copy.removeConfigs(GroupConfigs.DEAD_LETTER_TOPIC.name());
-            problems.putIfAbsent(
-                    row.getGroupId(),
-                    "the source names no user whose rights the dead letters could use, and the link does not copy their"
-                            + " topic \"" + topic + "\" under that name; add it to the link, or set "
-                            + GroupConfigs.DEAD_LETTER_TOPIC.name() + " after the switch");
+        List<DeadLetterAuthor> authors = row.getDeadLetterAuthorsList();
+        boolean isPermitted = !target.hasAcls() || topic.isEmpty() || isMirrored(topic) || isGranted(topic, authors);
+        if (isPermitted && !GroupConfigs.isUnconfirmed(authors)) {
+            return authors.stream()
+                    .map(author -> author.toBuilder().setProvisional(true).build())
+                    .toList();
+        } else if (isConfirmedHere(row, present)) {
+            return present.getDeadLetterAuthorsList();
         }
-        row.getDeadLetterAuthorsList()
-                .forEach(author -> copy.addDeadLetterAuthors(author.toBuilder().setProvisional(true)));
-        return copy.build();
+        problems.putIfAbsent(
+                row.getGroupId(),
+                "its dead letters will wait after a switch, because the source may not write to topic \"" + topic
+                        + "\" of this cluster; copy that topic under the same name, or set "
+                        + GroupConfigs.DEAD_LETTER_TOPIC.name() + " after the switch");
+        return List.of(GroupConfigs.UNCONFIRMED_AUTHOR);
+    }
+
+    /** The source controls the records of such a topic anyway, so its authors can only restrict the letters. */
+    private boolean isMirrored(String topic) {
+        String sourceName = link.getSourcePrefix() + topic;
+        return link.getSpec().getPrefix().isEmpty()
+                && filter.selectsTopic(sourceName)
+                && !target.hasOwnTopic().test(topic);
+    }
+
+    /** Whether the link carries every author, and may grant them this topic. */
+    private boolean isGranted(String topic, List<DeadLetterAuthor> authors) {
+        MirrorAccess access = link.getSpec().getAccess();
+        List<String> prefixes = access.getAclPrefixesCount() == 0 ? List.of("") : access.getAclPrefixesList();
+        return access.getAcls()
+                && prefixes.stream()
+                        .anyMatch(prefix -> topic.startsWith(link.getSpec().getPrefix() + prefix))
+                && !authors.isEmpty()
+                && authors.stream().allMatch(author -> link.getCarriedList().contains(Carried.key(author.getUser())));
+    }
+
+    /** Whether a user of this cluster has set the same dead-letter configs, as on the old source in a failback. */
+    private static boolean isConfirmedHere(GroupConfigRecord row, GroupConfigRecord present) {
+        return present.getDeadLetterAuthorsCount() > 0
+                && present.getDeadLetterAuthorsList().stream().noneMatch(DeadLetterAuthor::getProvisional)
+                && Stream.of(GroupConfigs.DEAD_LETTER_TOPIC, GroupConfigs.DEAD_LETTER_COPY_RECORD)
+                        .allMatch(key -> row.getConfigsOrDefault(key.name(), "")
+                                .equals(present.getConfigsOrDefault(key.name(), "")));
     }
 
     private static boolean differ(GroupConfigRecord wanted, GroupConfigRecord present) {
@@ -118,7 +165,7 @@ public final class GroupConfigSync {
         return changes;
     }
 
-    /** By group id, why one of its configs is left out. */
+    /** By group id, why one of its configs is left out or will not take effect. */
     public SortedMap<String, String> problems() {
         return problems;
     }

@@ -3,6 +3,8 @@ package io.tidemark.mirror.sync.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.metadata.image.internal.GroupConfigs;
+import io.tidemark.v1.DeadLetterAuthor;
 import io.tidemark.v1.GroupConfigRecord;
 import io.tidemark.v1.ListGroupConfigsResponse;
 import io.tidemark.v1.MirrorLink;
@@ -11,10 +13,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class GroupConfigSyncTest {
     private static final String RESET = "share.auto.offset.reset";
+    private static final String TOPIC = "errors.deadletterqueue.topic.name";
+    private static final String UNCONFIRMED = GroupConfigs.UNCONFIRMED_AUTHOR.getUser();
+    private static final GroupConfigSync.Target SECURED = new GroupConfigSync.Target(true, "dlq.payments"::equals);
     private static final MirrorLink LINK = MirrorLink.newBuilder()
             .setSpec(
                     MirrorSpec.newBuilder().setName("east").addGroups("workers").addTopics("dlq.jobs"))
@@ -34,23 +40,68 @@ class GroupConfigSyncTest {
 
     private List<Map<String, String>> copied(boolean isFollowed, boolean isUnused) {
         return new GroupConfigSync(
-                        LINK, source.build(), local, isFollowed ? Set.of("workers") : Set.of(), any -> isUnused, true)
+                        LINK,
+                        source.build(),
+                        local,
+                        isFollowed ? Set.of("workers") : Set.of(),
+                        any -> isUnused,
+                        SECURED)
                 .changes().stream()
                         .map(change -> change.getSet().getConfigsMap())
                         .toList();
     }
 
-    @Test
-    void deadLettersWithoutAnAuthorGoOnlyToATopicOfTheLink() {
-        String name = "errors.deadletterqueue.topic.name";
-        GroupConfigRecord.Builder row = source.addGroupsBuilder().mergeFrom(row("workers", "earliest", ""));
+    /** The authors in the copy of a group whose dead letters these users have sent to the topic. */
+    private List<String> authors(MirrorLink link, String topic, String... users) {
+        GroupConfigRecord.Builder row =
+                source.clearGroups().addGroupsBuilder().setGroupId("workers").putConfigs(TOPIC, topic);
+        Stream.of(users).forEach(user -> row.addDeadLetterAuthorsBuilder().setUser(user));
+        GroupConfigRecord copy = new GroupConfigSync(
+                        link, source.build(), local, Set.of("workers"), any -> true, SECURED)
+                .changes()
+                .get(0)
+                .getSet();
+        assertThat(copy.getConfigsMap()).containsEntry(TOPIC, topic);
+        return copy.getDeadLetterAuthorsList().stream()
+                .map(DeadLetterAuthor::getUser)
+                .toList();
+    }
 
-        row.putConfigs(name, "dlq.jobs");
-        assertThat(copied(true, true).get(0)).containsKey(name);
-        row.putConfigs(name, "dlq.local");
-        assertThat(copied(true, true).get(0)).containsOnlyKeys(RESET);
-        row.addDeadLetterAuthorsBuilder().setUser("alice");
-        assertThat(copied(true, true).get(0)).containsKey(name);
+    @Test
+    void deadLettersWaitUnlessTheirTopicIsACopyOfTheLink() {
+        MirrorLink.Builder everything = LINK.toBuilder();
+        everything.getSpecBuilder().clearTopics();
+
+        assertThat(authors(LINK, "dlq.jobs")).isEmpty();
+        assertThat(authors(LINK, "dlq.local")).containsExactly(UNCONFIRMED);
+        assertThat(authors(LINK, "dlq.local", "admin")).containsExactly(UNCONFIRMED);
+        assertThat(authors(everything.build(), "dlq.local", "admin")).containsExactly("admin");
+        assertThat(authors(everything.build(), "dlq.payments", "admin")).containsExactly(UNCONFIRMED);
+        assertThat(authors(everything.build(), "dlq.payments")).containsExactly(UNCONFIRMED);
+        everything.getSpecBuilder().setPrefix("east.");
+        assertThat(authors(everything.build(), "dlq.jobs", "admin")).containsExactly(UNCONFIRMED);
+    }
+
+    @Test
+    void anotherTopicNeedsCarriedAuthorsAndAPrefixOfTheLinksAcls() {
+        MirrorLink.Builder link = LINK.toBuilder().addCarried(Carried.key("shop-app"));
+        link.getSpecBuilder().getAccessBuilder().setAcls(true).addAclPrefixes("dlq.shop.");
+
+        assertThat(authors(link.build(), "dlq.shop.jobs", "shop-app")).containsExactly("shop-app");
+        assertThat(authors(link.build(), "dlq.shop.jobs", "shop-app", "admin")).containsExactly(UNCONFIRMED);
+        assertThat(authors(link.build(), "dlq.shop.jobs")).containsExactly(UNCONFIRMED);
+        assertThat(authors(link.build(), "dlq.payments", "shop-app")).containsExactly(UNCONFIRMED);
+    }
+
+    @Test
+    void aFailbackKeepsWhatAUserOfThisClusterHasConfigured() {
+        GroupConfigRecord.Builder own =
+                GroupConfigRecord.newBuilder().setGroupId("workers").putConfigs(TOPIC, "dlq.local");
+        own.addDeadLetterAuthorsBuilder().setUser("owner");
+        local.put("workers", own.build());
+
+        assertThat(authors(LINK, "dlq.local", UNCONFIRMED)).containsExactly("owner");
+        assertThat(authors(LINK, "dlq.payments", "owner")).containsExactly(UNCONFIRMED);
     }
 
     @Test
@@ -61,7 +112,7 @@ class GroupConfigSyncTest {
                 .addDeadLetterAuthorsBuilder()
                 .setUser("alice");
 
-        GroupConfigRecord copy = new GroupConfigSync(LINK, source.build(), local, Set.of(), any -> true, true)
+        GroupConfigRecord copy = new GroupConfigSync(LINK, source.build(), local, Set.of(), any -> true, SECURED)
                 .changes()
                 .get(0)
                 .getSet();
@@ -120,7 +171,7 @@ class GroupConfigSyncTest {
         source.addGroups(row("workers", "earliest", "").toBuilder().putConfigs("share.future", "1"));
 
         assertThat(copied(true, true)).containsExactly(Map.of(RESET, "earliest"));
-        assertThat(new GroupConfigSync(LINK, source.build(), local, Set.of(), any -> true, true).problems())
+        assertThat(new GroupConfigSync(LINK, source.build(), local, Set.of(), any -> true, SECURED).problems())
                 .containsOnlyKeys("workers");
     }
 }

@@ -7,9 +7,11 @@ import io.tidemark.engine.observe.Samples;
 import io.tidemark.engine.request.internal.share.ShareSample;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.v1.DeadLetterProblem;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /** The metrics of the share groups in the partitions that a broker leads. */
 public final class ShareSamples {
@@ -46,6 +48,27 @@ public final class ShareSamples {
         if (!all.isEmpty()) {
             out.add(Metric.SCRAPE_OMITTED, Math.max(0, all.size() - detailLimit), "share_partitions");
         }
+        return out;
+    }
+
+    /** The series that alerts use. They do not end when a leader forgets an idle group. */
+    public static Samples ofLosses(
+            List<ShareSample> all, List<DeadLetterProblem> problems, ShareTotals unprocessed, int detailLimit) {
+        Samples out = new Samples();
+        for (ShareTotals.Kind kind : ShareTotals.UNPROCESSED) {
+            out.add(
+                    Metric.SHARE_UNPROCESSED_RECORDS,
+                    unprocessed.get(kind),
+                    kind.name().toLowerCase(Locale.ROOT));
+        }
+        Stream<String> waiting = all.stream()
+                .filter(sample -> sample.awaitingDeadLetters() > 0
+                        && !sample.deadLetterProblem().isEmpty())
+                .map(ShareSample::groupId);
+        Stream.concat(waiting, problems.stream().map(DeadLetterProblem::getGroupId))
+                .distinct()
+                .limit(Math.max(1, detailLimit))
+                .forEach(group -> out.add(Metric.SHARE_DEAD_LETTERS_BLOCKED, 1, group));
         return out;
     }
 }

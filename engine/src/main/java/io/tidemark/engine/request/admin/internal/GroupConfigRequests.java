@@ -15,6 +15,7 @@ import io.tidemark.metadata.control.ClusterController;
 import io.tidemark.metadata.control.internal.cluster.GroupConfigChanges;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.GroupConfigKey;
 import io.tidemark.metadata.image.internal.GroupConfigs;
 import io.tidemark.v1.AlterGroupConfigsRequest;
@@ -30,6 +31,7 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.GroupConfigRecord;
 import io.tidemark.v1.ListGroupConfigsRequest;
 import io.tidemark.v1.ListGroupConfigsResponse;
+import io.tidemark.v1.TopicState;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -169,7 +171,7 @@ public final class GroupConfigRequests {
                 .setGroupId(request.getGroupId())
                 .putAllConfigs(new TreeMap<>(request.getSetMap()))
                 .setUser(authorizer.shareOf(context))
-                .addAllDeadLetterAuthors(authors(context, request.getDeadLetterAuthorsList()));
+                .addAllDeadLetterAuthors(authors(context, request));
         return ChangeGroupConfigs.newBuilder()
                 .setSet(set)
                 .addAllRemove(request.getRemoveList().stream()
@@ -179,8 +181,12 @@ public final class GroupConfigRequests {
                 .build();
     }
 
-    /** A copy lends its caller's rights to nobody, and borrows none. A caller that may change ACLs could have any rights anyway. */
-    private List<DeadLetterAuthor> authors(RequestContext context, List<DeadLetterAuthor> copied) {
+    /**
+     * A copy lends its caller's rights to nobody, and borrows none. A caller that may change ACLs could have any rights anyway, but the
+     * copy's origin chose its authors and its topic, so they get no topic that this cluster already has.
+     */
+    private List<DeadLetterAuthor> authors(RequestContext context, AlterGroupConfigsRequest request) {
+        List<DeadLetterAuthor> copied = request.getDeadLetterAuthorsList();
         ControlLimits.check(copied.size(), AUTHORS_MAX, "dead-letter authors");
         Set<DeadLetterAuthor> authors = new LinkedHashSet<>();
         for (DeadLetterAuthor author : copied) {
@@ -194,7 +200,9 @@ public final class GroupConfigRequests {
         boolean isExempt = copied.isEmpty()
                 ? context.isLocal() || context.principal().isNode()
                 : authorizer.allows(context, Permission.CLUSTER_ALTER_SECURITY, Authorizer.CLUSTER);
-        if (!isExempt) {
+        if (isExempt && !copied.isEmpty() && namesProtectedTopic(request)) {
+            return List.of(GroupConfigs.UNCONFIRMED_AUTHOR);
+        } else if (!isExempt) {
             DeadLetterAuthor caller = DeadLetterAuthor.newBuilder()
                     .setUser(context.principal().name())
                     .setHost(context.host())
@@ -207,6 +215,15 @@ public final class GroupConfigRequests {
         }
         ControlLimits.check(authors.size(), AUTHORS_MAX, "dead-letter authors");
         return List.copyOf(authors);
+    }
+
+    /** A restore sets the configs before it opens its own topics. */
+    private boolean namesProtectedTopic(AlterGroupConfigsRequest request) {
+        TopicImage topic =
+                backend.metadata().image().topic(request.getSetOrDefault(GroupConfigs.DEAD_LETTER_TOPIC.name(), ""));
+        return authorizer.mode() != AuthorizationMode.AUTHORIZATION_MODE_OFF
+                && topic != null
+                && topic.state() != TopicState.TOPIC_STATE_RESTORING;
     }
 
     private CompletionStage<CommandAnswer> submit(

@@ -8,11 +8,7 @@ import io.tidemark.engine.group.internal.share.SharePartition;
 import io.tidemark.engine.group.internal.share.ShareSettings.DeadLetterTopic;
 import io.tidemark.engine.group.internal.share.ShareTotals;
 import io.tidemark.engine.memory.MemoryPool;
-import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.FetchRequests;
-import io.tidemark.engine.request.Permission;
-import io.tidemark.engine.request.Principal;
-import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.WireIds;
 import io.tidemark.engine.request.internal.share.DeadLetterBatch.Letter;
@@ -20,6 +16,7 @@ import io.tidemark.engine.transaction.Results;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.Acks;
 import io.tidemark.v1.DeadLetterAuthor;
+import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchPartition;
 import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchedPartition;
@@ -41,16 +38,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes the dead letters of one share-partition, one batch at a time. A record's dead letter follows the commit of its rejection, and
- * the record is finished after that, so a leader change can duplicate a letter but not lose it. An outage of the dead-letter topic
- * holds the records. Only a misconfiguration drops their letters, unless a link has copied the configs or a provisional author
- * lacks a permission.
+ * the record is finished after that, so a leader change can duplicate a letter but not lose it. A record waits for as long as its
+ * letter cannot be written, whatever the cause, unless the group no longer has a dead-letter topic.
  */
 final class DeadLetters {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetters.class);
-    private static final String ENABLE = "errors.deadletterqueue.group.enable";
 
     /** The cluster's default may be compaction, which refuses letters without a key and keeps only the last for each key. */
-    private static final Map<String, String> CREATED_CONFIGS = Map.of(ENABLE, "true", "cleanup.policy", "delete");
+    private static final Map<String, String> CREATED_CONFIGS =
+            Map.of(DeadLetterObstacles.ENABLE, "true", "cleanup.policy", "delete");
 
     private static final int LETTERS_MAX = 256;
     private static final int LETTER_BYTES = 1_536;
@@ -74,8 +70,11 @@ final class DeadLetters {
     /** Letters below this offset are written one at a time, because the topic has refused one of them. */
     private long suspectEndOffset;
 
-    /** Why no letter can be written, and whether the records are finished without one. */
-    record Obstacle(String cause, boolean drops) {}
+    /** Letters below this offset wait for the next round, so that one that the topic refuses holds up no other. */
+    private long refusedEndOffset;
+
+    /** Whether the log has deleted the records that the current batch should copy. */
+    private boolean lacksCopies;
 
     DeadLetters(ShareParts parts, PeerCalls peers, FetchRequests reads, ShareId id, Runnable onProgress) {
         this.parts = parts;
@@ -105,23 +104,23 @@ final class DeadLetters {
     void proceed(SharePartition partition, List<ShareRange> committed, @Nullable DeadLetterTopic config) {
         List<Letter> letters = attempts.mayStart() ? due(partition, committed) : List.of();
         if (letters.isEmpty()) {
+            refusedEndOffset = attempts.mayStart() ? 0 : refusedEndOffset;
             return;
         }
         stop();
+        lacksCopies = false;
         if (config == null) {
+            problem = "";
             finish(partition, letters, ShareTotals.Kind.DEAD_LETTER_DROPPED);
             return;
         }
         List<DeadLetterAuthor> authors = config.authors();
-        payer = authors.isEmpty() ? null : contextOf(authors.get(authors.size() - 1));
+        payer = authors.isEmpty() ? null : DeadLetterObstacles.contextOf(authors.get(authors.size() - 1));
         TopicImage source = parts.image().topics().get(id.key().topicId());
         TopicImage target = parts.image().topic(config.name());
-        Obstacle obstacle = source == null ? null : obstacle(config, source, target);
-        if (obstacle != null && obstacle.drops()) {
-            report("dead letters are dropped: " + obstacle.cause());
-            finish(partition, letters, ShareTotals.Kind.DEAD_LETTER_DROPPED);
-        } else if (obstacle != null) {
-            report("dead letters are waiting: " + obstacle.cause());
+        String obstacle = source == null ? null : obstacle(config, source, target);
+        if (obstacle != null) {
+            report("dead letters are waiting: " + obstacle);
             attempts.pause();
         } else if (payer != null && parts.path().quotas().produce().throttleMs(payer) > 0) {
             // Without a warning in the log, since a limited user gets here after every batch.
@@ -143,7 +142,7 @@ final class DeadLetters {
             boolean isRejected = range.getState() == SHARE_RECORD_STATE_REJECTED;
             if (isRejected || range.getState() == SHARE_RECORD_STATE_EXHAUSTED) {
                 LongStream.range(range.getFirstOffset(), range.getEndOffset())
-                        .filter(partition::awaitsDeadLetter)
+                        .filter(offset -> offset >= refusedEndOffset && partition.awaitsDeadLetter(offset))
                         .limit(LETTERS_MAX - letters.size())
                         .forEach(offset -> letters.add(new Letter(offset, isRejected, range.getDeliveryCount())));
             }
@@ -151,53 +150,14 @@ final class DeadLetters {
         return !letters.isEmpty() && letters.get(0).offset() < suspectEndOffset ? letters.subList(0, 1) : letters;
     }
 
-    private @Nullable Obstacle obstacle(DeadLetterTopic config, TopicImage source, @Nullable TopicImage target) {
+    private @Nullable String obstacle(DeadLetterTopic config, TopicImage source, @Nullable TopicImage target) {
+        String obstacle = new DeadLetterObstacles(parts, true).find(config, List.of(source.name()));
         ShareParts.TopicCreation creation = parts.creation();
-        String name = "topic \"" + config.name() + "\"";
-        boolean drops = !config.isMirrored();
-        if (!config.name().startsWith(parts.settings().deadLetterPrefix())) {
-            return new Obstacle(
-                    name + " does not start with \"" + parts.settings().deadLetterPrefix()
-                            + "\"; see errors.deadletterqueue.topic.name.prefix",
-                    drops);
-        } else if (target == null && creation == null) {
-            return new Obstacle(name + " does not exist; create it with " + ENABLE + "=true", drops);
-        } else if (target != null && !Boolean.parseBoolean(target.configs().get(ENABLE))) {
-            return new Obstacle(name + " does not accept them; set " + ENABLE + "=true on it", drops);
-        }
-        Obstacle denial = denial(parts.path().authorizer(), config, source.name(), target == null);
-        if (denial == null && target == null && creation != null) {
+        if (obstacle == null && target == null && creation != null) {
             RequestContext creator = payer == null ? RequestContext.LOCAL : payer;
-            return new Obstacle(name + " " + creation.request(creator, config.name(), CREATED_CONFIGS), false);
+            return "topic \"" + config.name() + "\" " + creation.request(creator, config.name(), CREATED_CONFIGS);
         }
-        return denial;
-    }
-
-    /** A node that has just started denies everything until it has the current ACLs, which is no misconfiguration. */
-    static @Nullable Obstacle denial(Authorizer authorizer, DeadLetterTopic config, String source, boolean creates) {
-        boolean knowsAcls = authorizer.isReady();
-        for (DeadLetterAuthor author : config.authors()) {
-            RequestContext context = contextOf(author);
-            Refusal denied = authorizer.check(context, Permission.TOPIC_WRITE, config.name());
-            if (denied == null && config.copiesRecords()) {
-                denied = authorizer.check(context, Permission.TOPIC_READ, source);
-            }
-            if (denied == null && creates) {
-                denied = authorizer.check(context, Permission.TOPIC_CREATE, config.name());
-            }
-            if (denied != null && !knowsAcls) {
-                return new Obstacle("this node has not loaded the current ACLs yet", false);
-            } else if (denied != null) {
-                return new Obstacle(
-                        denied.message() + "; grant it, or set the group's dead-letter configs as another user",
-                        !author.getProvisional());
-            }
-        }
-        return null;
-    }
-
-    private static RequestContext contextOf(DeadLetterAuthor author) {
-        return new RequestContext(Principal.user(author.getUser()), "dead letters", "[" + author.getHost() + "]:0", "");
+        return obstacle;
     }
 
     /** A record that is gone or corrupt gets a letter without a copy. */
@@ -216,6 +176,7 @@ final class DeadLetters {
                 release();
                 return false;
             }
+            lacksCopies = result.getError() == ErrorCode.ERROR_CODE_OFFSET_OUT_OF_RANGE;
             Map<Long, Record> sources = new HashMap<>();
             result.getRecordsList().forEach(record -> sources.put(record.getOffset(), record));
             write(
@@ -284,15 +245,16 @@ final class DeadLetters {
         String cause = "topic \"" + topic + "\": " + result.getErrorMessage();
         switch (result.getError()) {
             case ERROR_CODE_UNSPECIFIED -> {
-                problem = "";
+                problem = refusedEndOffset > 0 ? problem : "";
                 finish(partition, letters, ShareTotals.Kind.DEAD_LETTER_WRITTEN);
+                partition.totals().add(ShareTotals.Kind.LOST_TO_RETENTION, lacksCopies ? letters.size() : 0);
             }
             case ERROR_CODE_INVALID_RECORD, ERROR_CODE_BATCH_TOO_LARGE -> {
                 if (letters.size() > 1) {
                     suspectEndOffset = letters.get(letters.size() - 1).offset() + 1;
                 } else {
-                    report("dead letters are dropped by " + cause);
-                    finish(partition, letters, ShareTotals.Kind.DEAD_LETTER_DROPPED);
+                    onRefused(letters.get(0).offset(), topic, result.getErrorMessage());
+                    return false;
                 }
             }
             default -> {
@@ -301,6 +263,15 @@ final class DeadLetters {
             }
         }
         return true;
+    }
+
+    /** Only the first refusal of a round is reported, so that the report stays the same. */
+    private void onRefused(long offset, String topic, String reason) {
+        if (refusedEndOffset == 0) {
+            report("dead letters are waiting: topic \"" + topic + "\" refuses the letter of offset " + offset + ": "
+                    + reason + "; change its cleanup.policy or its limits");
+        }
+        refusedEndOffset = offset + 1;
     }
 
     private static void finish(SharePartition partition, List<Letter> letters, ShareTotals.Kind outcome) {

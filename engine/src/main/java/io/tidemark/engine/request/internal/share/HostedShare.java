@@ -5,6 +5,7 @@ import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_RECORD_STATE;
 
 import io.tidemark.engine.group.internal.share.SharePartition;
 import io.tidemark.engine.group.internal.share.ShareSettings;
+import io.tidemark.engine.group.internal.share.ShareTotals;
 import io.tidemark.engine.request.FetchRequests;
 import io.tidemark.engine.request.Refusal;
 import io.tidemark.metadata.image.ClusterImage;
@@ -14,9 +15,12 @@ import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One share group in one partition that this broker leads: its {@link SharePartition}, and the requests that wait for it. One fetch
@@ -26,7 +30,10 @@ final class HostedShare {
     /** With the smallest window and the stored state's usual size. */
     static final int BASE_BYTES = 4_096;
 
-    /** A group that has not been used for so long is forgotten, once it has nothing in flight. */
+    private static final Logger LOG = LoggerFactory.getLogger(HostedShare.class);
+    private static final long WARNING_INTERVAL_MS = 60_000;
+
+    /** A group that has not been used for so long is forgotten, once it has nothing in flight. Waiting dead letters count as use. */
     private static final long IDLE_MS = 60_000;
 
     private static final long SHRINK_MS = 1_000;
@@ -55,6 +62,8 @@ final class HostedShare {
     private final String user;
     private final TopicStatus status;
     private final DeadLetters deadLetters;
+    private final ShareTotals reported = new ShareTotals();
+    private long nextWarningMs = Long.MIN_VALUE;
     private ShareSettings settings;
     private boolean isReading;
     private long chargedBytes = BASE_BYTES;
@@ -246,10 +255,7 @@ final class HostedShare {
     }
 
     private boolean isQuiet(@Nullable SharePartition partition) {
-        return partition == null
-                || (keeper.isCommitted(keeper.version())
-                        && partition.acquiredCount() == 0
-                        && partition.deadLetterCount() == 0);
+        return partition == null || (keeper.isCommitted(keeper.version()) && partition.acquiredCount() == 0);
     }
 
     /** Drops the locks and what is not stored. The acknowledgements that wait get the reason as their error. */
@@ -265,6 +271,25 @@ final class HostedShare {
             parts.thread().execute(() -> Stream.concat(
                             List.copyOf(awaitingCommit).stream(), List.copyOf(awaitingRecords).stream())
                     .forEach(ShareFetchCall::proceed));
+        }
+    }
+
+    /** Adds what has ended unprocessed since the last call to counts that outlive this instance, and logs it. */
+    void reportUnprocessed(ShareTotals all) {
+        SharePartition partition = keeper.partition();
+        for (ShareTotals.Kind kind : ShareTotals.UNPROCESSED) {
+            long count = partition == null ? 0 : partition.totals().get(kind) - reported.get(kind);
+            reported.add(kind, count);
+            all.add(kind, count);
+            if (count > 0 && parts.nowMs() >= nextWarningMs) {
+                nextWarningMs = parts.nowMs() + WARNING_INTERVAL_MS;
+                LOG.warn(
+                        "Share group {} in {}: {} records ended unprocessed ({}); further ones are logged after a minute",
+                        id.groupId(),
+                        id.key(),
+                        count,
+                        kind.name().toLowerCase(Locale.ROOT));
+            }
         }
     }
 

@@ -6,6 +6,7 @@ import static io.tidemark.v1.ErrorCode.ERROR_CODE_NOT_LEADER_OR_FOLLOWER;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_TOPIC_RESTORING;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION;
 
+import io.tidemark.engine.group.internal.share.ShareTotals;
 import io.tidemark.engine.request.FetchRequests;
 import io.tidemark.engine.request.Refusal;
 import io.tidemark.metadata.image.ClusterImage;
@@ -31,6 +32,7 @@ final class HostedShares {
     private final PeerCalls peers;
     private final FetchRequests reads;
     private final SortedMap<ShareId, HostedShare> hosted = new TreeMap<>();
+    private final ShareTotals unprocessed = new ShareTotals();
     private long followedIndex = -1;
     private long turns;
 
@@ -102,6 +104,9 @@ final class HostedShares {
             return new Opened(null, new Refusal(ERROR_CODE_GROUP_MAX_SIZE_REACHED, shortage));
         }
         HostedShare share = new HostedShare(parts, peers, reads, id, user, topic);
+        if (known != null) {
+            known.reportUnprocessed(unprocessed);
+        }
         hosted.put(id, share);
         return new Opened(share, null);
     }
@@ -128,12 +133,17 @@ final class HostedShares {
             }
         });
         List.copyOf(hosted.values()).forEach(HostedShare::tick);
+        hosted.values().forEach(share -> share.reportUnprocessed(unprocessed));
         hosted.values().removeIf(HostedShare::isGone);
     }
 
     void stop() {
         hosted.values().forEach(share -> share.close(NOT_LEADER, 0));
         hosted.clear();
+    }
+
+    ShareTotals unprocessed() {
+        return unprocessed.copy();
     }
 
     List<ShareSample> samples() {

@@ -32,10 +32,13 @@ final class PeerCalls {
             ERROR_CODE_COORDINATOR_NOT_AVAILABLE, "the broker that must serve the call is not available");
 
     private final ShareParts parts;
+    private final Consumer<ShareStateCall> resume;
     private long lastSequence;
 
-    PeerCalls(ShareParts parts) {
+    /** {@code resume} runs on the share thread. */
+    PeerCalls(ShareParts parts, Consumer<ShareStateCall> resume) {
         this.parts = parts;
+        this.resume = resume;
         // A restart raises the leader epoch, which alone orders the calls. The clock only adds a margin.
         this.lastSequence = parts.thread().clock().wallMs() << 10;
     }
@@ -71,6 +74,9 @@ final class PeerCalls {
             done.accept(UNREACHABLE);
         } else if (call.hasShareStart()) {
             done.accept(agrees(call.getShareStart()) ? Results.DONE : UNREACHABLE);
+        } else if (call.hasShareResume()) {
+            parts.thread().execute(() -> resume.accept(call.getShareResume()));
+            done.accept(Results.DONE);
         } else if (call.hasDeadLetters()) {
             parts.produce()
                     .produce(

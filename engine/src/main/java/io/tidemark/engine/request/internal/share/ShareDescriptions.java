@@ -9,6 +9,7 @@ import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.DescribeSharePartitionsRequest;
 import io.tidemark.v1.DescribeSharePartitionsResponse;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
 /** Describes the share groups in the partitions that this broker leads. Thread-safe and non-blocking. */
 public record ShareDescriptions(ShareRequests shares, DataPath path) {
@@ -20,15 +21,18 @@ public record ShareDescriptions(ShareRequests shares, DataPath path) {
         if (!groupId.isEmpty()) {
             authorizer.require(context, Permission.GROUP_DESCRIBE, groupId);
         }
-        return shares.samples().thenApply(samples -> {
-            DescribeSharePartitionsResponse.Builder response = DescribeSharePartitionsResponse.newBuilder();
+        Predicate<String> showsGroup = id ->
+                (groupId.isEmpty() || groupId.equals(id)) && authorizer.allows(context, Permission.GROUP_DESCRIBE, id);
+        Predicate<String> showsTopic = name -> authorizer.allows(context, Permission.TOPIC_DESCRIBE, name);
+        return shares.samples().thenCombine(shares.deadLetterProblems(showsGroup, showsTopic), (samples, problems) -> {
+            DescribeSharePartitionsResponse.Builder response =
+                    DescribeSharePartitionsResponse.newBuilder().addAllDeadLetterProblems(problems);
             for (ShareSample sample : samples) {
                 TopicImage topic = path.image().get().topics().get(sample.key().topicId());
                 if (topic != null
                         && !topic.isDeleted()
-                        && (groupId.isEmpty() || groupId.equals(sample.groupId()))
-                        && authorizer.allows(context, Permission.GROUP_DESCRIBE, sample.groupId())
-                        && authorizer.allows(context, Permission.TOPIC_DESCRIBE, topic.name())) {
+                        && showsGroup.test(sample.groupId())
+                        && showsTopic.test(topic.name())) {
                     response.addPartitionsBuilder()
                             .setGroupId(sample.groupId())
                             .setTopic(topic.name())

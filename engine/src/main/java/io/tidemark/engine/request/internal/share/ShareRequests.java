@@ -4,6 +4,7 @@ package io.tidemark.engine.request.internal.share;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL;
 
 import io.tidemark.engine.group.internal.share.ShareSettings;
+import io.tidemark.engine.group.internal.share.ShareTotals;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.memory.internal.Account;
 import io.tidemark.engine.request.ControlLimits;
@@ -13,17 +14,22 @@ import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.WireIds;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.v1.DeadLetterProblem;
 import io.tidemark.v1.ShareFetchRequest;
 import io.tidemark.v1.ShareFetchResponse;
 import io.tidemark.v1.SharePartitionRequest;
+import io.tidemark.v1.ShareStateCall;
 import io.tidemark.v1.TopicPartitions;
 import io.tidemark.v1.TransactionCall;
 import io.tidemark.v1.TransactionResult;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,14 +53,16 @@ public final class ShareRequests {
     private final PeerCalls peers;
     private final HostedShares shares;
     private final ShareSessions sessions;
+    private final DeadLetterSurvey survey;
     private final Set<ShareFetchCall> calls = new LinkedHashSet<>();
 
     /** Serves nothing until started. It takes ownership of the thread and shuts it down. */
     public ShareRequests(ShareParts parts) {
         this.parts = parts;
-        this.peers = new PeerCalls(parts);
+        this.peers = new PeerCalls(parts, this::resume);
         this.shares = new HostedShares(parts, peers);
         this.sessions = new ShareSessions(parts, shares);
+        this.survey = new DeadLetterSurvey(parts, peers);
     }
 
     public void start() {
@@ -62,6 +70,7 @@ public final class ShareRequests {
             shares.tick();
             long nowMs = parts.nowMs();
             List.copyOf(calls).forEach(call -> call.tick(nowMs));
+            survey.tick(nowMs);
         });
     }
 
@@ -177,12 +186,36 @@ public final class ShareRequests {
 
     /** Whether {@link #serve} takes this call of another broker. */
     public static boolean serves(TransactionCall call) {
-        return call.hasShareState() || call.hasDeadLetters() || call.hasShareStart();
+        return call.hasShareState() || call.hasDeadLetters() || call.hasShareStart() || call.hasShareResume();
     }
 
     /** Serves a call of another broker. The result comes once, on any thread. */
     public void serve(TransactionCall call, Consumer<TransactionResult> done) {
         peers.serve(call, done);
+    }
+
+    private void resume(ShareStateCall call) {
+        UUID topicId = WireIds.fromWire(call.getTopicId());
+        PartitionKey key = topicId == null ? null : new PartitionKey(topicId, call.getPartition());
+        shares.follow();
+        if (key != null && DeadLetterSurvey.isActive(parts.image(), key)) {
+            shares.open(new ShareId(call.getGroupId(), key), call.getUser());
+        }
+    }
+
+    /**
+     * The lasting causes that keep dead letters waiting, in the selected groups.
+     *
+     * @param showsSource whether a problem may name a topic that a group reads
+     */
+    public CompletableFuture<List<DeadLetterProblem>> deadLetterProblems(
+            Predicate<String> showsGroup, Predicate<String> showsSource) {
+        return survey.problems(showsGroup, showsSource);
+    }
+
+    /** The counts of {@link ShareTotals#UNPROCESSED} in all groups, since the broker started. */
+    public CompletableFuture<ShareTotals> unprocessed() {
+        return CompletableFuture.supplyAsync(shares::unprocessed, parts.thread().thread());
     }
 
     /** The share-partitions that are loaded here. Throws {@code RejectedExecutionException} once the thread has stopped. */

@@ -8,7 +8,7 @@ import io.tidemark.metadata.image.PartitionKey;
  * One share group in one partition that this broker leads. A leader forgets a group that has not fetched for a minute.
  *
  * @param acquired the records that members hold
- * @param deadLetterProblem why the last dead letters were dropped or could not be written; empty if they were written
+ * @param deadLetterProblem why dead letters are waiting; empty if the last ones were written
  */
 public record ShareSample(
         String groupId,
