@@ -20,6 +20,8 @@ import io.tidemark.client.producer.TransactionalProducer;
 import io.tidemark.v1.CommittedOffset;
 import io.tidemark.v1.GroupConfigRecord;
 import io.tidemark.v1.MirrorPartitionStatus;
+import io.tidemark.v1.MirrorProblem;
+import io.tidemark.v1.OffsetToCommit;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -257,6 +259,22 @@ class QueueRecoveryTest {
     private static TransactionalProducer producer(String id) {
         return TransactionalProducer.create(
                 EAST.cluster.clientConfig().with("transactional.id", id).with("transaction.timeout.ms", "600000"));
+    }
+
+    @Test
+    @Tag("full")
+    void aLinkFromKafkaNamesThePartitionsThatAShareGroupWillReadFromTheirBeginning() {
+        EAST.admin.createTopic("half", 2, 1, Map.of());
+        EAST.groups.alterShareGroupOffsets(
+                "half", List.of(OffsetToCommit.newBuilder().setTopic("half").build()));
+
+        WEST.mirrors.create(EAST.spec("half")
+                .setSource("kafka://" + EAST.cluster.bootstrapServers())
+                .build());
+
+        eventually(() -> assertThat(WEST.mirrors.describe("half").getReport().getOmissionsList())
+                .extracting(MirrorProblem::getMessage)
+                .anyMatch(message -> message.contains("half in half-1") && !message.contains("half-0")));
     }
 
     /** Through Kafka's protocol, only the start offset is visible. */

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Config;
@@ -80,6 +81,20 @@ final class KafkaGroups {
                     }
                 });
         return offsets;
+    }
+
+    /** The partitions without a start offset in the topics in which a share group has one. Its copy reads them from the beginning. */
+    List<String> unstartedPartitions(String groupId) {
+        Map<String, Set<Integer>> started = new TreeMap<>();
+        startOffsets(groupId).stream().filter(offset -> offset.offset() >= 0).forEach(offset -> started.computeIfAbsent(
+                        offset.topic(), none -> new HashSet<>())
+                .add(offset.partition()));
+        List<String> unstarted = new ArrayList<>();
+        source.get(source.admin().describeTopics(started.keySet()).allTopicNames())
+                .forEach((name, topic) -> topic.partitions().stream()
+                        .filter(each -> !started.getOrDefault(name, Set.of()).contains(each.partition()))
+                        .forEach(each -> unstarted.add(groupId + " in " + name + "-" + each.partition())));
+        return unstarted;
     }
 
     /** Without DescribeConfigs on the cluster, the groups with configs are unknown, and the share groups count as hidden. */

@@ -4,6 +4,7 @@ package io.tidemark.kafka.source;
 import io.tidemark.mirror.source.SourceException;
 import io.tidemark.mirror.source.internal.Inventory;
 import io.tidemark.mirror.source.internal.Inventory.GroupKind;
+import io.tidemark.text.internal.Names;
 import io.tidemark.v1.Acl;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -27,6 +28,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the {@link Inventory} of a Kafka cluster once. It sends no request that the cluster would deny and audit. */
 final class KafkaInventory {
+    private static final String UNSTARTED = "Share partitions without a start offset";
+
+    /** Each takes two requests. */
+    private static final int SHARE_GROUPS_MAX = 100;
+
     private final KafkaSource source;
     private final Admin admin;
     private final @Nullable Set<AclOperation> allowed;
@@ -55,7 +61,7 @@ final class KafkaInventory {
         };
     }
 
-    Inventory read() {
+    Inventory read(KafkaGroups positions) {
         Map<GroupKind, List<String>> groups = new EnumMap<>(GroupKind.class);
         for (GroupListing group : source.get(admin.listGroups().all())) {
             GroupKind kind = kindOf(group);
@@ -66,6 +72,7 @@ final class KafkaInventory {
         groups.put(
                 GroupKind.CONFIGURED,
                 list(GroupKind.CONFIGURED.subject(), AclOperation.DESCRIBE_CONFIGS, this::configuredGroups));
+        noteUnstarted(positions, groups.getOrDefault(GroupKind.SHARE, List.of()));
         notes.put(Inventory.HIDDEN, Inventory.MAY_HIDE);
         return new Inventory(
                 List.of(),
@@ -77,6 +84,26 @@ final class KafkaInventory {
                 list("Quotas", AclOperation.DESCRIBE_CONFIGS, this::quotas),
                 list("ACLs", AclOperation.DESCRIBE, this::acls),
                 notes);
+    }
+
+    /** Kafka may also report no start offset for a partition with unfinished jobs, so starting at its end could skip some. */
+    private void noteUnstarted(KafkaGroups positions, List<String> shareGroups) {
+        List<String> unstarted = new ArrayList<>();
+        for (int i = 0; i < shareGroups.size(); i++) {
+            String unchecked = shareGroups.get(i) + " (not checked)";
+            try {
+                unstarted.addAll(
+                        i < SHARE_GROUPS_MAX ? positions.unstartedPartitions(shareGroups.get(i)) : List.of(unchecked));
+            } catch (SourceException failure) {
+                unstarted.add(unchecked);
+            }
+        }
+        if (!unstarted.isEmpty()) {
+            notes.put(
+                    UNSTARTED,
+                    "read from their beginning after a switch, even with latest; to skip their records, run"
+                            + " 'tidemark group reset' before the workers start: " + Names.brief(unstarted));
+        }
     }
 
     private List<String> configuredGroups() {

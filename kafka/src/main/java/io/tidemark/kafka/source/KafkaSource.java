@@ -169,7 +169,7 @@ final class KafkaSource implements MirrorSource, InspectedSource {
 
     @Override
     public Inventory inventory() {
-        return new KafkaInventory(this).read();
+        return new KafkaInventory(this).read(groups);
     }
 
     /** Created on first use, because the client fails if no host name resolves. */
