@@ -121,7 +121,7 @@ final class IsrChanges {
             return true;
         }
         ReplicaProgress progress = leadership.followers.of(replica);
-        return progress != null && isCaughtUp(progress, nowMs);
+        return progress != null && isCaughtUp(progress, nowMs - leadership.log.backlogMs);
     }
 
     private boolean hasJustJoined(int replica, long nowMs) {

@@ -17,6 +17,11 @@ import org.jspecify.annotations.Nullable;
 final class PartitionFollower {
     private static final long NONE = -1;
 
+    /** Failures after which the pause doubles: thousands of partitions would keep a leader that is catching up from doing so. */
+    private static final int QUICK_RETRIES = 3;
+
+    private static final int DOUBLINGS_MAX = 4;
+
     private final ReplicationConfig config;
     private final ReplicaLog log;
     private final RequestIds numbering;
@@ -28,6 +33,7 @@ final class PartitionFollower {
     private long openFetchOffset;
     private long sentFlushedOffset;
     private long retryAtMs = NONE;
+    private int failures;
     /** The high watermark and log start of the last response that agreed with this log. */
     private long leaderHighWatermark;
 
@@ -399,6 +405,7 @@ final class PartitionFollower {
             return;
         }
         verification.end();
+        failures = 0;
         leaderHighWatermark = reply.highWatermark();
         leaderLogStart = reply.logStartOffset();
         if (!reply.batches().hasRemaining()) {
@@ -459,6 +466,7 @@ final class PartitionFollower {
     }
 
     private void retryLater(long nowMs) {
-        retryAtMs = nowMs + config.fetchRetryMs();
+        failures = Math.min(failures + 1, QUICK_RETRIES + DOUBLINGS_MAX);
+        retryAtMs = nowMs + (config.fetchRetryMs() << Math.max(0, failures - QUICK_RETRIES));
     }
 }

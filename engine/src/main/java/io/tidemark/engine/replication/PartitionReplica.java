@@ -118,6 +118,11 @@ public final class PartitionReplica {
         log.arrivals().setWallMs(wallMs);
     }
 
+    /** Sets how long fetches may be waiting for this replica's owner, in milliseconds, which is no lag of their senders. */
+    public void onBacklog(long backlogMs) {
+        log.backlogMs = backlogMs;
+    }
+
     /** Sets the arrival time of the log's last batch, or 0, after recovery and before {@link #onTruncated}. */
     public void onLastArrival(long timeMs) {
         log.arrivals().setLastMs(timeMs);
@@ -486,14 +491,6 @@ public final class PartitionReplica {
     }
 
     private void reject(long replyToken, Effects out) {
-        PartitionAssignment known = assignment;
-        out.emit(new Effect.RejectRequest(
-                replyToken,
-                Roles.rejection(offline, known),
-                false,
-                known == null ? -1 : known.leader(),
-                known == null ? -1 : known.leaderEpoch(),
-                log.firstOffset(),
-                log.logEndOffset()));
+        out.emit(Roles.reject(replyToken, offline, assignment, log));
     }
 }

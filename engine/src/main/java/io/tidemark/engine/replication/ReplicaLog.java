@@ -45,6 +45,9 @@ final class ReplicaLog {
     /** When a tick first saw the flush in flight; {@link #NEVER} if there is none or no tick has seen it. */
     private long flushNoticedMs = NEVER;
 
+    /** See {@link PartitionReplica#onBacklog}. */
+    long backlogMs;
+
     ReplicaLog(RecoveredLog recovered, boolean flushBeforeCount) {
         this.flushBeforeCount = flushBeforeCount;
         this.epochs = recovered.epochs();

@@ -27,6 +27,18 @@ final class Roles {
         return isLeaderless ? ReplicaError.LEADER_NOT_AVAILABLE : ReplicaError.NOT_LEADER_OR_FOLLOWER;
     }
 
+    static Effect.RejectRequest reject(
+            long replyToken, boolean offline, @Nullable PartitionAssignment known, ReplicaLog log) {
+        return new Effect.RejectRequest(
+                replyToken,
+                rejection(offline, known),
+                false,
+                known == null ? -1 : known.leader(),
+                known == null ? -1 : known.leaderEpoch(),
+                log.firstOffset(),
+                log.logEndOffset());
+    }
+
     /** Resigning only fails the waiting requests, so the role can continue afterwards. */
     static void failWaiting(@Nullable PartitionLeader leader, @Nullable PartitionFollower follower, Effects out) {
         if (leader != null) {

@@ -14,20 +14,28 @@ import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.RecoveryState;
 import io.tidemark.v1.ErrorCode;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sends leaders' ISR proposals to the controller in batches, and delivers each decision. {@link #run} sends the queued
- * proposals as one command. Thread-safe.
+ * proposals as one command, unless enough are in flight: the slower the controller, the larger the batches. Thread-safe.
  */
 public final class IsrProposer implements Runnable {
     private static final long TIMEOUT_MS = 5_000;
 
+    /** More than one, so that a call to a controller that hangs does not hold up the next. */
+    private static final int IN_FLIGHT_MAX = 2;
+
     private final MetadataClient metadata;
     private final BrokerIdentity identity;
     private final Shards shards;
-    private final List<Waiting> gathered = new ArrayList<>();
+    /** A leader waits for no decision but that of its latest proposal. */
+    private final Map<PartitionKey, Waiting> gathered = new LinkedHashMap<>();
+
+    private int inFlight;
 
     /** Creates a proposer with an empty queue. */
     public IsrProposer(MetadataClient metadata, BrokerIdentity identity, Shards shards) {
@@ -38,7 +46,7 @@ public final class IsrProposer implements Runnable {
 
     void propose(PartitionKey key, Effect.ProposeIsr proposal) {
         synchronized (gathered) {
-            gathered.add(new Waiting(key, proposal));
+            gathered.put(key, new Waiting(key, proposal));
         }
     }
 
@@ -46,16 +54,23 @@ public final class IsrProposer implements Runnable {
     public void run() {
         List<Waiting> batch;
         synchronized (gathered) {
-            if (gathered.isEmpty()) {
+            if (gathered.isEmpty() || inFlight == IN_FLIGHT_MAX) {
                 return;
             }
-            batch = List.copyOf(gathered);
+            inFlight++;
+            batch = List.copyOf(gathered.values());
             gathered.clear();
         }
         List<IsrProposal> proposals = new ArrayList<>();
         batch.forEach(waiting -> proposals.add(waiting.toCommand()));
         metadata.submit(new AlterPartitions(identity.life(), proposals), TIMEOUT_MS)
-                .whenComplete((answer, failure) -> decide(batch, answer));
+                .whenComplete((answer, failure) -> {
+                    synchronized (gathered) {
+                        inFlight--;
+                    }
+                    decide(batch, answer);
+                    run();
+                });
     }
 
     private void decide(List<Waiting> batch, @Nullable CommandAnswer answer) {

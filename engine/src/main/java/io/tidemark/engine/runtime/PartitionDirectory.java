@@ -66,12 +66,6 @@ public final class PartitionDirectory {
     /** The clock and the removed replicas that await deletion. */
     record Lifetime(Clock clock, RemovedReplicas removed) {}
 
-    /** What the image says of a partition here. */
-    private record Assigned(
-            TopicImage topic,
-            PartitionAssignment assignment,
-            @Nullable TierRecord tier) {}
-
     PartitionDirectory(
             Shards shards,
             HostPorts ports,
@@ -160,7 +154,11 @@ public final class PartitionDirectory {
         if (fresh) {
             tasks.run(key, () -> open(key, topic));
         } else {
-            shardFor(key).deliver(key, (host, nowMs) -> assign(host, assigned, nowMs));
+            shardFor(key).deliver(key, (host, nowMs) -> {
+                if (!assigned.isOvertakenBy(assignments.get(key))) {
+                    assign(host, assigned, nowMs);
+                }
+            });
         }
     }
 
@@ -169,7 +167,7 @@ public final class PartitionDirectory {
         Assigned last = assignments.remove(key);
         if (last != null) {
             leave(key, log -> logs.close(key, log));
-            removed.onRemoved(key, leaderEpoch, last.assignment.leaderEpoch(), clock.monotonicMs());
+            removed.onRemoved(key, leaderEpoch, last.assignment().leaderEpoch(), clock.monotonicMs());
         }
     }
 
@@ -235,10 +233,10 @@ public final class PartitionDirectory {
     void repairDamaged(ClusterImage image) {
         for (PartitionKey key : ports.damaged().takeRepairable(image)) {
             Assigned assigned = assignments.get(key);
-            if (assigned != null) {
-                PartitionImage partition = image.partition(key);
-                close(key, log -> closeForRepair(key, log, partition != null && partition.hasLeader()));
-                tasks.run(key, () -> open(key, assigned.topic));
+            PartitionImage partition = image.partition(key);
+            if (assigned != null && partition != null) {
+                close(key, log -> closeForRepair(key, log, partition.hasLeader()));
+                tasks.run(key, () -> open(key, assigned.topic()));
             }
         }
     }
@@ -276,7 +274,7 @@ public final class PartitionDirectory {
         // Read the clock after the update, so that a host that saw the old lease expire is notified of the new one.
         long nowMs = clock.monotonicMs();
         if (nowMs >= formerEndMs || nowMs >= endMs) {
-            shards.deliverToAll(PartitionHost::onLease);
+            shards.all().forEach(PartitionShard::onLeaseChanged);
         }
     }
 
@@ -389,7 +387,7 @@ public final class PartitionDirectory {
             tasks.run(key, () -> {
                 Assigned assigned = assignments.get(key);
                 if (assigned != null && offline.containsKey(key)) {
-                    open(key, assigned.topic);
+                    open(key, assigned.topic());
                 }
             });
         }
@@ -414,7 +412,11 @@ public final class PartitionDirectory {
         }
         if (failed instanceof DamagedLogException) {
             ports.metrics().damageFound();
-            ports.damageFound(key, assigned.assignment.leaderEpoch(), assigned.assignment.isr(), reason);
+            ports.damageFound(
+                    key,
+                    assigned.assignment().leaderEpoch(),
+                    assigned.assignment().isr(),
+                    reason);
         } else {
             ports.failures().logFailed(key, reason);
         }
@@ -429,20 +431,20 @@ public final class PartitionDirectory {
     }
 
     private void assign(PartitionHost host, Assigned assigned, long nowMs) {
-        host.rename(assigned.topic.name());
-        host.log().configure(logs.configOf(assigned.topic));
-        ReplicationConfig config = configs.apply(assigned.topic);
-        host.log().setFollower(assigned.assignment.leader() != config.brokerId());
+        host.rename(assigned.topic().name());
+        host.log().configure(logs.configOf(assigned.topic()));
+        ReplicationConfig config = configs.apply(assigned.topic());
+        host.log().setFollower(assigned.assignment().leader() != config.brokerId());
         boolean flushed = config.flushBeforeCount();
         host.accept((r, now, out) -> r.onDurability(flushed, now, out), nowMs);
         TierService service = tiers;
         if (service != null) {
-            HostTier.update(host, service, assigned.tier, assigned.topic, nowMs);
+            HostTier.update(host, service, assigned.tier(), assigned.topic(), nowMs);
         }
-        host.accept((r, now, out) -> r.onAssignment(assigned.assignment, now, out), nowMs);
+        host.accept((r, now, out) -> r.onAssignment(assigned.assignment(), now, out), nowMs);
         host.checkKnownDamage(nowMs);
         if (ports.logEnds()
-                .isCompared(assigned.topic.partitions().get(host.key().partition()))) {
+                .isCompared(assigned.topic().partitions().get(host.key().partition()))) {
             // The election waits for this report; housekeeping only repeats it.
             host.reportLogEnd();
         }
@@ -478,13 +480,7 @@ public final class PartitionDirectory {
 
     /** Every partition here as it stands; asks each shard. */
     public CompletableFuture<List<PartitionSnapshot>> snapshots() {
-        List<CompletableFuture<List<PartitionSnapshot>>> parts = new ArrayList<>();
-        shards.all().forEach(shard -> parts.add(shard.snapshots()));
-        return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new)).thenApply(done -> {
-            List<PartitionSnapshot> all = new ArrayList<>();
-            parts.forEach(part -> all.addAll(part.join()));
-            return all;
-        });
+        return shards.snapshots();
     }
 
     /** Partitions whose log could not be opened, and why. */

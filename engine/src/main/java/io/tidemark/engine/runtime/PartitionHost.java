@@ -237,6 +237,7 @@ public final class PartitionHost extends HostEffects {
 
     private void drain(long nowMs) {
         replica.onWallClock(shard.wallMs());
+        replica.onBacklog(shard.backlogMs(nowMs));
         for (ReplicaInput input = inputs.poll(); input != null; input = inputs.poll()) {
             input.apply(replica, nowMs, effects::add);
             for (int i = 0; i < effects.size(); i++) {

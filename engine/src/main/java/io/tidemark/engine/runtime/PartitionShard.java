@@ -76,6 +76,11 @@ public final class PartitionShard {
     private long nextSweepMs = Long.MIN_VALUE;
     private boolean hasProducerChanges;
     private boolean isBehind;
+
+    /** Every internal input that was queued before this time has run. */
+    private long caughtUpToMs;
+
+    private long markedMs;
     private volatile @Nullable CombiningThread thread;
     private volatile TransactionGrants grants = TransactionGrants.NONE;
 
@@ -86,6 +91,8 @@ public final class PartitionShard {
         this.mailbox = new Mailbox(requestCapacity);
         this.fatal = fatal;
         this.nextTickMs = clock.monotonicMs() + REST_MS;
+        this.caughtUpToMs = clock.monotonicMs();
+        this.markedMs = caughtUpToMs;
     }
 
     /**
@@ -129,6 +136,12 @@ public final class PartitionShard {
         wake();
     }
 
+    /** Passes a change of the lease to the partitions that may have waiting requests. A quiet one learns it with its next input. */
+    void onLeaseChanged() {
+        mailbox.putInner(nowMs -> List.copyOf(ticking).forEach(host -> host.onLease(nowMs)));
+        wake();
+    }
+
     /** Runs the action once when the current round ends, however often it is asked for. Owner only. */
     public void atRoundEnd(Runnable action) {
         roundEnd.add(action);
@@ -137,6 +150,19 @@ public final class PartitionShard {
     /** Whether a round has run out of time since the mailbox was last empty. Owner only. */
     boolean isBehind() {
         return isBehind;
+    }
+
+    /** How long an internal input, such as a follower's fetch, may have been waiting. Owner only. */
+    long backlogMs(long nowMs) {
+        return isBehind ? Math.max(0, nowMs - caughtUpToMs) : 0;
+    }
+
+    private void measureBacklog(long nowMs) {
+        if (!isBehind || mailbox.hasPassedMark()) {
+            caughtUpToMs = isBehind ? markedMs : nowMs;
+            markedMs = nowMs;
+            mailbox.mark();
+        }
     }
 
     TransactionGrants grants() {
@@ -282,6 +308,7 @@ public final class PartitionShard {
         progress.begin();
         boolean worked = drain();
         long nowMs = clock.monotonicMs();
+        measureBacklog(nowMs);
         if (nowMs >= tickDueMs()) {
             tick(nowMs);
             worked = true;

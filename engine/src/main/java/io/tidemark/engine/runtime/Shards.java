@@ -2,9 +2,11 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.memory.MemoryLimits;
+import io.tidemark.engine.observe.PartitionSnapshot;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** The shards of this node, and which of them owns a partition: always the same one. Thread-safe. */
 public final class Shards {
@@ -49,5 +51,16 @@ public final class Shards {
         for (PartitionShard shard : shards) {
             shard.stop();
         }
+    }
+
+    /** Every partition as it stands; asks each shard. */
+    CompletableFuture<List<PartitionSnapshot>> snapshots() {
+        List<CompletableFuture<List<PartitionSnapshot>>> parts = new ArrayList<>();
+        all().forEach(shard -> parts.add(shard.snapshots()));
+        return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new)).thenApply(done -> {
+            List<PartitionSnapshot> all = new ArrayList<>();
+            parts.forEach(part -> all.addAll(part.join()));
+            return all;
+        });
     }
 }

@@ -48,7 +48,7 @@ public final class SteppedBroker implements AutoCloseable {
     final RecordingSender sender = new RecordingSender();
     final RecordingMetadata metadata = new RecordingMetadata();
 
-    private final ManualClock clock = new ManualClock();
+    final ManualClock clock = new ManualClock();
     private final Map<String, Long> rates = new HashMap<>();
     private volatile long requestNanosPerSecond;
     private final List<Runnable> ticks = new ArrayList<>();

@@ -47,7 +47,7 @@ public interface MetadataClient extends AutoCloseable {
 
     /**
      * Sends a heartbeat on the broker's heartbeat stream. Completes with the answer, or exceptionally when no controller
-     * answered before the next heartbeat.
+     * answered in time, which is not before the next heartbeat.
      */
     CompletionStage<HeartbeatAnswer> heartbeat(Heartbeat heartbeat);
 

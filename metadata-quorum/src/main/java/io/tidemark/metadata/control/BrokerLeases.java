@@ -21,6 +21,7 @@ public final class BrokerLeases {
     private final int leaseMs;
     private final int probeIntervalMs;
     private final SortedMap<Integer, Lease> leases = new TreeMap<>();
+    private long graceMs;
 
     /**
      * No leases.
@@ -31,6 +32,11 @@ public final class BrokerLeases {
     public BrokerLeases(int leaseMs, int probeIntervalMs) {
         this.leaseMs = leaseMs;
         this.probeIntervalMs = probeIntervalMs;
+    }
+
+    /** Sets how long a lease that has run out still counts here. It does not apply to a process that is known to be gone. */
+    void setGrace(long graceMs) {
+        this.graceMs = graceMs;
     }
 
     /** Discards all leases, then grants a full lease to each of these brokers and probes it. */
@@ -74,7 +80,7 @@ public final class BrokerLeases {
     public List<BrokerLife> probesDue(long nowMs) {
         List<BrokerLife> due = new ArrayList<>();
         for (Lease lease : leases.values()) {
-            if (lease.probing && lease.nextProbeMs - nowMs <= 0 && lease.endMs - nowMs > 0) {
+            if (lease.probing && lease.nextProbeMs - nowMs <= 0 && lease.graceEndMs() - nowMs > 0) {
                 lease.nextProbeMs = nowMs + probeIntervalMs;
                 lease.probedSinceHeartbeat = true;
                 due.add(lease.life);
@@ -98,14 +104,14 @@ public final class BrokerLeases {
     /** Whether the broker has a lease in this incarnation that has not ended. */
     public boolean isAlive(BrokerLife life, long nowMs) {
         Lease lease = current(life);
-        return lease != null && lease.endMs - nowMs > 0;
+        return lease != null && lease.graceEndMs() - nowMs > 0;
     }
 
     /** Incarnations whose lease has ended, by broker id. Each stays listed until it sends a heartbeat or is forgotten. */
     public List<BrokerLife> expired(long nowMs) {
         List<BrokerLife> expired = new ArrayList<>();
         for (Lease lease : leases.values()) {
-            if (lease.endMs - nowMs <= 0) {
+            if (lease.graceEndMs() - nowMs <= 0) {
                 expired.add(lease.life);
             }
         }
@@ -116,8 +122,9 @@ public final class BrokerLeases {
     public long nextMs(long nowMs) {
         long next = Long.MAX_VALUE;
         for (Lease lease : leases.values()) {
-            if (lease.endMs - nowMs > 0) {
-                next = Math.min(next, lease.probing ? Math.min(lease.endMs, lease.nextProbeMs) : lease.endMs);
+            if (lease.graceEndMs() - nowMs > 0) {
+                next = Math.min(
+                        next, lease.probing ? Math.min(lease.graceEndMs(), lease.nextProbeMs) : lease.graceEndMs());
             }
         }
         return next;
@@ -153,6 +160,10 @@ public final class BrokerLeases {
             this.life = life;
             this.endMs = nowMs + leaseMs;
             this.nextProbeMs = nowMs;
+        }
+
+        long graceEndMs() {
+            return refused ? endMs : endMs + graceMs;
         }
     }
 }

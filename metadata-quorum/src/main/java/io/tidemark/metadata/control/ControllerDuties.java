@@ -114,6 +114,14 @@ public final class ControllerDuties {
         return new HeartbeatVerdict(error, true, false, config.leaseMs());
     }
 
+    /**
+     * Sets how long after the end of its lease a silent broker is fenced; 0 at first. A broker whose process is known to be gone is
+     * fenced at once. Fencing later is always safe, since brokers are granted the same leases.
+     */
+    public void setFencingGrace(long graceMs) {
+        leases.setGrace(graceMs);
+    }
+
     /** The heartbeat stream of a broker broke. */
     public void onConnectionLost(BrokerLife life, long nowMs) {
         leases.onConnectionLost(life, nowMs);

@@ -76,6 +76,7 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
     private final Alarm alarm;
     private final StepDownTimer patience;
     private final GrayHandover handover;
+    private final FencingGrace grace;
     private final Runnable imageWaker = this::onImageMoved;
     private final AtomicBoolean imageMoved = new AtomicBoolean();
     private volatile long activeTerm = NONE;
@@ -106,6 +107,8 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
         this.alarm = new Alarm(thread, guarded(this::tick));
         this.patience = new StepDownTimer(4L * config.electionTimeoutMaxMs());
         this.handover = new GrayHandover(config, division);
+        this.grace = new FencingGrace(config.sessionTimeoutMs(), nowMs());
+        thread.every(grace.pulseMs(), () -> grace.onRunning(nowMs()));
         feed.addWaker(imageWaker);
         execute(() -> {});
     }
@@ -268,6 +271,7 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
         activeTerm = term;
         balancer.onActive(image, nowMs());
         handover.onActive(nowMs());
+        grace.onActive();
         proposedMs = nowMs();
         formatDueMs = nowMs();
         purgeDueMs = nowMs();
@@ -385,6 +389,8 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
         withDuties(active -> {
             ClusterImage image = feed.image();
             long now = nowMs();
+            grace.onRunning(now);
+            active.setFencingGrace(grace.graceMs(now));
             if (handover.isHandingOver(image, active, now)) {
                 return;
             }
@@ -423,6 +429,7 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
         }
         ClusterImage image = feed.image();
         handover.onHeartbeat(heartbeat.broker().brokerId(), nowMs());
+        grace.onHeartbeat(heartbeat.broker().brokerId(), nowMs());
         HeartbeatVerdict verdict = active.onHeartbeat(
                 image,
                 new BrokerHeartbeat(

@@ -12,17 +12,21 @@ import io.tidemark.v1.BrokerHeartbeatsResponse;
 import io.tidemark.v1.BrokerLife;
 import io.tidemark.v1.ErrorCode;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The broker's heartbeat stream: one heartbeat is open at a time, and it follows the controller until it is answered or
- * the next one takes its place. Everything runs on the owner's thread.
+ * The broker's heartbeat stream: the latest heartbeat follows the controller until it is answered or
+ * the next one takes its place. An earlier one can still be answered for as long as its stream lasts, so a slow controller costs no
+ * lease. Everything runs on the owner's thread.
  */
 final class HeartbeatStream {
     private static final long RETRY_MS = 25;
     private static final int MISSED_MAX = 2;
+    private static final int OVERTAKEN_MAX = 8;
     private static final long SELF_HINT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final String clusterId;
@@ -51,9 +55,14 @@ final class HeartbeatStream {
     private record Open(long sequence, Heartbeat heartbeat, CompletableFuture<HeartbeatAnswer> answer) {}
 
     void send(Heartbeat heartbeat, CompletableFuture<HeartbeatAnswer> answer) {
-        fail("the next heartbeat was due before this one was answered");
-        open = new Open(++sequence, heartbeat, answer);
         Stream current = stream;
+        Open before = open;
+        if (current != null && before != null) {
+            current.overtaken.add(before);
+        } else {
+            fail("the next heartbeat was due before this one was answered");
+        }
+        open = new Open(++sequence, heartbeat, answer);
         if (current == null) {
             connect();
         } else if (current.missed()) {
@@ -68,7 +77,7 @@ final class HeartbeatStream {
         fail("the client was closed");
         Stream current = stream;
         if (current != null) {
-            stream = null;
+            current.leave();
             current.cancel();
         }
     }
@@ -84,7 +93,7 @@ final class HeartbeatStream {
     }
 
     private void abandon(Stream silent) {
-        stream = null;
+        silent.leave();
         locator.failed(silent.endpoint);
         silent.cancel();
     }
@@ -115,6 +124,9 @@ final class HeartbeatStream {
         private @Nullable ClientCallStreamObserver<BrokerHeartbeatsRequest> requests;
         private int unanswered;
 
+        /** Sent on this stream before the open heartbeat, and not answered yet. */
+        private final List<Open> overtaken = new ArrayList<>(MISSED_MAX);
+
         Stream(Endpoint endpoint) {
             this.endpoint = endpoint;
         }
@@ -126,7 +138,24 @@ final class HeartbeatStream {
 
         /** Whether so many heartbeats went unanswered that the node must be taken for silent. */
         boolean missed() {
-            return unanswered >= MISSED_MAX;
+            return unanswered >= MISSED_MAX || overtaken.size() > OVERTAKEN_MAX;
+        }
+
+        void leave() {
+            stream = null;
+            List<Open> lost = List.copyOf(overtaken);
+            overtaken.clear();
+            lost.forEach(each -> each.answer.completeExceptionally(new IOException("no controller responded")));
+        }
+
+        private @Nullable Open take(long answered) {
+            Open latest = open;
+            if (latest != null && latest.sequence == answered) {
+                open = null;
+                return latest;
+            }
+            // The controller responds in order.
+            return !overtaken.isEmpty() && overtaken.get(0).sequence == answered ? overtaken.remove(0) : null;
         }
 
         void transmit() {
@@ -163,7 +192,7 @@ final class HeartbeatStream {
             }
             unanswered = 0;
             if (response.getError() == ErrorCode.ERROR_CODE_NOT_CONTROLLER) {
-                stream = null;
+                leave();
                 cancel();
                 locator.refused(endpoint);
                 if (endpoint.equals(ControllerHints.endpoint(response.getController()))) {
@@ -181,9 +210,8 @@ final class HeartbeatStream {
             }
             selfHintSinceNanos = null;
             follower.onControllerAt(endpoint, response.getMetadataIndex());
-            Open answered = open;
-            if (answered != null && answered.sequence == response.getSequence()) {
-                open = null;
+            Open answered = take(response.getSequence());
+            if (answered != null) {
                 answered.answer.complete(new HeartbeatAnswer(
                         response.getError(),
                         response.getFenced(),
@@ -196,7 +224,7 @@ final class HeartbeatStream {
         @Override
         public void onError(Throwable failure) {
             if (stream == this) {
-                stream = null;
+                leave();
                 locator.failed(endpoint);
                 connectIn(RETRY_MS);
             }

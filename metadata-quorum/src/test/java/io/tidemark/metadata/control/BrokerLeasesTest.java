@@ -25,6 +25,18 @@ class BrokerLeasesTest {
     }
 
     @Test
+    void aGraceDelaysTheEndOfASilentBrokerButNotOfADeadOne() {
+        leases.restart(List.of(ONE, TWO), 0);
+        leases.setGrace(3_000);
+
+        assertThat(leases.probesDue(2_000)).containsExactly(ONE, TWO);
+        leases.onProbe(TWO, ProbeResult.REFUSED, 2_000);
+
+        assertThat(leases.expired(2_000)).containsExactly(TWO);
+        assertThat(leases.expired(4_500)).containsExactly(ONE, TWO);
+    }
+
+    @Test
     void aNewControllerGivesFullLeasesToAll() {
         leases.restart(List.of(ONE, TWO), 700);
 

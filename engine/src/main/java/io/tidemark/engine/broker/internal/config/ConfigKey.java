@@ -119,7 +119,7 @@ public final class ConfigKey {
             "broker.session.timeout.ms",
             "1500",
             millis(200, 600_000),
-            "Time without a heartbeat after which the controller fences a broker.");
+            "Time without a heartbeat after which the controller fences a broker. A slow cluster waits up to six times as long.");
     public static final Setting<Long> BROKER_HEARTBEAT_INTERVAL_MS = ALL.define(
             "broker.heartbeat.interval.ms",
             "300",

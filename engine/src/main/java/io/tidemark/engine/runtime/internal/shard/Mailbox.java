@@ -3,6 +3,7 @@ package io.tidemark.engine.runtime.internal.shard;
 
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,10 @@ public final class Mailbox {
     private final ConcurrentLinkedQueue<Task> requests = new ConcurrentLinkedQueue<>();
     private final ConcurrentLinkedQueue<Task> inner = new ConcurrentLinkedQueue<>();
 
+    private final AtomicLong innerAdded = new AtomicLong();
+    private long innerTaken;
+    private long mark;
+
     public Mailbox(int requestCapacity) {
         this.requestCapacity = requestCapacity;
     }
@@ -37,11 +42,26 @@ public final class Mailbox {
     }
 
     public void putInner(Task task) {
+        innerAdded.incrementAndGet();
         inner.add(task);
     }
 
     public @Nullable Task pollInner() {
-        return inner.poll();
+        Task task = inner.poll();
+        if (task != null) {
+            innerTaken++;
+        }
+        return task;
+    }
+
+    /** Remembers the end of the internal queue. Taking thread only. */
+    public void mark() {
+        mark = innerAdded.get();
+    }
+
+    /** Whether the inputs that were queued at the last {@link #mark} have been taken. */
+    public boolean hasPassedMark() {
+        return innerTaken >= mark;
     }
 
     public @Nullable Task pollRequest() {
