@@ -146,6 +146,12 @@ public final class FeatureLevel {
     /** A link records the age of its users and ACLs and their state at the promotion, and its reversal undoes no revocation. */
     public static final int KEPT_REVOCATIONS = 12;
 
+    /** A link stores the names of the topics whose writes stay on its source. */
+    public static final int STAYING_NAMES = 12;
+
+    /** A mirror partition stores the replacements of compacted records that it has yet to copy. */
+    public static final int AWAITED_REPLACEMENTS = 12;
+
     /** The highest level that this software supports. */
     public static final int LATEST = 12;
 
