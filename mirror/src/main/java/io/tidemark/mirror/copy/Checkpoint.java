@@ -6,6 +6,7 @@ import io.tidemark.v1.MirrorCutRange;
 import io.tidemark.v1.MirrorGap;
 import io.tidemark.v1.MirrorPartitionRecord;
 import io.tidemark.v1.MirrorPartitionRecordOrBuilder;
+import io.tidemark.v1.MirrorReplacements;
 import io.tidemark.v1.SourceEpoch;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,6 +109,10 @@ final class Checkpoint {
         if (offset < row.getCleanedEndOffset()) {
             change().setCleanedEndOffset(offset);
         }
+    }
+
+    void putAwaited(List<MirrorReplacements> awaited) {
+        change().clearAwaited().addAllAwaited(awaited);
     }
 
     void putUnverified(long endOffset) {

@@ -11,6 +11,7 @@ import io.tidemark.mirror.source.SourcePartition;
  * @param owner the local topic's owner
  * @param tombstoneRetentionMs {@code delete.retention.ms} of a compacted topic; otherwise {@link Long#MAX_VALUE}
  * @param chained whether the source topic has itself been a mirror since the copy began
+ * @param storesReplacements whether the feature level allows awaited replacements in the checkpoint
  */
 public record CopyTask(
         PartitionKey key,
@@ -20,7 +21,21 @@ public record CopyTask(
         SourcePartition source,
         long tombstoneRetentionMs,
         Fork fork,
-        boolean chained) {
+        boolean chained,
+        boolean storesReplacements) {
+    /** For a cluster at the latest feature level. */
+    public CopyTask(
+            PartitionKey key,
+            String topic,
+            int leaderEpoch,
+            String owner,
+            SourcePartition source,
+            long tombstoneRetentionMs,
+            Fork fork,
+            boolean chained) {
+        this(key, topic, leaderEpoch, owner, source, tombstoneRetentionMs, fork, chained, true);
+    }
+
     /** For a source topic that is an original. */
     public CopyTask(
             PartitionKey key,

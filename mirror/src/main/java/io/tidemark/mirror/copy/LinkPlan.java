@@ -4,6 +4,7 @@ package io.tidemark.mirror.copy;
 import io.tidemark.engine.request.WireIds;
 import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
@@ -106,7 +107,8 @@ public record LinkPlan(
                         new SourcePartition(origin.getTopic(), sourceId, number),
                         retentionMs,
                         fork(topic, number),
-                        topic.status().getOriginsCount() > 1));
+                        topic.status().getOriginsCount() > 1,
+                        image.featureLevel() >= FeatureLevel.AWAITED_REPLACEMENTS));
             }
         }
         return tasks;

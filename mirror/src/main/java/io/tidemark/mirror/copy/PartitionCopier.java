@@ -34,6 +34,7 @@ final class PartitionCopier {
     private final Divergence divergence;
     private final LocalEnd localEnd;
     private final CutProgress cut;
+    private final AwaitedReplacements awaited;
     private final Standstill standstill = new Standstill();
     private final EarlierRecords earlier = new EarlierRecords();
     private final Retry source = new Retry(CopyState.STARTING);
@@ -76,8 +77,7 @@ final class PartitionCopier {
         this.sourceEndOffset =
                 checkpoint.row().hasSourceEndOffset() ? checkpoint.row().getSourceEndOffset() : -1;
         this.highestSourceEndOffset = sourceEndOffset;
-        follower.awaitReplacements(
-                checkpoint.row().getCleanedEndOffset(), checkpoint.row().getStartedMs());
+        this.awaited = new AwaitedReplacements(checkpoint, follower);
     }
 
     CopyTask task() {
@@ -213,7 +213,7 @@ final class PartitionCopier {
                 source.fail(CopyState.SOURCE_UNAVAILABLE, StopReasons.endsBelow(task.source(), lastEndOffset), nowMs);
             case WAITING -> source.fail(CopyState.STARTING, "", nowMs);
             case CHECKING -> source.doubt();
-            case EVIDENCE_COMPACTED -> checkpoint.putUnverified(lastEndOffset);
+            case EVIDENCE_COMPACTED -> awaited.onUnverified(lastEndOffset);
             case EVIDENCE_DELETED -> cut.onAllDeleted(lastEndOffset, checkpoint);
             case VERIFIED, UNAVAILABLE, TOPIC_GONE -> {}
         }
@@ -285,6 +285,7 @@ final class PartitionCopier {
         sourceStartOffset = startOffset;
         cut.onSkipped(startOffset, queue, recoveryPoint.completeUntilMs(), clock.wallMs());
         follower.beginAgain();
+        awaited.clear();
         requiredSequence = checkpoint.row().getSequence();
         queue.add(ImportRequest.newBuilder().setEndOffset(startOffset), requiredSequence, answered.buffer());
     }
@@ -309,6 +310,9 @@ final class PartitionCopier {
             cut.torn()
                     .onFetched(
                             task, records, accepted, queue.endOffset(), recoveryPoint.completeUntilMs(), cut.cutMs());
+        }
+        if (task.storesReplacements() && SourceFollower.lacksRecords(split, accepted.size(), fromOffset)) {
+            awaited.onCompacted(split, queue.committedOffset(), clock.wallMs());
         }
         if (checkpoint.row().getSequence() != sequence) {
             requiredSequence = checkpoint.row().getSequence();

@@ -73,8 +73,9 @@ class RolledBackSourceTest {
 
     /** Offset 0 was compacted away for offset 8, which the copy has not read when the source changes its leader. */
     @ParameterizedTest
-    @CsvSource({"6,true", "10,false"})
-    void aCopySaysSoIfTheSourceLosesTheReplacementOfARecordThatItLacks(long keptOffset, boolean isReported) {
+    @CsvSource({"6,true,RUNNING", "10,false,RUNNING", "6,true,RESTARTED", "10,false,RESTARTED"})
+    void aCopySaysSoIfTheSourceLosesTheReplacementOfARecordThatItLacks(
+            long keptOffset, boolean isReported, Copier copier) {
         source.append(10, 10);
         source.batches.remove(0);
         List<ByteBuffer> unread = List.copyOf(source.batches.subList(4, 9));
@@ -82,6 +83,9 @@ class RolledBackSourceTest {
         rig.run(1_000);
         assertThat(target.end).isEqualTo(5);
 
+        if (copier == Copier.RESTARTED) {
+            rig.changeTargetLeader();
+        }
         source.batches.addAll(unread);
         source.electUncleanly(keptOffset);
         source.append(5, 10);

@@ -27,8 +27,8 @@ final class Replacements {
     }
 
     /** For a copy that continues from stored state. */
-    void await(long endOffset, long timeMs) {
-        awaited.add(new Awaited(null, endOffset, Integer.MAX_VALUE, timeMs));
+    void await(long endOffset, int epoch, long timeMs) {
+        awaited.add(new Awaited(null, endOffset, epoch, timeMs));
     }
 
     /** The copy has taken the leading batches of a response that had arrived by the time. */
@@ -51,7 +51,7 @@ final class Replacements {
         awaited.removeIf(each -> each.endOffset <= endOffset);
     }
 
-    private static boolean lacksRecords(SourceResponse.Records records, int batches, long copyEndOffset) {
+    static boolean lacksRecords(SourceResponse.Records records, int batches, long copyEndOffset) {
         SourceResponse.History history = records.history();
         long offset = copyEndOffset;
         for (ByteBuffer batch : records.batches().subList(0, batches)) {

@@ -70,7 +70,17 @@ public final class SourceFollower {
 
     /** The copy lacks compacted records whose replacements lie below the offset, and had arrived by the time. */
     public void awaitReplacements(long endOffset, long timeMs) {
-        replacements.await(endOffset, timeMs);
+        awaitReplacements(endOffset, Integer.MAX_VALUE, timeMs);
+    }
+
+    /** The same, for replacements that have at most this leader epoch. */
+    public void awaitReplacements(long endOffset, int leaderEpoch, long timeMs) {
+        replacements.await(endOffset, leaderEpoch, timeMs);
+    }
+
+    /** Whether compaction has removed records from the leading batches of a response to a copy that ends at the offset. */
+    public static boolean lacksRecords(SourceResponse.Records records, int batches, long endOffset) {
+        return Replacements.lacksRecords(records, batches, endOffset);
     }
 
     /**
