@@ -42,7 +42,8 @@ public final class Compactor {
     private final long expiryEndOffset;
 
     private final @Nullable Predicate<ByteBuffer> neededHeaders;
-    /** Used only without {@link #neededHeaders}. */
+    private final Predicate<ByteBuffer> replaceableHeaders;
+    /** By producer, the offset of its last new batch with a replaceable header. */
     private final Map<Long, Long> lastBatches = new HashMap<>();
 
     private final List<RecordView> kept = new ArrayList<>();
@@ -86,6 +87,8 @@ public final class Compactor {
             @Nullable LogFold producers,
             long budgetBytes) {
         this.neededHeaders = producers == null ? null : producers.neededHeaders();
+        this.replaceableHeaders =
+                producers == null || neededHeaders == null ? batch -> true : producers.replaceableHeaders();
         long records = Math.min(Integer.MAX_VALUE, Math.max(0, upperOffset - dirtyOffset));
         long neededBytes = KeyOffsets.bytesFor((records + 1) * (1 + KEYS_PER_PRODUCER));
         this.policy = policy;
@@ -121,7 +124,7 @@ public final class Compactor {
         } catch (CorruptBatchException e) {
             throw new DamagedLogException("batch at offset " + RecordBatch.baseOffset(batch) + " is corrupt", e);
         }
-        if (neededHeaders == null && RecordBatch.producerId(batch) != RecordBatch.NO_PRODUCER_ID) {
+        if (RecordBatch.producerId(batch) != RecordBatch.NO_PRODUCER_ID && replaceableHeaders.test(batch)) {
             lastBatches.put(RecordBatch.producerId(batch), RecordBatch.baseOffset(batch));
         }
         mappedEndOffset = RecordBatch.endOffset(batch);
@@ -275,7 +278,7 @@ public final class Compactor {
         if (producerId == RecordBatch.NO_PRODUCER_ID) {
             return false;
         }
-        return neededHeaders == null
+        return (neededHeaders == null || replaceableHeaders.test(batch))
                 ? lastBatches.getOrDefault(producerId, baseOffset) == baseOffset
                 : neededHeaders.test(batch);
     }

@@ -44,6 +44,11 @@ public interface LogFold {
         return null;
     }
 
+    /** The {@link #neededHeaders} of which each producer needs only its last. */
+    default Predicate<ByteBuffer> replaceableHeaders() {
+        return batch -> false;
+    }
+
     /** The last offsets of the batches that a producer may still retry, ascending. The log keeps their digests. */
     default long[] rememberedOffsets() {
         return new long[0];

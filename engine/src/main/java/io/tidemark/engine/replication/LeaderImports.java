@@ -17,6 +17,8 @@ import java.util.function.Predicate;
  * nothing.
  */
 final class LeaderImports {
+    private static final int LIMIT_ROUNDING = 63;
+
     private final Leadership leadership;
     private final ReplicaLog log;
     private final Completeness completeness;
@@ -151,7 +153,13 @@ final class LeaderImports {
         long tracked = imported & ~ArrivalStamp.IMPORTED;
         long limited = ArrivalStamp.withProducerLimit(tracked, producerLimit);
         boolean isFull = log.producers().knownCount() >= ArrivalStamp.producerLimit(limited);
-        return isFull && log.producers().isOfUnknown(source.batch()) ? limited : tracked;
+        if (log.producers().isOfUnknown(source.batch())) {
+            return isFull ? limited : tracked;
+        }
+        // Compaction may leave only this batch of its producer. The limit is rounded down, and must remove nobody here.
+        return log.producers().hasForgotten()
+                ? ArrivalStamp.withProducerLimit(tracked, log.producers().knownCount() + LIMIT_ROUNDING)
+                : tracked;
     }
 
     /** A batch with expired tombstones stays marked as imported, or in-sync followers would copy the log again. */

@@ -36,8 +36,8 @@ final class LeaderWrites {
             leadership.reject(input.replyToken(), fenced, false, out);
             return;
         }
-        SequenceCheck sequence = log.producers()
-                .check(input.batch(), leadership.assignment().access().forkOffset());
+        SequenceCheck sequence = log.checkSequence(
+                input.batch(), leadership.assignment().access().forkOffset());
         if (input.mayResume() && sequence.error() == ReplicaError.UNKNOWN_PRODUCER_ID) {
             sequence = SequenceCheck.next();
         }

@@ -123,8 +123,17 @@ public final class ProducerStates {
 
     /** Whether a batch of the log is one of the last five of a producer, its last marker, or evidence of a forgotten one. */
     public boolean remembers(ByteBuffer batch) {
+        return holds(batch) || lacksHistory(batch);
+    }
+
+    /** Whether it {@link #remembers} a batch only as evidence, for which the producer's last such batch is enough. */
+    public boolean isOnlyEvidence(ByteBuffer batch) {
+        return lacksHistory(batch) && !holds(batch);
+    }
+
+    private boolean holds(ByteBuffer batch) {
         ProducerWindow window = windows.get(RecordBatch.producerId(batch));
-        return (window != null && window.holds(RecordBatch.baseOffset(batch))) || lacksHistory(batch);
+        return window != null && window.holds(RecordBatch.baseOffset(batch));
     }
 
     /** Returns an independent copy. */
@@ -168,6 +177,10 @@ public final class ProducerStates {
     /** Number of producers that have state. */
     int knownCount() {
         return windows.size();
+    }
+
+    void dropForgotten() {
+        forgotten.expireArrivedBy(Long.MAX_VALUE);
     }
 
     boolean hasForgotten() {
@@ -281,7 +294,7 @@ public final class ProducerStates {
 
     /**
      * As {@link #check(ByteBuffer)}, in a promoted log. State from below the fork only recognizes retries. The producer's later
-     * batches may have been lost with the other cluster, so any other sequence counts as that of an unknown producer.
+     * batches may have been lost with the other cluster, so any later sequence counts as that of an unknown producer.
      *
      * <p>A batch that may repeat a forgotten one is refused in every epoch, because clients respond to a failed batch by sending
      * the following ones under a new epoch.
@@ -291,11 +304,23 @@ public final class ProducerStates {
         if (!check.isDuplicate() && lacksHistory(batch) && !followsKnown(batch)) {
             return SequenceCheck.rejected(ReplicaError.INVALID_PRODUCER_ID_MAPPING);
         }
-        return check.error() == ReplicaError.OUT_OF_ORDER_SEQUENCE
-                        && isSequenced(batch)
-                        && isOfIdleSince(batch, forkOffset)
-                ? beginsAt0OrElse(RecordBatch.baseSequence(batch), ReplicaError.UNKNOWN_PRODUCER_ID)
-                : check;
+        if (check.error() != ReplicaError.OUT_OF_ORDER_SEQUENCE
+                || !isSequenced(batch)
+                || !isOfIdleSince(batch, forkOffset)) {
+            return check;
+        }
+        return precedesKnown(batch)
+                ? SequenceCheck.rejected(ReplicaError.INVALID_PRODUCER_ID_MAPPING)
+                : beginsAt0OrElse(RecordBatch.baseSequence(batch), ReplicaError.UNKNOWN_PRODUCER_ID);
+    }
+
+    /** The source has stored such a batch, but may have compacted its header away before the copy. */
+    private boolean precedesKnown(ByteBuffer batch) {
+        ProducerWindow window = windows.get(RecordBatch.producerId(batch));
+        return window != null
+                && !RecordBatch.isTransactional(batch)
+                && window.producerEpoch == RecordBatch.producerEpoch(batch)
+                && window.covers(RecordBatch.baseSequence(batch));
     }
 
     private boolean followsKnown(ByteBuffer batch) {

@@ -158,6 +158,11 @@ final class ProducerWindow {
         return ahead > 0 && ahead <= Integer.MAX_VALUE / 2;
     }
 
+    /** Whether the producer has written this sequence in its epoch. */
+    boolean covers(int sequence) {
+        return size() > 0 && !endsBefore(sequence);
+    }
+
     boolean holds(long baseOffset) {
         for (int i = 0; i < size(); i++) {
             if (baseOffsetOf(i) == baseOffset) {

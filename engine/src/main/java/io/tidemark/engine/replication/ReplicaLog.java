@@ -27,6 +27,7 @@ final class ReplicaLog {
     private final ArrivalClock arrivals = new ArrivalClock();
     private final ReplicaTransactions transactions = new ReplicaTransactions(this);
     private final ReplicaTier tier = new ReplicaTier(this);
+    private final UntrackedBatches untracked = new UntrackedBatches();
     private ProducerStates producers;
     private long logStartOffset;
     private long logEndOffset;
@@ -156,6 +157,11 @@ final class ReplicaLog {
         return epochs;
     }
 
+    /** Checks the epoch and sequence of a client's batch. The batches below the fork offset were written in another cluster. */
+    SequenceCheck checkSequence(ByteBuffer batch, long forkOffset) {
+        return untracked.check(batch, producers.check(batch, forkOffset), nextOffset, arrivals.wallMs());
+    }
+
     ProducerStates producers() {
         return producers;
     }
@@ -204,6 +210,9 @@ final class ReplicaLog {
         long writeMs = ProducerWindow.writeTimeMs(arrivalMs, nowMs, arrivals.wallMs());
         ProducerWindow before = isTracked ? producers.append(batch, writeMs, arrivalMs) : null;
         producers.applyLimit(stamp);
+        if (!isTracked) {
+            untracked.onAppend(batch, arrivalMs);
+        }
         inFlight.addLast(
                 new InFlightAppend(baseOffset, endOffset, producerId, before, beginsEpoch, arrivals.lastMs(), markers));
         arrivals.setLastMs(Math.max(arrivals.lastMs(), arrivalMs));
@@ -258,6 +267,7 @@ final class ReplicaLog {
      */
     boolean dropsVoided(PartitionAssignment assignment, Effects out) {
         transactions.onAccess(assignment.access());
+        untracked.onAccess(assignment.access());
         WriteAccess.Truncation voided = assignment.access().truncation();
         if (logEndOffset <= voided.offset() || lastEpoch().orElse(checkedLeaderEpoch) >= voided.leaderEpoch()) {
             checkedLeaderEpoch = assignment.leaderEpoch();
@@ -291,6 +301,7 @@ final class ReplicaLog {
                 mayLoseCommitted || newLogEnd >= highWatermark.offset(),
                 "a truncation keeps the records below the high watermark");
         producers = left;
+        untracked.clear();
         transactions.onCut(restarting ? 0 : newLogEnd);
         epochs.truncateFromEnd(newLogEnd);
         logStartOffset = newLogStart;

@@ -134,6 +134,11 @@ public final class ProducerFold implements LogFold {
     }
 
     @Override
+    public Predicate<ByteBuffer> replaceableHeaders() {
+        return states()::isOnlyEvidence;
+    }
+
+    @Override
     public long[] rememberedOffsets() {
         return states().stream()
                 .filter(producer -> producer.producerId() != RecordBatch.NO_PRODUCER_ID)

@@ -3,6 +3,8 @@ package io.tidemark.engine.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.engine.runtime.ProducerFold;
+import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.BatchRecords;
 import io.tidemark.record.Compression;
@@ -10,6 +12,7 @@ import io.tidemark.record.RecordBatch;
 import io.tidemark.record.TransactionMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -57,6 +60,36 @@ class CompactorTest {
             taken++;
         }
         assertThat(taken).isBetween(1L, (long) ROOM_FOR_KEYS / 4);
+    }
+
+    /** They write in turn, and the log has room for the state of only 64. */
+    @Test
+    void keepsOneHeaderOfEachForgottenProducer() throws IOException {
+        int producers = 100;
+        ProducerFold fold = new ProducerFold();
+        List<ByteBuffer> log = new ArrayList<>();
+        for (int offset = 0; offset < 20 * producers; offset++) {
+            BatchBuilder builder = new BatchBuilder(Compression.NONE);
+            builder.producer(offset % producers, (short) 0, offset / producers);
+            KeyedRecord.append(builder, 1000, "key=1");
+            log.add(builder.build(offset, 0));
+            fold.onStamped(log.get(offset), ArrivalStamp.withProducerLimit(ArrivalStamp.of(1000, 0), 64));
+        }
+        Compactor compactor =
+                new Compactor(new CompactionPolicy(0, 0, 1 << 20, Long.MAX_VALUE), 0, log.size(), 2000, fold);
+        for (ByteBuffer batch : log) {
+            assertThat(compactor.map(batch)).isTrue();
+        }
+        List<ByteBuffer> kept = new ArrayList<>();
+        for (ByteBuffer batch : log) {
+            if (compactor.filter(batch) != null) {
+                kept.add(batch);
+            }
+        }
+
+        assertThat(kept)
+                .hasSizeLessThanOrEqualTo(2 * producers)
+                .containsAll(log.subList(log.size() - producers, log.size()));
     }
 
     @Test

@@ -7,11 +7,14 @@ import com.google.protobuf.ByteString;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.request.ImportRequests;
 import io.tidemark.engine.request.RequestContext;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.BatchRecords;
 import io.tidemark.record.BatchSubset;
+import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.Compression;
 import io.tidemark.record.RecordView;
 import io.tidemark.v1.ErrorCode;
@@ -40,6 +43,8 @@ class CopiedProducersTest {
 
     private final SteppedBroker broker;
     private int endOffset;
+    private long index = 20;
+    private int featureLevel = FeatureLevel.LATEST;
 
     CopiedProducersTest(@TempDir Path directory) throws IOException {
         broker =
@@ -83,6 +88,45 @@ class CopiedProducersTest {
         assertThat(write(ByteString.copyFrom(thinned)).getError()).isEqualTo(ErrorCode.ERROR_CODE_DUPLICATE_SEQUENCE);
         assertThat(write(1, 0, "superseded").getError()).isEqualTo(ErrorCode.ERROR_CODE_DUPLICATE_SEQUENCE);
         assertThat(write(1, 1, "next").getBaseOffset()).isEqualTo(3);
+    }
+
+    @Test
+    void aRetryIsRefusedIfTheSourceCompactedEvenItsHeader() {
+        copy(List.of(batch(2, 0, 2, "last")));
+        endOffset = 3;
+        promote();
+
+        for (int sequence = 0; sequence < 2; sequence++) {
+            assertThat(write(0, sequence, "superseded").getError())
+                    .isEqualTo(ErrorCode.ERROR_CODE_INVALID_PRODUCER_ID_MAPPING);
+        }
+        assertThat(write(0, 2, "last").getDuplicate()).isTrue();
+        assertThat(write(0, 3, "next").getBaseOffset()).isEqualTo(3);
+    }
+
+    @Test
+    void aRetryIsNotStoredTwiceIfItsTombstoneHasExpired() {
+        ByteBuffer deletion = batch(1, 0, 1, "deletion").asReadOnlyByteBuffer();
+        copy(List.of(
+                batch(0, 0, 0, "copied"),
+                ByteString.copyFrom(BatchSubset.of(deletion, List.of(), CompactedBatches.TOMBSTONES_EXPIRED))));
+        promote();
+
+        assertThat(write(0, 1, "deletion").getError()).isEqualTo(ErrorCode.ERROR_CODE_DUPLICATE_SEQUENCE);
+    }
+
+    @Test
+    void aRetryIsStoredOnceIfItsBatchWasCopiedBeforeCopiesHadProducerState() {
+        featureLevel = FeatureLevel.FOLLOWING_CLIENTS - 1;
+        enter(
+                1,
+                TopicStatus.newBuilder().setState(TopicState.TOPIC_STATE_MIRROR).setOwner(OWNER));
+        copyNewProducers(2);
+        featureLevel = FeatureLevel.LATEST;
+        promote();
+
+        assertThat(write(1, 0, "copied").getBaseOffset()).isEqualTo(1);
+        assertThat(write(2, 0, "new").getBaseOffset()).isEqualTo(2);
     }
 
     @Test
@@ -130,10 +174,19 @@ class CopiedProducersTest {
     }
 
     private void enter(int leaderEpoch, TopicStatus.Builder status) {
-        broker.apply(TestCluster.image(
-                20 + leaderEpoch,
+        ClusterImage image = TestCluster.image(
+                ++index,
                 TestCluster.topic(TestCluster.partition(1, leaderEpoch, leaderEpoch, List.of(1)))
-                        .withStatus(status.build())));
+                        .withStatus(status.build()));
+        broker.apply(new ClusterImage(
+                index,
+                "test",
+                image.brokers(),
+                image.topics(),
+                image.topicIds(),
+                image.clusterConfigs(),
+                0,
+                featureLevel));
     }
 
     private void promote() {
