@@ -6,6 +6,7 @@ import io.tidemark.cli.terminal.Printable;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorProblemKind;
+import io.tidemark.v1.MirrorSpec;
 import io.tidemark.v1.MirrorSwitch;
 import io.tidemark.v1.MirrorSwitchOptions;
 import io.tidemark.v1.SwitchMirrorRequest;
@@ -21,6 +22,11 @@ final class Switches {
             "This cluster's nodes, as the other cluster reaches them. Default: their advertised addresses.";
 
     private Switches() {}
+
+    private static boolean movesAll(MirrorSpec spec) {
+        return spec.getExcludeTopicsCount() == 0
+                && (spec.getTopicsCount() == 0 || spec.getTopicsList().contains(".*"));
+    }
 
     /** What the operator must do about applications, with any reason why some are not redirected. */
     private static String clientsStep(MirrorDescription after, String redirected) {
@@ -111,7 +117,11 @@ final class Switches {
         String nextStep(MirrorDescription after) {
             return clientsStep(
                             after,
-                            "Move the bootstrap name to this cluster. Running producers and consumers follow it.")
+                            "Move the bootstrap name to this cluster"
+                                    + (movesAll(after.getLink().getSpec())
+                                            ? ""
+                                            : ", unless clients of other topics use it")
+                                    + ". Running producers and consumers follow it.")
                     + (after.getLink().getSourceFenced()
                             ? ""
                             : "\nThe old source is not fenced: keep producers away from it.");

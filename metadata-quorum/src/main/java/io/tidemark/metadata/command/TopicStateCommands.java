@@ -7,6 +7,7 @@ import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.internal.Lifetimes;
 import io.tidemark.metadata.image.internal.OwnedNames;
 import io.tidemark.metadata.image.internal.SiteMoves;
+import io.tidemark.metadata.image.internal.StayingNames;
 import io.tidemark.v1.AlterTopics;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.CommandRecord;
@@ -71,6 +72,7 @@ public final class TopicStateCommands {
                     SiteMoves.REDIRECTS,
                     OwnedNames.KEPT,
                     OwnedNames.FENCES,
+                    StayingNames.TABLE,
                     Lifetimes.LIVE,
                     Lifetimes.DELETED,
                     Lifetimes.LIMITS);

@@ -34,7 +34,7 @@ final class KeptNames {
         return names;
     }
 
-    /** The commands that bring the stored names up to date. */
+    /** The commands that bring the stored names up to date, also those of the {@link SourceWriters}. */
     static List<ChangeMirror.Builder> changes(ClusterImage image, MirrorLink link, List<SourceTopic> topics) {
         List<ChangeMirror.Builder> changes = new ArrayList<>();
         if (image.featureLevel() < FeatureLevel.OWNED_NAMES) {
@@ -55,6 +55,7 @@ final class KeptNames {
                 .forEach(names -> changes.add(Links.change(link).addAllKeepNames(names)));
         Tasks.chunks(gone, CHUNK)
                 .forEach(names -> changes.add(Links.change(link).addAllReleaseNames(names)));
+        changes.addAll(SourceWriters.changes(image, link, SourceWriters.of(link, topics)));
         return changes;
     }
 }

@@ -284,6 +284,8 @@ final class LinkSession implements AutoCloseable {
         if (!hasSecondWriter(link, listed) || !hasSecondWriter(link, control().topics(target.image(), link))) {
             fenceNewTopics(link, listed);
             dateFences(link, listed);
+            SourceWriters.changes(target.image(), link, SourceWriters.ofDescribed(link, listed))
+                    .forEach(target::submit);
             return;
         }
         LOG.warn(

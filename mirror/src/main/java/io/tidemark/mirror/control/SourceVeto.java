@@ -11,15 +11,19 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.OwnedNames;
+import io.tidemark.metadata.image.internal.StayingNames;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorReport;
+import io.tidemark.v1.TopicState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -28,14 +32,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Refuses a name that a link selects and its source has. The quorum knows only the names of the link's last synchronization,
- * and the source may have created more since. A source that does not respond has no say. Thread-safe; nothing but
- * {@link #close} blocks.
+ * and the source may have created more since. A source that does not respond has no say in that. A link that redirects clients also
+ * refuses its {@link StayingNames}, for which the stored ones stand in. Thread-safe; nothing but {@link #close} blocks.
  */
 final class SourceVeto implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SourceVeto.class);
 
     /** Shorter than a client waits for one attempt. */
     private static final long WAIT_MS = 3_000;
+
+    /** How long the stored names stand in for an old source that has not responded. It may be down for weeks. */
+    private static final long SILENCE_MS = 30_000;
 
     private static final int THREADS = 4;
     private static final int QUEUED_MAX = 64;
@@ -44,7 +51,10 @@ final class SourceVeto implements AutoCloseable {
     private final ExecutorService pool = Tasks.pool("mirror-names", THREADS, QUEUED_MAX);
 
     /** The listings that have not begun. Requests share only those, because one in flight may lack a new topic. */
-    private final Map<MirrorLink, CompletableFuture<Map<String, String>>> queued = new HashMap<>();
+    private final Map<MirrorLink, CompletableFuture<Optional<List<SourceTopic>>>> queued = new HashMap<>();
+
+    /** By link name, when to ask a silent source again. */
+    private final Map<String, Long> silentUntilMs = new ConcurrentHashMap<>();
 
     SourceVeto(TargetCluster target) {
         this.target = target;
@@ -54,22 +64,54 @@ final class SourceVeto implements AutoCloseable {
     CompletionStage<String> on(ClusterCommand command) {
         ClusterImage image = target.image();
         CompletableFuture<String> veto = CompletableFuture.completedFuture("");
-        for (String name : takenNames(image, command)) {
+        for (TopicImage topic : takingNames(image, command)) {
+            String name = topic.name();
             for (MirrorLink link : OwnedNames.candidates(image, name)) {
                 if (OwnedNames.selects(link, name) && !isDown(image, link)) {
-                    String key = OwnedNames.key(link.getSpec().getName(), name);
                     veto = veto.thenCombine(
                             listing(link),
-                            (earlier, names) -> names.containsKey(key) && isFollowing(link)
+                            (earlier, listed) -> keeps(link, listed.orElse(List.of()), name)
                                     ? OwnedNames.keptBy(link, name)
                                     : earlier);
+                }
+            }
+            // A restore or a change of state is an operator's decision for this cluster.
+            boolean isCreated =
+                    topic.state() == TopicState.TOPIC_STATE_WRITABLE && !(command instanceof TopicStateCommands.Alter);
+            for (MirrorLink link : StayingNames.guarding(image, name)) {
+                if (isCreated && link.getSpec().getRedirectClients()) {
+                    veto = veto.thenCombine(
+                            isWritableOnSource(image, link, name),
+                            (earlier, isWritable) -> isWritable ? StayingNames.refusal(link, name) : earlier);
                 }
             }
         }
         return veto;
     }
 
-    private static List<String> takenNames(ClusterImage image, ClusterCommand command) {
+    private boolean keeps(MirrorLink link, List<SourceTopic> listed, String name) {
+        return KeptNames.of(target.image().clusterId(), link, listed)
+                        .containsKey(OwnedNames.key(link.getSpec().getName(), name))
+                && isFollowing(link);
+    }
+
+    private CompletableFuture<Boolean> isWritableOnSource(ClusterImage image, MirrorLink link, String name) {
+        boolean isStored = StayingNames.isStored(image, link, name);
+        long nowMs = target.broker().clock().monotonicMs();
+        silentUntilMs.values().removeIf(untilMs -> untilMs <= nowMs);
+        if (isDown(image, link) || silentUntilMs.containsKey(link.getSpec().getName())) {
+            return CompletableFuture.completedFuture(isStored);
+        }
+        return listing(link).thenApply(listed -> {
+            if (listed.isEmpty()) {
+                silentUntilMs.put(link.getSpec().getName(), nowMs + SILENCE_MS);
+            }
+            return listed.map(topics -> SourceWriters.of(link, topics).contains(name))
+                    .orElse(isStored);
+        });
+    }
+
+    private static List<TopicImage> takingNames(ClusterImage image, ClusterCommand command) {
         boolean mayTake = command instanceof ClusterCommand.CreateTopic
                 || command instanceof ClusterCommand.UndeleteTopic
                 || command instanceof AddWithinShare
@@ -84,7 +126,6 @@ final class SourceVeto implements AutoCloseable {
                 ? List.of()
                 : delta.newTopics().stream()
                         .filter(topic -> OwnedNames.isTaking(image, topic))
-                        .map(TopicImage::name)
                         .toList();
     }
 
@@ -103,22 +144,23 @@ final class SourceVeto implements AutoCloseable {
         return current != null && MirrorLinks.isFollowing(current);
     }
 
-    private synchronized CompletableFuture<Map<String, String>> listing(MirrorLink link) {
-        CompletableFuture<Map<String, String>> shared = queued.get(link);
+    /** Empty if the source does not respond. */
+    private synchronized CompletableFuture<Optional<List<SourceTopic>>> listing(MirrorLink link) {
+        CompletableFuture<Optional<List<SourceTopic>>> shared = queued.get(link);
         if (shared != null && !shared.isDone()) {
             return shared;
         }
-        CompletableFuture<Map<String, String>> names = new CompletableFuture<>();
+        CompletableFuture<Optional<List<SourceTopic>>> names = new CompletableFuture<>();
         try {
             pool.execute(() -> list(link, names));
         } catch (RejectedExecutionException full) {
-            return CompletableFuture.completedFuture(Map.of());
+            return CompletableFuture.completedFuture(Optional.empty());
         }
         queued.put(link, names);
-        return names.completeOnTimeout(Map.of(), WAIT_MS, TimeUnit.MILLISECONDS);
+        return names.completeOnTimeout(Optional.empty(), WAIT_MS, TimeUnit.MILLISECONDS);
     }
 
-    private void list(MirrorLink link, CompletableFuture<Map<String, String>> names) {
+    private void list(MirrorLink link, CompletableFuture<Optional<List<SourceTopic>>> names) {
         synchronized (this) {
             queued.remove(link, names);
         }
@@ -129,8 +171,7 @@ final class SourceVeto implements AutoCloseable {
             SourceSearch search = SourceSearch.run(target, link);
             if (search.found()) {
                 try (MirrorSource source = MirrorSource.open(search.address())) {
-                    List<SourceTopic> topics = SourceListing.known(source, link);
-                    names.complete(KeptNames.of(target.image().clusterId(), link, topics));
+                    names.complete(Optional.of(SourceListing.known(source, link)));
                 }
             }
         } catch (RuntimeException failure) {
@@ -139,7 +180,7 @@ final class SourceVeto implements AutoCloseable {
                     link.getSpec().getName(),
                     failure);
         } finally {
-            names.complete(Map.of());
+            names.complete(Optional.empty());
         }
     }
 

@@ -129,6 +129,9 @@ public final class SwitchDecision {
             warnOfOtherTopics(image);
         }
         warnOfClients(image);
+        StreamsState.switchoverWarning(mirror.getTopicsList(), link.getSpec().getRedirectClients())
+                .ifPresent(plan::addWarnings);
+        plan.addAllWarnings(StayingTopics.warnings(image, link));
         if (link.getSpec().getThrottleBytesPerS() > 0) {
             plan.addWarnings("The throttle stays in force, and nobody can write until the backlog is copied.");
         }
@@ -203,6 +206,7 @@ public final class SwitchDecision {
                     "Selected topics have no copy here, or lack partitions: " + String.join(", ", uncopied) + ".");
         }
         StreamsState.warning(mirror.getTopicsList()).ifPresent(plan::addWarnings);
+        plan.addAllWarnings(StayingTopics.warnings(image, link));
         MirrorPlan.Builder transactions = MirrorPlan.newBuilder();
         if (MirrorLinks.isFollowing(link)) {
             Cuts.explain(image, mirror, true, transactions);

@@ -48,6 +48,7 @@ public final class TidemarkProvider implements SourceProvider {
     private static ClientConfig config(SourceAddress address) {
         Map<String, String> values = new TreeMap<>(Map.of("client.id", "mirror", "default.api.timeout.ms", "5000"));
         values.putAll(address.settings());
+        values.put("follow.redirects", "false");
         values.put("bootstrap.servers", address.servers());
         return new ClientConfig(values);
     }

@@ -14,6 +14,7 @@ import io.tidemark.engine.request.WireIds;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicStates;
+import io.tidemark.metadata.image.internal.StayingNames;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceException;
 import io.tidemark.mirror.source.SourceOffset;
@@ -68,7 +69,7 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
     private final Set<String> denied = ConcurrentHashMap.newKeySet();
 
     TidemarkSource(ClientConfig config) {
-        this.config = config.with("follow.redirects", "false");
+        this.config = config;
         this.admin = Admin.create(config);
         this.groups = GroupAdmin.create(config);
     }
@@ -149,7 +150,8 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
                 Objects.requireNonNull(WireIds.fromWire(topic.getTopicId())),
                 topic.getPartitionsCount(),
                 origins,
-                status.getCleanupHeld());
+                status.getCleanupHeld(),
+                StayingNames.isWritable(status));
     }
 
     @Override

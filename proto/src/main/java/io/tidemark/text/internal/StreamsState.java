@@ -13,15 +13,31 @@ public final class StreamsState {
 
     /** The warning for an operation that takes these topics back in time. Empty if none is named like a changelog. */
     public static Optional<String> warning(List<String> topics) {
+        return condition(topics)
+                .map(
+                        condition -> condition
+                                + ", delete the state.dir of every instance that ran before, including standbys, before you start it again."
+                                + " Its stores can hold updates that the changelog no longer has, and would give wrong results without an error.");
+    }
+
+    /** The warning for a switchover of these topics, which keeps the stores valid. Empty if none is named like a changelog. */
+    public static Optional<String> switchoverWarning(List<String> topics, boolean redirectsClients) {
+        return condition(topics)
+                .map(condition -> condition
+                        + (redirectsClients
+                                ? ", it can keep running only if the mirror has all its topics and every broker of the source runs a"
+                                        + " release after 0.4.0. Otherwise stop it first"
+                                : ", stop every instance first")
+                        + ", and start it with this cluster's addresses. An instance that uses both clusters restores its stores only"
+                        + " in part, and gives wrong results without an error.");
+    }
+
+    private static Optional<String> condition(List<String> topics) {
         List<String> changelogs =
                 topics.stream().filter(topic -> topic.endsWith("-changelog")).toList();
-        if (changelogs.isEmpty()) {
-            return Optional.empty();
-        }
-        return Optional.of(
-                "If Kafka Streams uses " + changelogs.get(0)
-                        + (changelogs.size() > 1 ? " and " + (changelogs.size() - 1) + " more" : "")
-                        + ", delete the state.dir of every instance that ran before, including standbys, before you start it again."
-                        + " Its stores can hold updates that the changelog no longer has, and would give wrong results without an error.");
+        return changelogs.stream()
+                .findFirst()
+                .map(first -> "If Kafka Streams uses " + first
+                        + (changelogs.size() > 1 ? " and " + (changelogs.size() - 1) + " more" : ""));
     }
 }

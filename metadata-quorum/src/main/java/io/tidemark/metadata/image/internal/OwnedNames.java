@@ -95,7 +95,8 @@ public final class OwnedNames {
                 return keptBy(link, name);
             }
         }
-        return fenceOn(image, name);
+        String fence = fenceOn(image, name);
+        return fence == null ? StayingNames.automaticRefusal(image, name) : fence;
     }
 
     /** The links that may own a name. None does while one of the cluster's own topics has it. */

@@ -38,11 +38,9 @@ public final class SiteMoves {
         return redirect.getClusterId() + "/" + redirect.getLink();
     }
 
-    /** Whether a Kafka client is never redirected: a mirror, Kafka's admin client, or one that asks for that. */
+    /** Whether a Kafka client uses this cluster's copies of moved topics: a mirror, or one that asks for that. */
     public static boolean isPinned(String clientId) {
-        return clientId.contains("no-redirect")
-                || clientId.startsWith("tidemark-mirror")
-                || clientId.startsWith("adminclient-");
+        return clientId.contains("no-redirect") || clientId.startsWith("tidemark-mirror");
     }
 
     /** Whether any topic may have a {@link #destination}. It is cheap enough for every request. */

@@ -15,6 +15,7 @@ import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.metadata.image.internal.OwnedNames;
+import io.tidemark.metadata.image.internal.StayingNames;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorName;
@@ -54,6 +55,9 @@ public final class NameOwnership {
         }
         String name = change.getName();
         MirrorLink link = cluster.rows(MirrorLinks.TABLE).get(name);
+        if (cluster.before().featureLevel() >= FeatureLevel.STAYING_NAMES) {
+            changeStayingNames(cluster, change, link == null);
+        }
         if (link == null || !MirrorLinks.isFollowing(link)) {
             OwnedNames.rowsOf(cluster.before(), name).forEach(row -> release(cluster, name, row.getName()));
             return;
@@ -71,6 +75,19 @@ public final class NameOwnership {
         MirrorNameFence fence = cluster.rows(OwnedNames.FENCES).get(holder);
         if (fence != null && reverses(link, fence)) {
             cluster.remove(OwnedNames.FENCES, holder);
+        }
+    }
+
+    private static void changeStayingNames(ClusterDraft cluster, ChangeMirror change, boolean isDeleted) {
+        String link = change.getName();
+        for (String name : isDeleted ? StayingNames.of(cluster.before(), link) : change.getRemoveStayingNamesList()) {
+            cluster.remove(StayingNames.TABLE, StayingNames.key(link, name));
+        }
+        if (!isDeleted) {
+            change.getAddStayingNamesList()
+                    .forEach(name -> cluster.put(
+                            StayingNames.TABLE,
+                            MirrorName.newBuilder().setLink(link).setName(name).build()));
         }
     }
 
