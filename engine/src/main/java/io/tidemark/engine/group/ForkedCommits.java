@@ -20,7 +20,9 @@ final class ForkedCommits {
     /** The offset to store for a commit outside a transaction. */
     static CommittedOffset lowered(PartitionKey key, CommittedOffset sent, Group group, GroupTopics topics) {
         List<LogFork> promotions = topics.promotions().get(key.topicId());
-        if (promotions == null || sent.leaderEpoch() < 0 || sent.share() != null) {
+        if (sent.leaderEpoch() == LogForks.UNCHECKED_EPOCH) {
+            return unchecked(key, sent, group.offsets().get(key), promotions == null ? List.of() : promotions);
+        } else if (promotions == null || sent.leaderEpoch() < 0 || sent.share() != null) {
             return sent;
         }
         CommittedOffset stored = group.offsets().get(key);
@@ -28,6 +30,26 @@ final class ForkedCommits {
         return fork != LogForks.PENDING && sent.offset() > fork && hasYetToPass(stored, sent.leaderEpoch(), fork)
                 ? atFork(sent, stored, fork)
                 : sent;
+    }
+
+    /** Such a commit never takes its group past the last fork. The listener decides when its client's commits count again. */
+    private static CommittedOffset unchecked(
+            PartitionKey key, CommittedOffset sent, @Nullable CommittedOffset stored, List<LogFork> promotions) {
+        int lastEpoch =
+                promotions.isEmpty() ? 0 : promotions.get(promotions.size() - 1).getLeaderEpoch() - 1;
+        long fork = LogForks.sharedEnd(promotions, key.partition(), lastEpoch);
+        long offset = sent.offset();
+        int leaderEpoch = -1;
+        if (fork == LogForks.PENDING && stored != null) {
+            return stored;
+        } else if (fork == LogForks.PENDING) {
+            // The next reader finds the fork by this epoch.
+            leaderEpoch = lastEpoch;
+        } else if (stored == null || stored.offset() <= fork) {
+            offset = Math.min(offset, fork);
+        }
+        return new CommittedOffset(
+                offset, leaderEpoch, sent.metadata(), sent.commitTimestampMs(), sent.expireTimestampMs());
     }
 
     /** Epoch 0 may be a field that was left unset, so it counts only if the group's last commit is from before the switch too. */

@@ -3,6 +3,7 @@ package io.tidemark.engine.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.wire.internal.LogForks;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.LogFork;
 import io.tidemark.v1.ShareState;
@@ -65,6 +66,16 @@ class ForkedCommitsTest {
         assertThat(commit(520, 0, 1_000_000 + ForkedCommits.REPEATS_MS - 1)).isEqualTo(500);
         assertThat(commit(530, 0, 1_000_000 + ForkedCommits.REPEATS_MS)).isEqualTo(530);
         assertThat(commit(540, 0, 1_000_000 + ForkedCommits.REPEATS_MS)).isEqualTo(540);
+    }
+
+    @Test
+    void anUncheckedCommitNeverTakesAGroupPastTheLastFork() {
+        assertThat(commit(590, LogForks.UNCHECKED_EPOCH, 0)).isEqualTo(590);
+        assertThat(commit(610, LogForks.UNCHECKED_EPOCH, 0)).isEqualTo(600);
+        assertThat(commit(610, LogForks.UNCHECKED_EPOCH, 10 * ForkedCommits.REPEATS_MS)).isEqualTo(600);
+        assertThat(commit(605, -1, 0)).isEqualTo(605);
+        assertThat(commit(610, LogForks.UNCHECKED_EPOCH, 0)).isEqualTo(610);
+        assertThat(group.offsets()).containsEntry(KEY, new CommittedOffset(610, -1, "", 0));
     }
 
     @Test

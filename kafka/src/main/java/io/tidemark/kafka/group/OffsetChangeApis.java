@@ -15,6 +15,7 @@ import io.tidemark.kafka.api.Entries;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.kafka.api.KafkaErrors;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.wire.internal.LogForks;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -76,7 +77,7 @@ final class OffsetChangeApis {
                             target.key(),
                             new CommittedOffset(
                                     partition.committedOffset(),
-                                    Math.max(-1, partition.committedLeaderEpoch()),
+                                    leaderEpoch(partition),
                                     metadata,
                                     wallMs,
                                     groups.expireTimestampMs(wallMs, request.retentionTimeMs())));
@@ -101,6 +102,11 @@ final class OffsetChangeApis {
                     }
                     return response;
                 });
+    }
+
+    private static int leaderEpoch(OffsetCommitRequestPartition partition) {
+        int sent = partition.committedLeaderEpoch();
+        return sent == LogForks.UNCHECKED_EPOCH ? sent : Math.max(-1, sent);
     }
 
     private static Errors commitError(Errors error, short version) {

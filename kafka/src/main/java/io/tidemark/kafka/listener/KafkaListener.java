@@ -70,6 +70,8 @@ public final class KafkaListener implements KafkaProtocol {
             apis.addAll(KafkaLogin.apis());
         }
         apis.replaceAll(api -> Dismissal.around(api, broker.dataPath().directory()));
+        apis.replaceAll(
+                new ArrivedCommits(broker.dataPath().image(), broker.dataPath().directory(), broker.clock())::around);
         return new Redirection(broker).wrap(apis);
     }
 }

@@ -12,6 +12,11 @@ public final class LogForks {
     /** A promotion has yet to record its offset. */
     public static final long PENDING = -1;
 
+    /**
+     * In place of the missing leader epoch of a commit: the position may be from before the last promotion. It is never stored.
+     */
+    public static final int UNCHECKED_EPOCH = -3;
+
     private LogForks() {}
 
     /** The offset below which a log with these forks has every record that was written up to a leader epoch. */
