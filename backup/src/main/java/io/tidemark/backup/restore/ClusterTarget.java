@@ -66,9 +66,10 @@ final class ClusterTarget implements RestoreTarget, GroupTarget {
 
     ClusterTarget(ClientConfig config) {
         this.stallTimeoutMs = config.get(ClientKeys.DELIVERY_TIMEOUT_MS);
-        this.admin = Admin.create(config);
-        this.groups = GroupAdmin.create(config);
-        this.transfer = TransferClient.create(config);
+        ClientConfig staying = config.with("follow.redirects", "false");
+        this.admin = Admin.create(staying);
+        this.groups = GroupAdmin.create(staying);
+        this.transfer = TransferClient.create(staying);
         this.tier = new TierClient(config);
     }
 

@@ -75,9 +75,10 @@ public final class ClusterSource implements BackupSource {
 
     /** Connects on first use. */
     public ClusterSource(ClientConfig config) {
-        this.admin = Admin.create(config);
-        this.groups = GroupAdmin.create(config);
-        this.reads = new LeaderReads(TransferClient.create(config));
+        ClientConfig staying = config.with("follow.redirects", "false");
+        this.admin = Admin.create(staying);
+        this.groups = GroupAdmin.create(staying);
+        this.reads = new LeaderReads(TransferClient.create(staying));
     }
 
     @Override

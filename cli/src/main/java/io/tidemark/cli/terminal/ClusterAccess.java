@@ -102,6 +102,8 @@ public final class ClusterAccess {
     /** Returns the settings. {@code defaults} override those of files, but not those of the command line. */
     public ClientConfig clientConfig(Map<String, String> defaults) {
         Map<String, String> values = new TreeMap<>(Map.of("default.api.timeout.ms", PATIENCE_MS));
+        // A command stays with the cluster that it addresses.
+        values.put(ClientKeys.FOLLOW_REDIRECTS.name(), "false");
         values.putAll(settings);
         values.putAll(defaults);
         values.putAll(overrides);

@@ -149,7 +149,8 @@ public final class ClientKeys {
             "follow.redirects",
             "true",
             ValueType.BOOLEAN,
-            "Whether a producer or consumer continues in another cluster when a mirror redirects all its topics there.");
+            "Whether a producer or consumer continues in another cluster when a mirror redirects all its topics there."
+                    + " If so, the old cluster also refuses an admin client's requests about those topics and their groups.");
 
     /** Amount of data that a fetch waits for. */
     public static final ConfigKey<Integer> FETCH_MIN_BYTES = define(

@@ -5,6 +5,7 @@ import io.grpc.ChannelCredentials;
 import io.grpc.ClientInterceptor;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
@@ -23,6 +24,7 @@ import io.tidemark.client.security.RejectionFilter;
 import io.tidemark.names.internal.PeerChannels;
 import io.tidemark.socket.SocketSizes;
 import io.tidemark.wire.ClientIdHeader;
+import io.tidemark.wire.internal.FollowerHeader;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -93,11 +95,17 @@ public final class Connections implements AutoCloseable {
 
     /** Like {@link #of(ClientConfig)}, with another HTTP/2 flow control window. */
     public static Connections of(ClientConfig config, int windowBytes) {
+        Metadata headers = new Metadata();
+        if (config.get(ClientKeys.FOLLOW_REDIRECTS)) {
+            FollowerHeader.addTo(headers);
+        }
+        ClientInterceptor following = MetadataUtils.newAttachHeadersInterceptor(headers);
         return new Connections(
                 config.get(ClientKeys.CLIENT_ID),
                 MonotonicClock::nowMs,
                 windowBytes,
-                builders(new ClientSecurity(config).channelCredentials()));
+                builders(new ClientSecurity(config).channelCredentials())
+                        .andThen(builder -> builder.intercept(following)));
     }
 
     /** Connections that take their transport security from {@code builders}. */

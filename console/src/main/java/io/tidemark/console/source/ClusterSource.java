@@ -33,7 +33,7 @@ public final class ClusterSource implements AutoCloseable {
     private long lastExpiryMs;
 
     public ClusterSource(ClientConfig config) {
-        brokers = new KnownBrokers(config);
+        brokers = new KnownBrokers(config.with("follow.redirects", "false"));
         topology = new Cached<>(Duration.ofMillis(200), this::readTopology);
         usage = new Cached<>(
                 Duration.ofSeconds(5),

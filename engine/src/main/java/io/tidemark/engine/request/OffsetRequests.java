@@ -16,6 +16,7 @@ import io.tidemark.engine.runtime.Rejection;
 import io.tidemark.engine.runtime.internal.tier.TierRead;
 import io.tidemark.engine.runtime.internal.tier.TierReply;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.DeleteRecordsPartition;
 import io.tidemark.v1.DeleteRecordsRequest;
 import io.tidemark.v1.DeleteRecordsResponse;
@@ -175,8 +176,14 @@ public final class OffsetRequests {
             key = target.key();
             hints = topics.seenBy(context);
             forks = ForkedEpochs.forksOf(target.topic());
+            TopicImage topic = target.topic();
+            Refusal moved = topic == null || permission != Permission.TOPIC_DESCRIBE
+                    ? null
+                    : MovedTopics.ofLookup(context, path.image().get(), topic.name());
             if (key == null) {
                 failed(new Refusal(target.error(), target.message()), -1, null);
+            } else if (moved != null) {
+                failed(moved, -1, null);
             } else if (!path.directory().shardFor(key).submit(key, this, this)) {
                 failed(path.overloaded(DataPath.SHARD_FULL), -1, null);
             }

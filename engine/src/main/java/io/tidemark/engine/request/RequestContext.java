@@ -9,10 +9,17 @@ package io.tidemark.engine.request;
  * @param peer the remote end of the connection as {@code host:port}; memory is shared fairly between peers
  * @param clientId the caller's own unverified label; may be empty
  * @param network the named listener whose addresses a gRPC response may hold; empty for the addresses that nodes use
+ * @param followsRedirects whether the caller has asked not to be served the copies of topics that a mirror has moved away
  */
-public record RequestContext(Principal principal, String listener, String peer, String clientId, String network) {
+public record RequestContext(
+        Principal principal, String listener, String peer, String clientId, String network, boolean followsRedirects) {
     /** A call from within the process, which passed through no listener. */
     public static final RequestContext LOCAL = new RequestContext(Principal.ANONYMOUS, "local", "local", "");
+
+    /** A request whose caller stays with this cluster. */
+    public RequestContext(Principal principal, String listener, String peer, String clientId, String network) {
+        this(principal, listener, peer, clientId, network, false);
+    }
 
     /** A request that came through no named listener. */
     public RequestContext(Principal principal, String listener, String peer, String clientId) {

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Resolves topics in the latest image, authorizes access to them and protects internal topics. Thread-safe. */
@@ -129,6 +130,22 @@ public final class TopicAccess {
                             : "the outcomes of transactions would be lost; idle transactional ids expire by themselves");
         }
         return new Resolved(topic, new PartitionKey(topic.topicId(), partition), ErrorCode.ERROR_CODE_UNSPECIFIED, "");
+    }
+
+    /**
+     * The refusal for a caller that follows redirects, if a mirror has moved one of the topics to another cluster; otherwise null.
+     * Without topics, only a move of the whole cluster counts.
+     */
+    public static @Nullable Refusal checkMoved(RequestContext context, ClusterImage image, Stream<String> topics) {
+        return MovedTopics.refusal(context, image, topics);
+    }
+
+    /** As {@link #checkMoved}, but throws {@link RejectedRequestException}. */
+    public static void requireUnmoved(RequestContext context, ClusterImage image, Stream<String> topics) {
+        Refusal moved = checkMoved(context, image, topics);
+        if (moved != null) {
+            throw RejectedRequestException.invalid("MOVED", moved.message());
+        }
     }
 
     /** Whether the request means a deleted or future topic of the same name (guard G2). */

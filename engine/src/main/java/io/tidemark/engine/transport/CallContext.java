@@ -12,6 +12,7 @@ import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.tls.TlsPeer;
 import io.tidemark.wire.ClientIdHeader;
+import io.tidemark.wire.internal.FollowerHeader;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Objects;
@@ -49,7 +50,8 @@ final class CallContext implements ServerInterceptor {
                 peerOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)),
                 Objects.requireNonNullElseGet(
                         ClientIdHeader.read(headers), () -> Objects.requireNonNullElse(headers.get(USER_AGENT), "")),
-                NETWORK.get());
+                NETWORK.get(),
+                FollowerHeader.isIn(headers));
 
         boolean encrypted = call.getAttributes().get(TlsPeer.ATTRIBUTE) != null;
         return Contexts.interceptCall(

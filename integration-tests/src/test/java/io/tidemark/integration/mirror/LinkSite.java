@@ -57,9 +57,9 @@ final class LinkSite implements AutoCloseable {
 
     LinkSite(EmbeddedCluster started) {
         cluster = started;
-        admin = Admin.create(cluster.clientConfig());
+        admin = Admin.create(cluster.clientConfig().with("follow.redirects", "false"));
         mirrors = admin.mirrors();
-        groups = GroupAdmin.create(cluster.clientConfig());
+        groups = GroupAdmin.create(cluster.clientConfig().with("follow.redirects", "false"));
     }
 
     /** Repeats the assertions until they hold. */

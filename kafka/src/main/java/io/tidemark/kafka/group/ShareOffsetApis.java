@@ -25,6 +25,7 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.LagReading;
 import io.tidemark.v1.PartitionCommit;
 import io.tidemark.v1.ShareState;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -77,7 +78,7 @@ final class ShareOffsetApis {
                                 outcome -> describe(call, Objects.requireNonNull(wanted.get(id)), outcome),
                                 call.executor()))
                 .thenApply(results ->
-                        new DescribeShareGroupOffsetsResponseData().setGroups(List.copyOf(results.values())));
+                        new DescribeShareGroupOffsetsResponseData().setGroups(new ArrayList<>(results.values())));
     }
 
     private CompletableFuture<Outcome> stored(KafkaCall call, String groupId) {

@@ -56,6 +56,12 @@ final class RedirectResponses {
         }
     }
 
+    /** Makes the client ask for the leaders again. */
+    static void hideLeaders(MetadataResponseData response) {
+        response.topics().forEach(topic -> topic.partitions()
+                .forEach(partition -> partition.setLeaderId(-1).setErrorCode(Errors.LEADER_NOT_AVAILABLE.code())));
+    }
+
     static FindCoordinatorResponseData redirect(FindCoordinatorResponseData response, Site site) {
         for (var coordinator : response.coordinators()) {
             if (coordinator.errorCode() == Errors.NONE.code()) {

@@ -12,11 +12,14 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.FormerIds;
 import io.tidemark.metadata.image.internal.SiteMoves;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
@@ -30,6 +33,7 @@ import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
@@ -57,17 +61,22 @@ final class Redirection {
     /** Nothing wakes a waiting fetch when a drain ends, and franz-go's would wait for five seconds. */
     private static final int DRAIN_POLL_MS = 100;
 
+    private static final Set<ApiKeys> MEMBERSHIP =
+            EnumSet.of(ApiKeys.JOIN_GROUP, ApiKeys.HEARTBEAT, ApiKeys.CONSUMER_GROUP_HEARTBEAT);
+
     private final Supplier<ClusterImage> images;
     private final Authorizer authorizer;
     private final RefusedClients refused = new RefusedClients();
     private final FormerIds formerIds = new FormerIds();
+    private final AdminRedirection admins;
 
     Redirection(BrokerContext broker) {
         this.images = broker.dataPath().image();
         this.authorizer = broker.dataPath().authorizer();
+        this.admins = new AdminRedirection(broker, refused);
     }
 
-    /** The same APIs, with the redirect in front of those that producers and consumers use. */
+    /** The same APIs, with the redirect in front of those that concern topics and groups. */
     List<KafkaApi> wrap(List<KafkaApi> apis) {
         return apis.stream()
                 .map(api -> switch (api.key()) {
@@ -77,6 +86,8 @@ final class Redirection {
                             LIST_OFFSETS,
                             OFFSET_FOR_LEADER_EPOCH,
                             OFFSET_COMMIT,
+                            OFFSET_FETCH,
+                            JOIN_GROUP,
                             HEARTBEAT,
                             CONSUMER_GROUP_HEARTBEAT,
                             SHARE_GROUP_HEARTBEAT,
@@ -90,6 +101,7 @@ final class Redirection {
                                 (call, request) -> handle(api, call, request));
                     default -> api;
                 })
+                .map(admins::around)
                 .toList();
     }
 
@@ -97,6 +109,8 @@ final class Redirection {
         ClusterImage image = images.get();
         if (api.key() == ApiKeys.FIND_COORDINATOR) {
             Arrivals.onFindCoordinator(call, image);
+        } else if (MEMBERSHIP.contains(api.key())) {
+            Follower.of(call).isMember = true;
         } else if (request instanceof ProduceRequestData produce && DrainWait.begins(call, produce, image)) {
             return DrainWait.await(call, produce, images).thenCompose(ended -> handle(api, call, request));
         } else if (request instanceof FetchRequestData fetch && SiteMoves.isDraining(image)) {
@@ -104,7 +118,7 @@ final class Redirection {
         } else if (request instanceof ShareFetchRequestData fetch && SiteMoves.isDraining(image)) {
             fetch.setMaxWaitMs(Math.min(fetch.maxWaitMs(), DRAIN_POLL_MS));
         }
-        if (!SiteMoves.hasAny(image) || SiteMoves.isPinned(call.context().clientId())) {
+        if (!SiteMoves.hasAny(image) || SiteMoves.isPinned(call.context().clientId()) || AdminClients.isUnnamed(call)) {
             return pass(api, call, request, image);
         }
         return new Request(api, call, request, new Destinations(call, image, authorizer)).serve();
@@ -165,16 +179,36 @@ final class Redirection {
                                 .toList()),
                         Errors.NOT_LEADER_OR_FOLLOWER);
             } else if (body instanceof ListOffsetsRequestData list) {
-                // Admin tools send no leader epoch.
                 return refuseOrPass(
                         destinations.of(list.topics().stream()
-                                .filter(topic ->
-                                        topic.partitions().stream().anyMatch(each -> each.currentLeaderEpoch() >= 0))
                                 .map(topic -> topic.name())
                                 .toList()),
                         Errors.NOT_LEADER_OR_FOLLOWER);
+            } else if (body instanceof OffsetFetchRequestData fetch) {
+                return fetchOffsets(fetch);
             }
-            return heartbeat();
+            return api.key() == ApiKeys.JOIN_GROUP ? pass() : heartbeat();
+        }
+
+        /**
+         * A consumer would take this position to the other cluster. A member does not, because it reads its offsets again when it joins
+         * there, and one of another library than Java's learns of the redirect only by fetching.
+         */
+        private CompletableFuture<? extends ApiMessage> fetchOffsets(OffsetFetchRequestData request) {
+            if (library.isFranzGo() || (client.isMember && !library.isJava())) {
+                return pass();
+            }
+            Stream<String> topics = Stream.concat(
+                    Stream.ofNullable(request.topics()).flatMap(List::stream).map(topic -> topic.name()),
+                    request.groups().stream()
+                            .flatMap(group -> Stream.ofNullable(group.topics()).flatMap(List::stream))
+                            .map(topic -> topic.name()));
+            Site site = destinations.of(topics.toList());
+            if (site != null) {
+                // librdkafka refreshes its metadata when it loses a connection, but not after this error.
+                disconnect();
+            }
+            return refuseOrPass(site, Errors.NOT_COORDINATOR);
         }
 
         private CompletableFuture<? extends ApiMessage> pass() {
@@ -196,8 +230,31 @@ final class Redirection {
         }
 
         private void disconnectJava() {
-            if (library.isJava() && call instanceof Exchange exchange) {
+            if (library.isJava()) {
+                disconnect();
+            }
+        }
+
+        private void disconnect() {
+            if (call instanceof Exchange exchange) {
                 exchange.closeAfterResponse();
+            }
+        }
+
+        /**
+         * Only the broker that has refused a client redirects it. A client that keeps looking for a coordinator may have been refused
+         * by another one, and refreshes its metadata on another connection once this one is gone.
+         */
+        private void onLookup() {
+            long nowNanos = System.nanoTime();
+            boolean isAdmin = AdminClients.follows(call);
+            boolean wasRefused = refused.contains(call.context(), nowNanos);
+            boolean isUnknownConsumer = library.isLibrdkafka() && client.namesMovedTopics && !wasRefused;
+            if ((isAdmin || isUnknownConsumer) && client.keepsAsking(nowNanos) && !destinations.isResident()) {
+                disconnect();
+            }
+            if (isAdmin && wasRefused) {
+                throw Errors.COORDINATOR_NOT_AVAILABLE.exception("the client is moving to another cluster; retry");
             }
         }
 
@@ -208,6 +265,7 @@ final class Redirection {
                     ? refused.contains(call.context(), System.nanoTime())
                     : refused.contains(call.context(), client.openedNanos, System.nanoTime());
             Site site = namesTopics ? destinations.of(names(request)) : ofUnnamed(request, wasRefused);
+            client.namesMovedTopics |= namesTopics && site != null;
             boolean redirects = site != null && (wasRefused || library.isJava());
             if (site == null && (namesTopics || destinations.isResident())) {
                 return pass();
@@ -215,9 +273,17 @@ final class Redirection {
                 disconnectJava();
             }
             ClusterImage image = destinations.image();
+            // An admin client would wait for this cluster's leader id, which the other one may lack.
+            boolean hidesLeaders = redirects && namesTopics && AdminClients.follows(call);
+            if (hidesLeaders) {
+                refused.add(call.context(), System.nanoTime());
+            }
             return pass().thenApply(response -> {
                 MetadataResponseData metadata = (MetadataResponseData) response;
                 RedirectResponses.hideEpochs(metadata, image, call.listener());
+                if (hidesLeaders) {
+                    RedirectResponses.hideLeaders(metadata);
+                }
                 return site != null && redirects ? RedirectResponses.redirect(metadata, site) : metadata;
             });
         }
@@ -238,11 +304,13 @@ final class Redirection {
          */
         private @Nullable Site ofUnnamed(MetadataRequestData request, boolean wasRefused) {
             boolean listsAll = request.topics() == null;
-            if (library.isJava() && !listsAll) {
+            boolean sendsAdminAway =
+                    !listsAll && AdminClients.follows(call) && refused.contains(call.context(), System.nanoTime());
+            if (library.isJava() && !listsAll && !sendsAdminAway) {
                 return null;
             }
             Site all = destinations.ofAll();
-            boolean isKnown = listsAll && wasRefused && (library.isJava() || client.wasRefused);
+            boolean isKnown = sendsAdminAway || (listsAll && wasRefused && (library.isJava() || client.wasRefused));
             return all == null && isKnown ? destinations.of(SiteMoves.movedTopics(destinations.image())) : all;
         }
 
@@ -332,6 +400,7 @@ final class Redirection {
         private CompletableFuture<? extends ApiMessage> findCoordinator(FindCoordinatorRequestData request) {
             Site site = request.keyType() == CoordinatorType.TRANSACTION.id() ? destinations.ofAll() : null;
             if (site == null) {
+                onLookup();
                 return pass();
             }
             disconnectJava();

@@ -51,6 +51,7 @@ public final class ConfigRequests {
         String name = request.getTopic();
         authorize(context, name, Permission.TOPIC_DESCRIBE_CONFIGS, Permission.CLUSTER_DESCRIBE_CONFIGS);
         ClusterImage image = backend.metadata().image();
+        TopicAccess.requireUnmoved(context, image, Stream.of(name));
         TopicImage topic = image.topic(name);
         DescribeConfigsResponse.Builder response = DescribeConfigsResponse.newBuilder();
         if (topic == null && !name.isEmpty()) {
@@ -208,6 +209,7 @@ public final class ConfigRequests {
             boolean validateOnly,
             Function<AlterConfigsRequest, Values> rules) {
         authorizeChange(context, request.getTopic());
+        TopicAccess.requireUnmoved(context, backend.metadata().image(), Stream.of(request.getTopic()));
         ControlLimits.check(
                 (long) request.getSetCount() + request.getRemoveCount(), ControlLimits.CONFIGS_MAX, "configs");
         return backend.audited(context, request, alter(request, values(request, rules), validateOnly), validateOnly)

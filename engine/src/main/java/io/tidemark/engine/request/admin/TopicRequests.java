@@ -90,6 +90,7 @@ public final class TopicRequests {
             Supplier<ClusterCommand> command,
             Function<CommandAnswer, CompletionStage<CommandAnswer>> revise) {
         authorizer.require(context, Permission.TOPIC_CREATE, request.getName());
+        TopicAccess.requireUnmoved(context, backend.metadata().image(), Stream.of(request.getName()));
         ControlLimits.check(request.getConfigsCount(), ControlLimits.CONFIGS_MAX, "configs");
         return backend.audited(
                         context,
@@ -143,6 +144,8 @@ public final class TopicRequests {
             throw RejectedRequestException.denied(target.message());
         }
         TopicImage topic = target.topic();
+        TopicAccess.requireUnmoved(
+                context, backend.metadata().image(), Stream.of(topic == null ? request.getName() : topic.name()));
         CompletionStage<CommandAnswer> done = topic == null
                 ? AdminBackend.refuse(target.error(), target.message())
                 : backend.submit(
@@ -188,6 +191,7 @@ public final class TopicRequests {
     public CompletionStage<CreatePartitionsResponse> createPartitions(
             RequestContext context, CreatePartitionsRequest request, boolean validateOnly) {
         authorizer.require(context, Permission.TOPIC_ALTER, request.getTopic());
+        TopicAccess.requireUnmoved(context, backend.metadata().image(), Stream.of(request.getTopic()));
         return backend.audited(context, request, addPartitions(context, request, validateOnly), validateOnly)
                 .thenApply(answer -> CreatePartitionsResponse.newBuilder()
                         .setError(answer.error())

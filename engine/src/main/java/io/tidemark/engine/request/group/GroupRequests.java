@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request.group;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import io.tidemark.engine.group.GroupError;
 import io.tidemark.engine.group.GroupReply;
 import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.group.GroupSettings;
@@ -12,6 +14,7 @@ import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.TopicAccess;
+import io.tidemark.engine.request.WireIds;
 import io.tidemark.engine.request.internal.share.ShareRequests;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.GroupHost;
@@ -19,6 +22,8 @@ import io.tidemark.engine.transaction.Results;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.SiteMoves;
 import io.tidemark.v1.CommitOffsetsRequest;
 import io.tidemark.v1.CommitOffsetsResponse;
 import io.tidemark.v1.ConsumerHeartbeatRequest;
@@ -47,12 +52,15 @@ import io.tidemark.v1.TransactionResult;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Consumer group operations. Thread-safe and non-blocking; a long-polling heartbeat holds no thread. A request that is
@@ -208,6 +216,13 @@ public final class GroupRequests {
     public CompletionStage<CommitOffsetsResponse> commitOffsets(RequestContext context, CommitOffsetsRequest request) {
         admit(context, Permission.GROUP_READ, request.getGroupId(), request.getAllowEmptyGroupId());
         GroupValidation.check(request);
+        if (request.getMemberId().isEmpty()) {
+            // The coordinator removes the members of a moved group, which then follow.
+            TopicAccess.requireUnmoved(
+                    context,
+                    image.get(),
+                    request.getOffsetsList().stream().map(offset -> nameOf(offset.getTopic(), offset.getTopicId())));
+        }
         OffsetCommitCall call = new OffsetCommitCall(
                 request, image.get().featureLevel(), ref -> topics.resolve(context, Permission.TOPIC_READ, ref));
         return submit(context, call.toRequest(clock.wallMs()))
@@ -262,6 +277,7 @@ public final class GroupRequests {
 
     /** Lists the groups that this broker coordinates and the caller may describe. */
     public CompletionStage<ListGroupsResponse> listGroups(RequestContext context, ListGroupsRequest request) {
+        TopicAccess.requireUnmoved(context, image.get(), Stream.empty());
         CompletableFuture<List<GroupReply>> replies = new CompletableFuture<>();
         host.describeAll(replies::complete);
         return replies.thenApply(all -> wire(context).listing(all, request.getWithOffsetsDigests()));
@@ -270,16 +286,59 @@ public final class GroupRequests {
     /** Describes members and offsets, without the topics that the caller may not describe. */
     public CompletionStage<DescribeGroupResponse> describeGroup(RequestContext context, DescribeGroupRequest request) {
         admit(context, Permission.GROUP_DESCRIBE, request.getGroupId(), true);
-        return submit(context, new GroupRequest.Describe(request.getGroupId())).thenApply(reply -> wire(context)
-                .description(reply)
-                .setCoordinator(coordinatorOf(context, request.getGroupId()))
-                .build());
+        return submit(context, new GroupRequest.Describe(request.getGroupId())).thenApply(reply -> {
+            Refusal moved = checkMoved(context, reply);
+            return (moved == null
+                            ? wire(context).description(reply)
+                            : DescribeGroupResponse.newBuilder()
+                                    .setError(moved.error())
+                                    .setErrorMessage(moved.message()))
+                    .setCoordinator(coordinatorOf(context, request.getGroupId()))
+                    .build();
+        });
+    }
+
+    /** A group has moved with any topic in which it has offsets. */
+    private @Nullable Refusal checkMoved(RequestContext context, GroupReply described) {
+        if (described instanceof GroupReply.Described found) {
+            return TopicAccess.checkMoved(
+                    context,
+                    image.get(),
+                    found.groups().get(0).offsets().keySet().stream()
+                            .map(key -> nameOf("", WireIds.toWire(key.topicId()))));
+        }
+        boolean isMissing =
+                described instanceof GroupReply.Failed failed && failed.error() == GroupError.GROUP_NOT_FOUND;
+        return isMissing ? TopicAccess.checkMoved(context, image.get(), Stream.empty()) : null;
+    }
+
+    private String nameOf(String name, ByteString topicId) {
+        UUID id = WireIds.fromWire(topicId);
+        TopicImage topic = id == null ? null : image.get().topics().get(id);
+        return topic == null ? name : topic.name();
+    }
+
+    private CompletionStage<GroupReply> deleteUnlessMoved(RequestContext context, String groupId) {
+        GroupRequest delete = new GroupRequest.Delete(groupId);
+        if (!context.followsRedirects() || !SiteMoves.hasAny(image.get())) {
+            return submit(context, delete);
+        }
+        return submit(context, new GroupRequest.Describe(groupId)).thenCompose(reply -> {
+            Refusal moved = checkMoved(context, reply);
+            if (moved != null) {
+                return CompletableFuture.completedFuture(
+                        new GroupReply.Failed(GroupError.INVALID_REQUEST, moved.message()));
+            }
+            return reply instanceof GroupReply.Failed
+                    ? CompletableFuture.completedFuture(reply)
+                    : submit(context, delete);
+        });
     }
 
     /** Deletes an empty group and its offsets. */
     public CompletionStage<DeleteGroupResponse> deleteGroup(RequestContext context, DeleteGroupRequest request) {
         admit(context, Permission.GROUP_DELETE, request.getGroupId(), request.getAllowEmptyGroupId());
-        return audited(context, request, submit(context, new GroupRequest.Delete(request.getGroupId())))
+        return audited(context, request, deleteUnlessMoved(context, request.getGroupId()))
                 .thenApply(GroupWire::outcome)
                 .thenApply(answer -> DeleteGroupResponse.newBuilder()
                         .setError(answer.error())
@@ -292,6 +351,10 @@ public final class GroupRequests {
     public CompletionStage<DeleteOffsetsResponse> deleteOffsets(RequestContext context, DeleteOffsetsRequest request) {
         admit(context, Permission.GROUP_DELETE, request.getGroupId());
         GroupValidation.check(request.getTopicsList());
+        TopicAccess.requireUnmoved(
+                context,
+                image.get(),
+                request.getTopicsList().stream().map(topic -> nameOf(topic.getTopic(), topic.getTopicId())));
         OffsetDeleteCall call =
                 new OffsetDeleteCall(request, ref -> topics.resolve(context, Permission.TOPIC_READ, ref));
         return audited(context, request, submit(context, call.toRequest()))

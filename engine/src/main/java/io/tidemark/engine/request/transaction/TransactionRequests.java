@@ -54,6 +54,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -236,6 +237,7 @@ public final class TransactionRequests {
 
     /** Lists the ids that this broker coordinates and the caller may describe. */
     public CompletionStage<ListTransactionsResponse> list(RequestContext context, ListTransactionsRequest request) {
+        TopicAccess.requireUnmoved(context, image.get(), Stream.empty());
         ControlLimits.check(
                 (long) request.getProducerIdsCount() + request.getStatesCount(), ControlLimits.ENTRIES_MAX, "filters");
         return readAll(request, read -> views.listing(context, request, read));
@@ -262,6 +264,7 @@ public final class TransactionRequests {
             RequestContext context, DescribeTransactionRequest request) {
         String id = request.getTransactionalId();
         admit(context, Permission.TRANSACTIONAL_ID_DESCRIBE, id);
+        TopicAccess.requireUnmoved(context, image.get(), Stream.empty());
         return host.read(id).thenApply(read -> views.description(context, id, read)
                 .setCoordinator(coordinatorOf(context, id))
                 .build());
@@ -270,6 +273,7 @@ public final class TransactionRequests {
     /** Aborts an open transaction through its coordinator, wherever that is. Needs the permission to alter the cluster. */
     public CompletionStage<AbortTransactionResponse> abort(RequestContext context, AbortTransactionRequest request) {
         authorizer.require(context, Permission.CLUSTER_ALTER, Authorizer.CLUSTER);
+        TopicAccess.requireUnmoved(context, image.get(), Stream.empty());
         if (!request.getTransactionalId().isEmpty() || !request.hasProducer()) {
             checkId(request.getTransactionalId());
         }

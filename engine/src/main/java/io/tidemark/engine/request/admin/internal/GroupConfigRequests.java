@@ -6,6 +6,7 @@ import io.tidemark.engine.request.ControlLimits;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.RejectedRequestException;
 import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.request.TopicAccess;
 import io.tidemark.engine.request.admin.AdminBackend;
 import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.metadata.command.CommandAnswer;
@@ -40,6 +41,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -160,6 +162,7 @@ public final class GroupConfigRequests {
     /** Throws unless the caller has the permission and the group id is valid. */
     public void admit(RequestContext context, Permission permission, String groupId) {
         authorizer.require(context, permission, groupId);
+        TopicAccess.requireUnmoved(context, backend.metadata().image(), Stream.empty());
         if (groupId.isEmpty() || groupId.length() > ControlLimits.NAME_MAX_CHARS) {
             throw RejectedRequestException.invalid(
                     "INVALID_GROUP_ID", "the group id must have 1 to " + ControlLimits.NAME_MAX_CHARS + " characters");
