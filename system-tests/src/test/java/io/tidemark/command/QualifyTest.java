@@ -133,7 +133,7 @@ class QualifyTest {
         assertThat(output)
                 .contains("rest 002 passed", "2 tests", "is qualified")
                 .doesNotContain(" 003 ");
-        assertThat(kept("001-first/log")).contains("-pl one ", "-Dtest=a.OneTest ", "-Dgroups=full | scaled");
+        assertThat(kept("001-first/log")).contains("-pl one ", "-Dtest=a.OneTest ", "-Dgroups=full | scaled | root");
         assertThat(kept("002-rest/log")).contains("-pl two ", "-Dtest=a.ThreeTest,a.TwoTest ");
     }
 
@@ -180,22 +180,35 @@ class QualifyTest {
     }
 
     @Test
-    void aFailingSeedOfASearchStandsUntilThatSeedPassesACorrectedCheck() throws Exception {
-        commit("all - no tests *\nfaults no - chaos campaign\n");
-        String good = "CHAOS=echo 1 runs: 1 good";
+    void aFailingSeedStandsUntilItHasPassedAsFarAfterAChange() throws Exception {
+        commit("all - no tests *\nfaults no 1 chaos campaign\n");
+        // The script takes a campaign that ends early as shortened, so this one moves its start back.
+        String runs =
+                "CHAOS=sed -i -E 's/^(faults [0-9]+ [0-9]+ )[0-9]+/\\1'$(($(date +%s) - 600))/ ../kept/*/*-faults/start; echo ";
         assertThat(qualify()).isZero();
 
-        assertThat(qualify("--search", "CHAOS=echo 1 runs: 0 good, 1 with anomalies; exit 1"))
+        assertThat(qualify("--search", runs + "5 runs: 4 good, 1 with anomalies; exit 1"))
                 .isEqualTo(1);
         String seed = seedOf("002-faults");
-        assertThat(qualify("--search", "--seed", seed, good)).isZero();
-        assertThat(qualify()).isEqualTo(1);
+        assertThat(qualify("--search", "--seed", seed, runs + "5 runs: 5 good")).isZero();
+        assertThat(qualify()).as("after a rerun").isEqualTo(1);
 
-        change("chaos-tests/src/main/Checker.java");
-        qualify("--search", good);
-        assertThat(qualify()).isEqualTo(1);
-        qualify("--search", "--seed", seed, good);
-        assertThat(qualify()).isZero();
+        change("two/src/main/java/a/Product.java");
+        assertThat(qualify(runs + "4 runs: 4 good"))
+                .as("after a shorter replay")
+                .isEqualTo(1);
+        assertThat(output).contains("Failed attempts: 1. Parts without a pass: 0");
+        assertThat(seedOf("004-faults")).isEqualTo(seed);
+        assertThat(qualify(runs + "5 runs: 5 good")).isZero();
+    }
+
+    @Test
+    void aPartThatACommandLeavesOutIsRefused() throws Exception {
+        commit("all - no tests *\n");
+
+        assertThat(qualify("all", "--search")).isEqualTo(2);
+
+        assertThat(output).contains("build/search does not run the part all");
     }
 
     private String seedOf(String attempt) throws IOException {

@@ -39,12 +39,17 @@ class ReleasedLevel11Test {
             assertThat(SampleQueue.contents(sites.east())).isEqualTo(RELEASE.lines("queue"));
             assertThat(sites.access()).containsSubsequence(RELEASE.lines("secured-access"));
 
-            // The link cannot learn of bob again, so it deletes him only if it still knows that it carries him.
+            // The link cannot learn of these again, so it deletes them only if it still knows that it has copied them.
             sites.east().run("user delete bob --yes");
+            sites.east().run("acl remove --user alice --topic jobs --yes");
+            sites.east().run("quota delete --user alice");
             sites.resumeLink();
-            ProcessCluster.await("the deletion follows", SingleNode.LIMIT, () -> !sites.west()
-                    .run("user list")
-                    .contains("bob"));
+            ProcessCluster.await(
+                    "the deletions follow",
+                    SingleNode.LIMIT,
+                    () -> !sites.west().run("user list").contains("bob")
+                            && !sites.west().run("quota list").contains("alice")
+                            && sites.west().run("acl list").lines().noneMatch(acl -> acl.matches(".*alice.* jobs .*")));
             assertThat(sites.west().run("user list")).contains("alice", "carol");
         }
     }

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Runs the contract on network namespaces. Skipped without root. */
 @Tag("ci")
+@Tag("root")
 class NamespaceNetworkTest extends NetworkContract {
     @Override
     Network network() {

@@ -14,12 +14,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A filled disk has no space left, and a power cut loses the data that was not fsynced. Needs root. */
 @Timeout(60)
+@Tag("root")
 class NodeStorageTest {
     private static final Ports NONE = new Ports(1, 2, 3);
 

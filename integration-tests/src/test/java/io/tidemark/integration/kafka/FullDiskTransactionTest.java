@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** An open transaction holds back retention until volumes of 64 MiB are full. Skipped where the process may not mount them. */
 @Timeout(180)
 @Tag("ci")
+@Tag("root")
 class FullDiskTransactionTest {
     private static final String TOPIC = "t";
     private static final String ID = "stuck";

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node with both roles on a real volume of 64 MiB. Skipped where the process may not mount one. */
 @Timeout(120)
+@Tag("root")
 class FullVolumeTest {
     private static final String TOPIC = "t";
     private static final String PADDING = "x".repeat(500_000);

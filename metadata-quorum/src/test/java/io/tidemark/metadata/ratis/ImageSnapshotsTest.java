@@ -9,9 +9,11 @@ import io.tidemark.metadata.image.ClusterImage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("root")
 class ImageSnapshotsTest {
     @Test
     void aSnapshotWaitsInsteadOfTakingTheLastFreeSpace(@TempDir Path directory) throws Exception {

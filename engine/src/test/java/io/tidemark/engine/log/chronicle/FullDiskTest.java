@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * is asked in {@link FullQuotaTest}, where files get no more blocks, and in {@link LogFailureTest}, where also the small files
  * that are written without asking fail.
  */
+@Tag("root")
 class FullDiskTest extends FullDiskContract {
     private Path mount = Path.of("");
     private boolean mounted;

@@ -28,9 +28,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("root")
 class AuditFilesTest {
     private static final RequestContext ALICE =
             new RequestContext(Principal.user("alice"), "grpc", "10.0.0.1:5", "a\n\"b");
