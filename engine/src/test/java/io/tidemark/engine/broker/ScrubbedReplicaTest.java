@@ -27,6 +27,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -178,5 +179,24 @@ class ScrubbedReplicaTest {
         assertThat(damage).isNotEmpty().allMatch(told -> told.contains("segment 2: bad record"));
         stopBrokers();
         assertThat(batches(follower)).hasSize(RECORDS + 1).isEqualTo(batches(leader));
+    }
+
+    @Test
+    @Tag("ci")
+    void aLeaderWhoseDirectoryHasVanishedCopiesTheLogAgain() throws Exception {
+        writeSegments();
+        ClusterClient.await("all are in sync", () -> partition().isr().size() == 3);
+        int leader = partition().leader();
+        int leaderEpoch = partition().leaderEpoch();
+        Files.move(topics(leader).resolve("orders-0." + topicId()), directory.resolve("gone"));
+
+        client.produceSomewhere(List.of(1, 2, 3), "orders", "after");
+
+        ClusterClient.await(
+                "it has left and is back",
+                () -> partition().leaderEpoch() > leaderEpoch
+                        && partition().isr().size() == 3);
+        stopBrokers();
+        assertThat(batches(leader)).hasSizeGreaterThan(RECORDS).isEqualTo(batches(leader == 1 ? 2 : 1));
     }
 }
