@@ -14,7 +14,6 @@ import io.tidemark.v1.MirrorReceipt;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicState;
 import io.tidemark.wire.ReservedNames;
-import io.tidemark.wire.internal.DiscardedTopics;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -120,7 +119,8 @@ final class SiteCheckup {
                     "was set aside by a failback or resync, and may hold the only copy of its last records",
                     "copy the records that you need, then delete the topic");
         }
-        if (topic.getStatus().getState() == TopicState.TOPIC_STATE_READ_ONLY && DiscardedTopics.contain(topic)) {
+        if (topic.getStatus().getState() == TopicState.TOPIC_STATE_READ_ONLY
+                && ReservedNames.isDiscarded(topic.getName(), topic.getTopicId(), topic.getStatus())) {
             return new Finding(
                     FindingCode.TOPIC_NOT_MIRRORED,
                     Resource.topic(topic.getName()),

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.wire;
 
+import com.google.protobuf.ByteString;
+import io.tidemark.v1.TopicStatus;
+
 /** Names that have a meaning for both brokers and tools. */
 public final class ReservedNames {
     /** The owner of a topic that a failback or resync renamed because it had diverged. */
@@ -16,6 +19,14 @@ public final class ReservedNames {
     public static final String TRANSACTION_TOPIC = "__transaction_state";
 
     private ReservedNames() {}
+
+    /**
+     * Whether a restore has replaced the topic or not finished it, or a failback or resync has set it aside. No subscription to a
+     * pattern gets such a topic, and no link copies it. Renaming it, or making it writable, ends that.
+     */
+    public static boolean isDiscarded(String name, ByteString topicId, TopicStatus status) {
+        return DiscardedTopics.contain(name, topicId, status);
+    }
 
     /** Whether brokers keep the name for a topic of their own. Any other topic is ordinary, however its name begins. */
     public static boolean isInternalTopic(String name) {

@@ -19,7 +19,6 @@ import io.tidemark.v1.TopicFence;
 import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicState;
 import io.tidemark.wire.ReservedNames;
-import io.tidemark.wire.internal.DiscardedTopics;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -86,7 +85,7 @@ final class FinishPlanner {
         }
         List<TopicDescription> restored = topics.stream()
                 .filter(topic -> RestoreOwner.isRestored(topic) && selects.test(topic.getName()))
-                .filter(topic -> !DiscardedTopics.contain(topic))
+                .filter(topic -> !ReservedNames.isDiscarded(topic.getName(), topic.getTopicId(), topic.getStatus()))
                 .toList();
         for (Pattern pattern : patterns) {
             if (restored.stream().map(TopicDescription::getName).noneMatch(pattern.asMatchPredicate())) {

@@ -142,7 +142,7 @@ final class PartitionLeader {
     }
 
     void onTrimRequested(long logStartOffset, Effects out) {
-        if (log.tier().raiseStart(stablePartOf(logStartOffset), out)) {
+        if (log.tier().expire(stablePartOf(logStartOffset), out)) {
             reads.onTrimmed(out);
         }
     }

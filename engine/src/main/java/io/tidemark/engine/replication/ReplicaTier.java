@@ -49,6 +49,15 @@ final class ReplicaTier {
     /** A leader raises the log start. Returns whether it moved, which in a tiered partition it does only with the metadata. */
     boolean raiseStart(long offset, Effects out) {
         requestedStartOffset = Math.max(requestedStartOffset, Math.min(offset, log.highWatermark()));
+        return moveStart(offset, out);
+    }
+
+    /** The same for records that have expired. A partition that leaves the tier also expires them by its local retention. */
+    boolean expire(long offset, Effects out) {
+        return bounds == null ? raiseStart(offset, out) : moveStart(offset, out);
+    }
+
+    private boolean moveStart(long offset, Effects out) {
         if (bounds == null) {
             return log.trim(offset, out);
         }

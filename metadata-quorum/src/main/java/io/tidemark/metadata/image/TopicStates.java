@@ -5,9 +5,10 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_PROMOTING;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_RESTORING;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_UNSPECIFIED;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_WRITABLE;
 
 import io.tidemark.v1.TopicState;
-import io.tidemark.wire.internal.DiscardedTopics;
+import io.tidemark.wire.ReservedNames;
 import java.util.Locale;
 
 /** Properties of topic states. */
@@ -28,7 +29,7 @@ public final class TopicStates {
 
     /** Whether a restore has replaced the topic or not finished it, or a failback or resync has set it aside. */
     public static boolean isDiscarded(TopicImage topic) {
-        return DiscardedTopics.mayContain(topic.state())
-                && DiscardedTopics.contain(topic.name(), Uuids.toBytes(topic.topicId()), topic.status());
+        return topic.state() != TOPIC_STATE_WRITABLE
+                && ReservedNames.isDiscarded(topic.name(), Uuids.toBytes(topic.topicId()), topic.status());
     }
 }

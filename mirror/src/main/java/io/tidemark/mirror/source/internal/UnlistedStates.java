@@ -7,14 +7,14 @@ import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
 import io.tidemark.wire.ReservedNames;
-import io.tidemark.wire.internal.DiscardedTopics;
 
 /** The topics that no link copies, whatever its filters select: discarded ones, and copies that a link has left behind. */
 public final class UnlistedStates {
     private UnlistedStates() {}
 
     public static boolean contain(TopicDescription topic) {
-        return DiscardedTopics.contain(topic) || isLeftBehind(topic.getStatus());
+        return ReservedNames.isDiscarded(topic.getName(), topic.getTopicId(), topic.getStatus())
+                || isLeftBehind(topic.getStatus());
     }
 
     public static boolean contain(TopicImage topic) {

@@ -7,11 +7,11 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.SecurityTables;
 import io.tidemark.security.QuotaEntity;
+import io.tidemark.text.Times;
 import io.tidemark.v1.MirrorDigests;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorReport;
 import io.tidemark.v1.Quota;
-import java.time.Instant;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -64,7 +64,7 @@ public final class PromotedAccess {
         long copiedMs = report.getAccessCopiedMs();
         String age = copiedMs == 0
                 ? "are of unknown age, and may be older than the recovery point"
-                : "were last copied at " + Instant.ofEpochSecond(copiedMs / 1000) + ", up to "
+                : "were last copied at " + Times.format(copiedMs) + ", up to "
                         + (Math.max(0, wallMs - copiedMs) / 1000 + 1) + " s ago";
         return Optional.of("Users, quotas and ACLs " + age
                 + ". Access that the source has revoked since still works here, so revoke it again.");

@@ -1,44 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.wire.internal;
+package io.tidemark.wire;
 
 import com.google.protobuf.ByteString;
-import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicOrigin;
-import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
-import io.tidemark.wire.ReservedNames;
 import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * The topics whose records are not in use: a restore has replaced them or not finished them, or a failback or resync has set them
- * aside. No subscription to a pattern gets them, and no link copies them. Renaming one, or making it writable, ends that.
- */
-public final class DiscardedTopics {
+/** Recognizes the topics of {@link ReservedNames#isDiscarded}. */
+final class DiscardedTopics {
     private static final Pattern DIVERGED = Pattern.compile("\\.diverged\\.\\d+$");
     private static final Pattern REPLACED = Pattern.compile("\\.replaced-([0-9a-f]{8})$");
 
     private DiscardedTopics() {}
 
-    public static boolean contain(TopicDescription topic) {
-        return contain(topic.getName(), topic.getTopicId(), topic.getStatus());
-    }
-
     /** The name alone proves nothing, because a user may choose it too. */
-    public static boolean contain(String name, ByteString topicId, TopicStatus status) {
+    static boolean contain(String name, ByteString topicId, TopicStatus status) {
         return switch (status.getState()) {
             case TOPIC_STATE_RESTORING -> true;
             case TOPIC_STATE_READ_ONLY -> isDiverged(name, status) || isReplaced(name, topicId, status);
             case TOPIC_STATE_MIRROR -> isReplaced(name, topicId, status);
             default -> false;
         };
-    }
-
-    /** Whether a topic in this state can be one of them. */
-    public static boolean mayContain(TopicState state) {
-        return state != TopicState.TOPIC_STATE_UNSPECIFIED && state != TopicState.TOPIC_STATE_WRITABLE;
     }
 
     /** A restore of such a topic becomes its owner. */

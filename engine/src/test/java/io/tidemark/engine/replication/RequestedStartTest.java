@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.replication;
+
+import static io.tidemark.engine.replication.ReplicaFixture.assigned;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.engine.replication.internal.tier.TierBounds;
+import io.tidemark.engine.replication.internal.tier.TierInputs;
+import java.util.List;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
+
+/** Which deletions a leader vouches for to a mirror. */
+class RequestedStartTest {
+    private final ReplicaFixture leader = ReplicaFixture.over(ReplicaFixture.log(0, 100, 100, 0, 0));
+
+    RequestedStartTest() {
+        leader.assign(assigned().leader(1));
+    }
+
+    @Test
+    void retentionCounts() {
+        leader.trim(40);
+
+        assertThat(requestedStart()).isEqualTo(40);
+    }
+
+    @Test
+    void anExpiryWhileTheTierIsInUseDoesNotBecauseItMayBeOnlyLocalRetention() {
+        EpochHistory uploaded = new EpochHistory();
+        uploaded.assign(0, 0);
+        TierInputs.of(leader.replica).onBounds(new TierBounds(0, 80, 0, false, uploaded), effect -> {});
+
+        leader.trim(40);
+
+        assertThat(requestedStart()).isZero();
+    }
+
+    private long requestedStart() {
+        return leader
+                .fetch(new FetchInput.Consumer(
+                        1, 90, 1_000, 0, OptionalInt.empty(), 0, List.of(), true, OptionalInt.empty(), true))
+                .stream()
+                .filter(Effect.ServeFetch.class::isInstance)
+                .mapToLong(effect -> ((Effect.ServeFetch) effect).requestedStartOffset())
+                .findFirst()
+                .orElseThrow();
+    }
+}
