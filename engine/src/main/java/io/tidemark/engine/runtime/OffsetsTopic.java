@@ -11,7 +11,7 @@ import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.TopicStates;
+import io.tidemark.metadata.image.Uuids;
 import io.tidemark.metadata.image.internal.SiteMoves;
 import io.tidemark.v1.LogFork;
 import io.tidemark.wire.ReservedNames;
@@ -83,7 +83,13 @@ public final class OffsetsTopic {
             if (topic != null
                     && !name.equals(NAME)
                     && !(name.equals(TransactionTopic.NAME) && TransactionTopic.of(image) != null)) {
-                byName.put(name, new GroupTopic(topicId, racks(image, topic), TopicStates.isDiscarded(topic)));
+                byName.put(
+                        name,
+                        new GroupTopic(
+                                topicId,
+                                racks(image, topic),
+                                ReservedNames.isDiscarded(
+                                        topic.name(), Uuids.toBytes(topic.topicId()), topic.status())));
             }
         });
         SortedMap<PartitionKey, GroupTopics.Truncation> truncations = new TreeMap<>();

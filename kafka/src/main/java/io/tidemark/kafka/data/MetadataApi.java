@@ -16,7 +16,8 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.TopicStates;
+import io.tidemark.metadata.image.Uuids;
+import io.tidemark.wire.ReservedNames;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -104,7 +105,7 @@ final class MetadataApi {
             if (listsAll()) {
                 // Clients match their patterns against this list, and not all of them skip internal topics.
                 return image.topicIds().keySet().stream()
-                        .filter(name -> !TopicStates.isDiscarded(Objects.requireNonNull(image.topic(name))))
+                        .filter(name -> !isDiscarded(Objects.requireNonNull(image.topic(name))))
                         .filter(this::isVisible)
                         .toList();
             }
@@ -130,6 +131,10 @@ final class MetadataApi {
                 }
             }
             return names;
+        }
+
+        private boolean isDiscarded(TopicImage topic) {
+            return ReservedNames.isDiscarded(topic.name(), Uuids.toBytes(topic.topicId()), topic.status());
         }
 
         private boolean listsAll() {

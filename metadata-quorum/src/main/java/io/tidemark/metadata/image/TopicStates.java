@@ -5,10 +5,8 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_PROMOTING;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_RESTORING;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_UNSPECIFIED;
-import static io.tidemark.v1.TopicState.TOPIC_STATE_WRITABLE;
 
 import io.tidemark.v1.TopicState;
-import io.tidemark.wire.ReservedNames;
 import java.util.Locale;
 
 /** Properties of topic states. */
@@ -25,11 +23,5 @@ public final class TopicStates {
     /** Whether a log in this state is a copy that its owner fills, or is still being promoted from one. */
     public static boolean isCopy(TopicState state) {
         return state == TOPIC_STATE_RESTORING || state == TOPIC_STATE_MIRROR || state == TOPIC_STATE_PROMOTING;
-    }
-
-    /** Whether a restore has replaced the topic or not finished it, or a failback or resync has set it aside. */
-    public static boolean isDiscarded(TopicImage topic) {
-        return topic.state() != TOPIC_STATE_WRITABLE
-                && ReservedNames.isDiscarded(topic.name(), Uuids.toBytes(topic.topicId()), topic.status());
     }
 }

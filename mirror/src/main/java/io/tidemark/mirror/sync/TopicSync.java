@@ -10,9 +10,9 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.TopicStates;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.source.SourceTopic;
+import io.tidemark.mirror.source.internal.UnlistedStates;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.TopicAlteration;
@@ -127,7 +127,7 @@ public record TopicSync(
     public List<TopicAlteration> discardedCopies(ClusterImage image) {
         return orphans().stream()
                 .flatMap(name -> Stream.ofNullable(image.topic(name)))
-                .filter(TopicStates::isDiscarded)
+                .filter(UnlistedStates::contain)
                 .map(Reversal::leaveBehind)
                 .toList();
     }

@@ -7,7 +7,7 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_RESTORING;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_WRITABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.metadata.image.TopicStates;
+import io.tidemark.mirror.source.internal.UnlistedStates;
 import io.tidemark.v1.TopicStatus;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -23,9 +23,9 @@ class DiscardedCopiesTest {
     void aNameAloneDiscardsNoTopic() {
         for (String name : List.of(replaced, "own.replaced-12345678", "own.diverged.1")) {
             east.create(name, TopicStatus.getDefaultInstance());
-            assertThat(TopicStates.isDiscarded(east.topic(name))).isFalse();
+            assertThat(UnlistedStates.contain(east.topic(name))).isFalse();
             east.setState(name, TOPIC_STATE_READ_ONLY);
-            assertThat(TopicStates.isDiscarded(east.topic(name))).isEqualTo(name.equals(replaced));
+            assertThat(UnlistedStates.contain(east.topic(name))).isEqualTo(name.equals(replaced));
         }
     }
 
@@ -37,9 +37,9 @@ class DiscardedCopiesTest {
                         .setState(TOPIC_STATE_RESTORING)
                         .setOwner("restore:1")
                         .build());
-        assertThat(TopicStates.isDiscarded(east.topic("orders"))).isTrue();
+        assertThat(UnlistedStates.contain(east.topic("orders"))).isTrue();
         east.setState("orders", TOPIC_STATE_WRITABLE);
-        assertThat(TopicStates.isDiscarded(east.topic("orders"))).isFalse();
+        assertThat(UnlistedStates.contain(east.topic("orders"))).isFalse();
     }
 
     @Test
@@ -54,6 +54,6 @@ class DiscardedCopiesTest {
         assertThat(TopicSync.of(west.image, west.link(), List.of()).problems()).isEmpty();
         west.start(MIRROR_SWITCH_FAILOVER);
         assertThat(west.topic(replaced).state()).isEqualTo(TOPIC_STATE_READ_ONLY);
-        assertThat(TopicStates.isDiscarded(west.topic(replaced))).isTrue();
+        assertThat(UnlistedStates.contain(west.topic(replaced))).isTrue();
     }
 }

@@ -14,7 +14,7 @@ import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.TopicStates;
+import io.tidemark.metadata.image.Uuids;
 import io.tidemark.metadata.image.internal.SiteMoves;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.BrokerDescription;
@@ -28,6 +28,7 @@ import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicListing;
 import io.tidemark.v1.TopicMove;
 import io.tidemark.v1.TopicStatus;
+import io.tidemark.wire.ReservedNames;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -108,7 +109,7 @@ final class Descriptions {
                 .setReplicationFactor(topic.partitions().get(0).replicas().size())
                 .setState(topic.status().getState())
                 .setPurgeAtMs(topic.isDeleted() ? topic.purgeAtMs() : 0)
-                .setDiscarded(TopicStates.isDiscarded(topic))
+                .setDiscarded(ReservedNames.isDiscarded(topic.name(), Uuids.toBytes(topic.topicId()), topic.status()))
                 .build();
     }
 

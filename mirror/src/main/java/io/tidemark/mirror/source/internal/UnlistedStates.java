@@ -2,7 +2,7 @@
 package io.tidemark.mirror.source.internal;
 
 import io.tidemark.metadata.image.TopicImage;
-import io.tidemark.metadata.image.TopicStates;
+import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
@@ -18,7 +18,8 @@ public final class UnlistedStates {
     }
 
     public static boolean contain(TopicImage topic) {
-        return TopicStates.isDiscarded(topic) || isLeftBehind(topic.status());
+        return ReservedNames.isDiscarded(topic.name(), Uuids.toBytes(topic.topicId()), topic.status())
+                || isLeftBehind(topic.status());
     }
 
     private static boolean isLeftBehind(TopicStatus status) {
