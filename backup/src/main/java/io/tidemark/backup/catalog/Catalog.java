@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.catalog;
 
-import io.tidemark.backup.catalog.internal.PossibleLoss;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -185,17 +184,6 @@ public final class Catalog {
     public List<Window> windows() {
         return windowsOfIncluded(
                 topics.values().stream().filter(TopicHistory::selected).toList(), name -> true);
-    }
-
-    /** Removes from some windows the times at which one of these topics may lack records that the cluster lost unread. */
-    public List<Window> withoutPossibleLosses(List<Window> windows, Collection<TopicHistory> wanted) {
-        return Window.subtract(
-                windows,
-                wanted.stream()
-                        .flatMap(topic -> timelines(topic).stream())
-                        .flatMap(timeline -> PossibleLoss.of(timeline).stream())
-                        .map(PossibleLoss::times)
-                        .toList());
     }
 
     /** The end of the last of {@link #windows()}: the recovery point. */

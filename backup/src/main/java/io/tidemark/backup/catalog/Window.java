@@ -29,7 +29,8 @@ public record Window(long firstMs, long lastMs) {
         return joined;
     }
 
-    static List<Window> subtract(List<Window> windows, List<Window> removed) {
+    /** The times of the windows that are in none of the removed ones, oldest first. */
+    public static List<Window> subtract(List<Window> windows, List<Window> removed) {
         List<Window> holes = union(removed);
         List<Window> rest = new ArrayList<>();
         int end = 0;

@@ -84,7 +84,7 @@ final class BackupList implements Callable<Integer> {
                     repository.clusterId(),
                     repository.isEncrypted(),
                     repository.state().commit(),
-                    catalog.withoutPossibleLosses(filter == null ? catalog.windows() : catalog.windows(topics), topics),
+                    PossibleLoss.without(filter == null ? catalog.windows() : catalog.windows(topics), catalog, topics),
                     topics.stream().map(topic -> describe(catalog, topic)).toList());
             if (output.isJson()) {
                 session.terminal().json(listing);
@@ -123,7 +123,7 @@ final class BackupList implements Callable<Integer> {
                 topic.id(),
                 state,
                 topic.latest().settings().partitionCount(),
-                catalog.withoutPossibleLosses(catalog.windows(topic), List.of(topic)),
+                PossibleLoss.without(catalog.windows(topic), catalog, List.of(topic)),
                 logs);
     }
 

@@ -3,8 +3,7 @@ package io.tidemark.cli.backup;
 
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Terminal;
-import io.tidemark.cli.topic.LeaderLogs;
-import io.tidemark.client.TopicPartition;
+import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.transfer.BatchReader;
@@ -15,16 +14,18 @@ import io.tidemark.client.transfer.TransferClient;
 import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.record.BatchRecords;
 import io.tidemark.record.RecordView;
+import io.tidemark.v1.BrokerDescription;
+import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.ReplicaDescription;
 import io.tidemark.v1.TopicDescription;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.stream.IntStream;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster on which a restore is finished: the restored one, or a standby. Its calls block. */
@@ -57,14 +58,28 @@ final class FinishSite implements AutoCloseable {
 
     /** The leaders' logs by partition number; empty if one is unavailable. */
     List<ReplicaDescription> logs(TopicDescription topic) {
-        Map<TopicPartition, ReplicaDescription> logs =
-                LeaderLogs.query(admin, admin.describeCluster().getBrokersList(), List.of(topic), terminal);
-        return logs.size() < topic.getPartitionsCount()
-                ? List.of()
-                : IntStream.range(0, logs.size())
-                        .mapToObj(
-                                number -> Objects.requireNonNull(logs.get(new TopicPartition(topic.getName(), number))))
-                        .toList();
+        SortedMap<Integer, ReplicaDescription> logs = new TreeMap<>();
+        for (BrokerDescription broker : admin.describeCluster().getBrokersList()) {
+            Set<Integer> led = topic.getPartitionsList().stream()
+                    .filter(partition -> partition.getLeader() == broker.getBrokerId())
+                    .map(PartitionRecord::getPartition)
+                    .collect(Collectors.toSet());
+            if (!led.isEmpty()) {
+                replicas(broker, topic).stream()
+                        .filter(log -> log.getLeads() && log.getOffline().isEmpty() && led.contains(log.getPartition()))
+                        .forEach(log -> logs.put(log.getPartition(), log));
+            }
+        }
+        return logs.size() < topic.getPartitionsCount() ? List.of() : List.copyOf(logs.values());
+    }
+
+    private List<ReplicaDescription> replicas(BrokerDescription broker, TopicDescription topic) {
+        try {
+            return admin.describeReplicas(broker, List.of(topic.getName())).getReplicasList();
+        } catch (TidemarkException e) {
+            terminal.warn("broker " + broker.getBrokerId() + " did not report its logs: " + e.getMessage());
+            return List.of();
+        }
     }
 
     /** A digest of each committed record in {@code [startOffset, endOffset)}, by offset. */

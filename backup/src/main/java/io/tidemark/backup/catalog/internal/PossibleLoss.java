@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.catalog.internal;
 
+import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.Timeline;
+import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.Window;
 import java.util.List;
 import java.util.stream.Stream;
@@ -30,6 +32,17 @@ public record PossibleLoss(Cause cause, Window times) {
                         unread.elected().stream().map(times -> served(Cause.UNCLEAN_ELECTION, times, timeline)))
                 .filter(loss -> loss.times.firstMs() <= loss.times.lastMs())
                 .toList();
+    }
+
+    /** Removes from some windows the times at which one of these topics has a possible loss. */
+    public static List<Window> without(List<Window> windows, Catalog catalog, List<TopicHistory> topics) {
+        return Window.subtract(
+                windows,
+                topics.stream()
+                        .flatMap(topic -> catalog.timelines(topic).stream())
+                        .flatMap(timeline -> of(timeline).stream())
+                        .map(PossibleLoss::times)
+                        .toList());
     }
 
     private static PossibleLoss served(Cause cause, Window times, Timeline timeline) {
