@@ -43,6 +43,9 @@ import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
@@ -200,7 +203,21 @@ class OneClusterTest {
     }
 
     @Test
-    void aNewConsumerTakesNeitherItsPositionNorAnEndFromTheOldSource() {
+    void aNewConsumerTakesNeitherItsPositionNorAnEndFromTheOldSource() throws IOException {
+        try (KafkaSocket other = new KafkaSocket(east.kafkaAddress(1))) {
+            var request = new OffsetFetchRequestData().setGroupId(readers).setRequireStable(true);
+            request.topics()
+                    .add(new OffsetFetchRequestData.OffsetFetchRequestTopic()
+                            .setName("orders")
+                            .setPartitionIndexes(List.of(0)));
+            assertThat(other.call(7, request, new OffsetFetchResponseData())
+                            .topics()
+                            .get(0)
+                            .partitions()
+                            .get(0)
+                            .errorCode())
+                    .isEqualTo(Errors.UNSTABLE_OFFSET_COMMIT.code());
+        }
         try (KafkaConsumer<byte[], byte[]> consumer = consumer(east, readers)) {
             consumer.assign(List.of(ORDERS));
             assertThat(consumer.committed(Set.of(ORDERS)).get(ORDERS).offset()).isEqualTo(4);

@@ -13,6 +13,7 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -54,6 +55,20 @@ final class RedirectResponses {
                 topic.partitions().forEach(partition -> partition.setLeaderEpoch(0));
             }
         }
+    }
+
+    /** Makes a client that has asked for stable offsets ask again. */
+    static OffsetFetchResponseData withhold(OffsetFetchResponseData response) {
+        short unstable = Errors.UNSTABLE_OFFSET_COMMIT.code();
+        for (var topic : response.topics()) {
+            topic.partitions().forEach(each -> each.setCommittedOffset(-1).setErrorCode(unstable));
+        }
+        for (var group : response.groups()) {
+            for (var topic : group.topics()) {
+                topic.partitions().forEach(each -> each.setCommittedOffset(-1).setErrorCode(unstable));
+            }
+        }
+        return response;
     }
 
     /** Makes the client ask for the leaders again. */

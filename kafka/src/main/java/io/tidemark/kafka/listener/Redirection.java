@@ -34,6 +34,7 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
@@ -204,11 +205,13 @@ final class Redirection {
                             .flatMap(group -> Stream.ofNullable(group.topics()).flatMap(List::stream))
                             .map(topic -> topic.name()));
             Site site = destinations.of(topics.toList());
-            if (site != null) {
-                // librdkafka refreshes its metadata when it loses a connection, but not after this error.
-                disconnect();
+            if (site == null || library.isJava()) {
+                return refuseOrPass(site, Errors.NOT_COORDINATOR);
             }
-            return refuseOrPass(site, Errors.NOT_COORDINATOR);
+            // librdkafka gives up after that error, and refreshes its metadata only when it loses a connection.
+            onRefusal();
+            disconnect();
+            return pass().thenApply(response -> RedirectResponses.withhold((OffsetFetchResponseData) response));
         }
 
         private CompletableFuture<? extends ApiMessage> pass() {
