@@ -3,7 +3,6 @@ package io.tidemark.engine.replication;
 
 import io.tidemark.record.ArrivalStamp;
 import java.nio.ByteBuffer;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The last idempotent batches that a mirror has copied without producer state: all of them below feature level 11, and later those
@@ -14,7 +13,7 @@ final class UntrackedBatches {
     private static final int PRODUCERS_MAX = 64;
 
     /** Far longer than the delivery timeout of any client. */
-    private static final long RETRIED_MS = TimeUnit.HOURS.toMillis(1);
+    private static final long RETRIED_MS = 3_600_000;
 
     private ProducerStates states = new ProducerStates();
     private boolean isMirror;
