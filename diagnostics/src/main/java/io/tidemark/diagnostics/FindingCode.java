@@ -119,6 +119,8 @@ public enum FindingCode {
     TIER_STORE_FAILING(Severity.WARNING),
     /** Another cluster uses or owns the objects of a tiered topic, so this one does not delete them. */
     TIER_OBJECTS_SHARED(Severity.WARNING),
+    /** Tiering is off, but the store still serves records that some replicas lack. */
+    TIER_STILL_NEEDED(Severity.WARNING),
     /** A broker's disk or disk quota has no room for a batch of the largest size, so the broker rejects writes. */
     BROKER_DISK_FULL(Severity.ERROR),
     /** A broker cannot delete objects that no topic uses any more, so the store keeps deleted records. */

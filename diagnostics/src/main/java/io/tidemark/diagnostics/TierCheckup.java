@@ -22,6 +22,7 @@ final class TierCheckup {
 
     private static final class Topic {
         final SortedMap<Integer, String> errorsByBroker = new TreeMap<>();
+        final SortedMap<Integer, String> stillNeededByPartition = new TreeMap<>();
         long localBytes;
         long remoteBytes;
         long backlogBytes;
@@ -43,6 +44,9 @@ final class TierCheckup {
             if (!status.getDeletionHold().isEmpty()) {
                 topic.deletionHold = status.getDeletionHold();
             }
+            if (!status.getStillNeeded().isEmpty()) {
+                topic.stillNeededByPartition.put(replica.getPartition(), status.getStillNeeded());
+            }
             if (replica.getLeads()) {
                 topic.localBytes += replica.getSizeBytes();
                 topic.remoteBytes += status.getRow().getContent().getSizeBytes();
@@ -58,6 +62,7 @@ final class TierCheckup {
         topics.forEach((name, topic) -> {
             if (names.isEmpty() || names.contains(name)) {
                 add(Resource.topic(name), topic, findings);
+                addRecordsAtRisk(Resource.topic(name), topic, findings);
             }
         });
         deletionsByBroker.forEach((brokerId, failures) -> failures.stream()
@@ -111,6 +116,15 @@ final class TierCheckup {
                             + topic.errorsByBroker.get(topic.errorsByBroker.firstKey()),
                     "check the store, its credentials and remote.log.storage.url, then run 'tidemark tier verify'"));
         }
+    }
+
+    /** Each partition has offsets of its own. */
+    private static void addRecordsAtRisk(Resource resource, Topic topic, List<Finding> findings) {
+        topic.stillNeededByPartition.forEach((partition, reason) -> findings.add(new Finding(
+                FindingCode.TIER_STILL_NEEDED,
+                resource,
+                "has tiering turned off, but partition " + partition + " still needs the store: " + reason,
+                "keep the store and remote.log.storage.url until this warning has gone")));
     }
 
     private static String size(long bytes) {

@@ -132,7 +132,8 @@ final class TierVerify implements Callable<Integer> {
     }
 
     private static void requireTiered(TopicDescription topic) {
-        if (!Boolean.parseBoolean(topic.getConfigsOrDefault("remote.storage.enable", "false"))) {
+        if (!Boolean.parseBoolean(topic.getConfigsOrDefault("remote.storage.enable", "false"))
+                && topic.getTiersCount() == 0) {
             throw CommandException.failed(
                     "topic " + topic.getName() + " is not tiered; 'tidemark log verify' checks local logs");
         }

@@ -4,6 +4,8 @@ package io.tidemark.engine.replication;
 import io.tidemark.engine.replication.internal.tier.TierBounds;
 import io.tidemark.engine.replication.internal.tier.TierInputs;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -106,7 +108,17 @@ final class ReplicaTier {
     /** Before a replica takes a role, starts to reset a log that does not continue the tier. Returns whether it did. */
     boolean resetsLog(PartitionAssignment assignment, int brokerId, Effects out) {
         TierBounds tier = bounds;
-        if (tier == null || assignment.leader() < 0 || !mustReset(tier, assignment, assignment.leader() == brokerId)) {
+        if (tier == null || assignment.leader() < 0) {
+            return false;
+        }
+        if (mayRefill(tier, assignment, brokerId)) {
+            out.emit(new Effect.StopFetching());
+            out.emit(new Effect.Announce("copies the log again from offset " + tier.startOffset() + ": tiering is off,"
+                    + " and its disk begins at offset " + log.logStartOffset()));
+            log.restart(tier.startOffset(), null, out);
+            return true;
+        }
+        if (!mustReset(tier, assignment, assignment.leader() == brokerId)) {
             return false;
         }
         out.emit(new Effect.StopFetching());
@@ -116,13 +128,22 @@ final class ReplicaTier {
         return true;
     }
 
+    /** While the ISR meets its minimum, a replica outside it is not eligible to lead, and nobody counts on its log. */
+    private boolean mayRefill(TierBounds tier, PartitionAssignment assignment, int brokerId) {
+        return tier.phase() == TierBounds.Phase.SETTLED
+                && log.logStartOffset() > tier.startOffset()
+                && !assignment.isr().contains(brokerId)
+                && !assignment.recovering()
+                && assignment.meetsMinimum(assignment.isr());
+    }
+
     /**
-     * A leader must not reuse the tier's offsets, and an empty follower need not copy them. A follower that is only behind keeps
-     * its local records.
+     * A leader must not reuse the tier's offsets, and an empty follower need not copy them while tiering is on. A follower
+     * that is only behind keeps its local records.
      */
     private boolean mustReset(TierBounds tier, PartitionAssignment assignment, boolean leads) {
         boolean isEmpty = log.logStartOffset() == log.logEndOffset();
-        if (log.logEndOffset() < tier.endOffset() && (leads || isEmpty)) {
+        if (log.logEndOffset() < tier.endOffset() && (leads || (isEmpty && tier.phase() == TierBounds.Phase.ON))) {
             return true;
         }
         return (log.highWatermarkEpoch() < assignment.lastUncleanLeaderEpoch() && mayDiverge(tier))
@@ -189,6 +210,19 @@ final class ReplicaTier {
         @Override
         public long localStartOffset() {
             return log.logStartOffset();
+        }
+
+        @Override
+        public SortedMap<Integer, Long> followerStarts() {
+            SortedMap<Integer, Long> starts = new TreeMap<>();
+            PartitionLeader leader = role.get();
+            if (leader != null) {
+                for (ReplicaProgress progress : leader.leadership().followers.all()) {
+                    boolean isInSync = leader.leadership().isr.isCommitted(progress.replica);
+                    starts.put(progress.replica, isInSync ? progress.logStartOffset() : ReplicaProgress.UNKNOWN);
+                }
+            }
+            return starts;
         }
 
         @Override

@@ -13,6 +13,7 @@ import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.TierRecord;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +71,7 @@ public final class AssignmentTracker implements ImageListener {
             TopicImage old = before.topics().get(topic.topicId());
             if (brokersChanged
                     || clusterConfigsChanged
-                    || (tiersChanged && Tiers.isEnabled(topic))
+                    || (tiersChanged && (Tiers.isEnabled(topic) || Tiers.isUsedBy(before, topic)))
                     || !topic.equals(old)) {
                 boolean isNewToAll = brokersChanged
                         || clusterConfigsChanged
@@ -109,9 +110,7 @@ public final class AssignmentTracker implements ImageListener {
             PartitionKey key = new PartitionKey(topic.topicId(), number);
             if (partition.replicas().contains(brokerId)) {
                 TierRecord tier = Tiers.of(image, key);
-                if (isNewToAll
-                        || !partition.equals(before)
-                        || (tier != null && !tier.equals(Tiers.of(previous, key)))) {
+                if (isNewToAll || !partition.equals(before) || !Objects.equals(tier, Tiers.of(previous, key))) {
                     count(image, before, partition);
                     directory.assign(
                             key,

@@ -9,12 +9,13 @@ import io.tidemark.engine.runtime.internal.tier.TierService;
 import io.tidemark.engine.tier.internal.TierEpochs;
 import io.tidemark.engine.tier.internal.TierPolicy;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.TierRecord;
 import io.tidemark.v1.TierStatus;
 import org.jspecify.annotations.Nullable;
 
-/** The tier of one replica: its row, its local retention, and on a leader the uploads. Exists only while the topic is tiered. Shard thread only. */
+/** The tier of one replica: its row, its local retention, and on a leader the uploads. Exists only while the partition uses the tier. Shard thread only. */
 final class HostTier {
     private static final long CHECK_MS = 500;
 
@@ -25,6 +26,10 @@ final class HostTier {
     private TierRecord row;
     private TopicImage topic;
     private @Nullable TierLeader leader;
+
+    /** Null unless the partition is leaving the tier. */
+    private @Nullable TierExit exit;
+
     private long nextCheckMs = Long.MIN_VALUE;
 
     private HostTier(PartitionHost host, TierService service, TierRecord row, TopicImage topic) {
@@ -47,6 +52,7 @@ final class HostTier {
         HostTier tier = host.tier;
         if (row != null) {
             tier = tier == null ? new HostTier(host, service, row, topic) : tier;
+            tier.updateExit(row);
             tier.row = row;
             tier.topic = topic;
             tier.reads.onRow(row);
@@ -65,6 +71,18 @@ final class HostTier {
         }
         tier.nextCheckMs = Long.MIN_VALUE;
         host.accept((r, now, out) -> core.onBounds(bounds, out), nowMs);
+    }
+
+    private void updateExit(TierRecord next) {
+        if (!Tiers.isLeaving(next)) {
+            exit = null;
+        } else if (exit == null || next.getLeavingEpoch() != row.getLeavingEpoch()) {
+            TierExit.Moment moment = new TierExit.Moment(
+                    host.shard.wallMs(),
+                    host.log().logEndOffset(),
+                    service.policy(topic, false).local());
+            exit = new TierExit(host, service, core, Tiers.isLeaving(row) ? null : moment);
+        }
     }
 
     /** A trim that a client waits for should not wait for a tick. */
@@ -86,7 +104,7 @@ final class HostTier {
     private void check(long nowMs) {
         ReplicaState state = host.state();
         TierPolicy policy = service.policy(topic, Housekeeping.mayExpire(topic, host.key));
-        if (!row.getClosed()) {
+        if (!row.getClosed() && exit == null) {
             long uploaded = Math.min(row.getContent().getEndOffset(), state.highWatermark());
             long offset = policy.localStart(host.log(), service.space(), host.shard.wallMs(), uploaded);
             if (Math.max(offset, row.getContent().getStartOffset()) > core.localStartOffset()) {
@@ -100,6 +118,9 @@ final class HostTier {
         if (uploads) {
             leader = leader == null ? new TierLeader(host, service, core) : leader;
             leader.check(row, topic, policy, nowMs);
+            if (exit != null) {
+                exit.lead(row, nowMs);
+            }
         }
     }
 
@@ -118,13 +139,14 @@ final class HostTier {
     TierStatus status(long nowMs) {
         long endOffset = row.getClosed() ? 0 : row.getContent().getEndOffset();
         PartitionLog log = host.log();
-        boolean hasBacklog = log.logEndOffset() > Math.max(endOffset, log.logStartOffset());
+        boolean hasBacklog = exit == null && log.logEndOffset() > Math.max(endOffset, log.logStartOffset());
         return TierStatus.newBuilder()
                 .setRow(row)
                 .setLocalStartOffset(core.localStartOffset())
                 .setBacklogBytes(hasBacklog ? Math.max(RecordBatch.HEADER_BYTES, log.sizeBytesFrom(endOffset)) : 0)
                 .setOverdueMs(leader == null ? 0 : leader.overdueMs(nowMs))
                 .setDeletionHold(leader == null ? "" : service.deletionHold(host.key))
+                .setStillNeeded(leader == null || exit == null ? "" : exit.obstacle())
                 .setError(error(nowMs))
                 .build();
     }

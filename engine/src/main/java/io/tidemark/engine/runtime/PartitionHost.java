@@ -290,7 +290,8 @@ public final class PartitionHost extends HostEffects {
 
     /** Compacts the log on another thread; each replica does so for itself, and only where every transaction is decided. */
     void compact(CompactionPolicy policy, MirrorCuts.Visibility visibility, long wallMs, Executor thread) {
-        if (offlineReason == null) {
+        // A partition that has not left the tier yet would still serve the replaced keys from it.
+        if (offlineReason == null && tier == null) {
             ReplicaTransactions transactions = replica.transactions();
             transactions.onCompacted(log().compactedEndOffset());
             log.compact(

@@ -233,7 +233,9 @@ final class TierLeader {
 
     private TierPolicy.@Nullable Upload dueUpload(TierRecord row, TierPolicy policy, long nowMs) {
         long endOffset = row.getContent().getEndOffset();
-        long stableOffset = host.reachableEnd(host.replica.transactions().lastStableOffset());
+        long stableOffset = Tiers.isLeaving(row)
+                ? endOffset
+                : host.reachableEnd(host.replica.transactions().lastStableOffset());
         backlogSinceMs = stableOffset > endOffset ? Math.min(backlogSinceMs, nowMs) : NEVER;
         long waitedMs = backlogSinceMs == NEVER ? 0 : nowMs - backlogSinceMs;
         TierPolicy.Upload upload =

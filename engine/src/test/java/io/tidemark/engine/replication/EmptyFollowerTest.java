@@ -128,7 +128,8 @@ class EmptyFollowerTest {
         ReplicaFixture returning = ReplicaFixture.over(ReplicaFixture.log(80, 120, 120, 3, 80));
         EpochHistory uploaded = new EpochHistory();
         uploaded.assign(3, 0);
-        TierInputs.of(returning.replica).onBounds(new TierBounds(0, tierEnd, 0, true, uploaded), effect -> {});
+        TierInputs.of(returning.replica)
+                .onBounds(new TierBounds(0, tierEnd, 0, true, uploaded, TierBounds.Phase.ON), effect -> {});
         assertThat(fetchIn(returning.assign(afterUncleanElection())).highWatermark())
                 .isZero();
         return returning;

@@ -152,6 +152,9 @@ public final class FeatureLevel {
     /** A mirror partition stores the replacements of compacted records that it has yet to copy. */
     public static final int AWAITED_REPLACEMENTS = 12;
 
+    /** After tiering is turned off, the store serves the records that some replicas have on disk and others lack. */
+    public static final int GRADUAL_TIER_EXIT = 12;
+
     /** The highest level that this software supports. */
     public static final int LATEST = 12;
 

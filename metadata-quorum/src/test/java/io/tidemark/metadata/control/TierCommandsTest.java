@@ -174,6 +174,24 @@ class TierCommandsTest {
     }
 
     @Test
+    void aReplicatedPartitionLeavesTheTierOnlyInANewLeaderEpoch() {
+        open();
+        commit(0, upload(0, 0, 10));
+        assertThat(commit(0, change().setLeave(true))).isEqualTo(ERROR_CODE_INVALID_UPDATE_VERSION);
+        set(TOPIC, "remote.storage.enable=false", "remote.log.delete.on.disable=true");
+        TierChange.Builder first = change().setLeave(true);
+
+        commit(0, first);
+        assertThat(commit(0, first)).isEqualTo(ERROR_CODE_FENCED_LEADER_EPOCH);
+        assertThat(Tiers.of(cluster.image, P0)).isEqualTo(row());
+        assertThat(row().getContent().getEndOffset()).isEqualTo(10);
+
+        commit(0, change().setLeave(true));
+        assertThat(Tiers.of(cluster.image, P0)).isNull();
+        assertThat(row().getClosed()).isTrue();
+    }
+
+    @Test
     void onlyTheLeaderOfTheCurrentEpochCommits() {
         open();
         TierChange.Builder late = upload(0, 0, 10);

@@ -37,7 +37,7 @@ final class Descriptions {
     private Descriptions() {}
 
     static TopicDescription withTiers(TopicDescription description, TopicImage topic, ClusterImage image) {
-        return Tiers.isEnabled(topic)
+        return Tiers.isUsedBy(image, topic)
                 ? description.toBuilder()
                         .addAllTiers(Tiers.rowsOf(image.rows(Tiers.TABLE), topic.topicId()))
                         .build()

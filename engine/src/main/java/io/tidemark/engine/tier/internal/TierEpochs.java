@@ -23,7 +23,15 @@ public final class TierEpochs {
                 content.getEndOffset(),
                 row.getClosed() ? Long.MAX_VALUE : row.getLooseEndOffset(),
                 row.getRecovered(),
-                of(content));
+                of(content),
+                phase(row));
+    }
+
+    private static TierBounds.Phase phase(TierRecord row) {
+        if (!Tiers.isLeaving(row)) {
+            return TierBounds.Phase.ON;
+        }
+        return row.getLeavingStartSettled() ? TierBounds.Phase.SETTLED : TierBounds.Phase.LEAVING;
     }
 
     static EpochHistory of(TierContent content) {

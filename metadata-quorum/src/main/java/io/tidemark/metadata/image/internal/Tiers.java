@@ -60,9 +60,12 @@ public final class Tiers {
     public static Tables recovered(Collection<TopicImage> topics, Tables tables) {
         TableChanges changes = TableChanges.NONE;
         for (TopicImage topic : topics) {
-            for (int number = 0; isEnabled(topic) && number < topic.partitions().size(); number++) {
+            for (int number = 0; number < topic.partitions().size(); number++) {
                 TierRecord row = row(tables.rows(TABLE), new PartitionKey(topic.topicId(), number));
-                changes = changes.put(TABLE, row.toBuilder().setRecovered(true).build());
+                if (isEnabled(topic) || isLeaving(row)) {
+                    changes = changes.put(
+                            TABLE, row.toBuilder().setRecovered(true).build());
+                }
             }
         }
         return tables.apply(changes);
@@ -70,6 +73,32 @@ public final class Tiers {
 
     public static boolean isEnabled(TopicImage topic) {
         return "true".equals(topic.configs().get(ENABLE));
+    }
+
+    /** Whether tiering is off, but the store may still have to serve records that a replica lacks. */
+    public static boolean isLeaving(TierRecord row) {
+        return row.getLeavingEpoch() > 0;
+    }
+
+    /** Whether the topic is tiered, or one of its partitions has not left the tier yet. */
+    public static boolean isUsedBy(ClusterImage image, TopicImage topic) {
+        return isEnabled(topic)
+                || rowsOf(image.rows(TABLE), topic.topicId()).stream().anyMatch(Tiers::isLeaving);
+    }
+
+    /** The row as it is while tiering is on. */
+    public static TierRecord staying(TierRecord row) {
+        return row.toBuilder().clearLeavingEpoch().clearLeavingStartSettled().build();
+    }
+
+    /** The row without records. Its new version makes garbage of all objects, and of the uploads in flight. */
+    public static TierRecord closed(TierRecord row) {
+        return staying(row).toBuilder()
+                .setClosed(true)
+                .setRecovered(false)
+                .setVersion(row.getVersion() + 1)
+                .setContent(emptyAt(row.getContent().getEndOffset()))
+                .build();
     }
 
     public static PartitionKey key(TierRecord row) {
@@ -88,10 +117,12 @@ public final class Tiers {
                         .build();
     }
 
-    /** The row of a tiered partition, which is closed until its leader opens it; null if the topic is not tiered. */
+    /** The row of a tiered partition, which is closed until its leader opens it; null if the partition does not use the tier. */
     public static @Nullable TierRecord of(ClusterImage image, PartitionKey key) {
         TopicImage topic = image.topics().get(key.topicId());
-        return topic == null || !isEnabled(topic) ? null : row(image.rows(TABLE), key);
+        TierRecord stored = image.rows(TABLE).get(key);
+        boolean isUsed = topic != null && (isEnabled(topic) || (stored != null && isLeaving(stored)));
+        return isUsed ? row(image.rows(TABLE), key) : null;
     }
 
     /** Whether turning tiering off, and not retention or a trim, may have raised a partition's log start to this offset. */

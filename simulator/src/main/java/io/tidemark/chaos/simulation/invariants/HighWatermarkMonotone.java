@@ -94,6 +94,7 @@ final class HighWatermarkMonotone implements Invariant {
                 && !dropsLostRecords(step, before, tail.lastEpoch)
                 && !dropsSilentlyLostRecords(step, before, tail.lastEpoch)
                 && !wasFailedBack(step, tail.lastEpoch)
+                && !copiesAgainToLeaveTier(step, before)
                 && !givesUpLostStart(step, before, tail.lastEpoch)
                 && !tail.mayBeCutTo(now.logEndOffset(), step.broker(), step.metadata())) {
             return "fell without an unclean election: " + step;
@@ -154,6 +155,16 @@ final class HighWatermarkMonotone implements Invariant {
                 && step.stage().quorum().image().rows(Tiers.TABLE).containsKey(step.key())
                 && before.logStartOffset() <= step.log().logStartOffset()
                 && step.now().logStartOffset() >= knownTierStart(step);
+    }
+
+    /** After tiering is turned off, a replica that nobody counts on may fetch the records that it has only in the tier. */
+    private static boolean copiesAgainToLeaveTier(ReplicaStep step, ReplicaState before) {
+        TierStatus tier = step.host().snapshot(0).tier();
+        return tier != null
+                && tier.getRow().getLeavingStartSettled()
+                && step.now().logStartOffset() >= Math.min(before.logStartOffset(), knownTierStart(step))
+                && !step.metadata().isr().contains(step.broker())
+                && !step.metadata().elr().contains(step.broker());
     }
 
     private static long knownTierStart(ReplicaStep step) {

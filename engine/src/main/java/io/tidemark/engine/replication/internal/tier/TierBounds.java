@@ -12,7 +12,21 @@ import io.tidemark.engine.replication.EpochHistory;
  * @param epochs the last leader epochs of the records; never changed
  */
 public record TierBounds(
-        long startOffset, long endOffset, long looseEndOffset, boolean mayLackCommits, EpochHistory epochs) {
+        long startOffset,
+        long endOffset,
+        long looseEndOffset,
+        boolean mayLackCommits,
+        EpochHistory epochs,
+        Phase phase) {
+    /** Whether tiering is on. */
+    public enum Phase {
+        ON,
+        /** It is off, so every replica needs all records on its disk. */
+        LEAVING,
+        /** As {@link #LEAVING}, and the start has been raised to the first offset that was on any disk. */
+        SETTLED
+    }
+
     /** The log start that readers see at a replica whose disk begins at the offset. */
     public long firstOffset(long localStartOffset) {
         return !mayLackCommits && localStartOffset > endOffset && localStartOffset <= looseEndOffset

@@ -3,6 +3,7 @@ package io.tidemark.engine.replication.internal.tier;
 
 import io.tidemark.engine.replication.Effects;
 import io.tidemark.engine.replication.PartitionReplica;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /** The inputs of a tiered {@link PartitionReplica}. Like its others, they are for its owner thread. */
@@ -19,6 +20,9 @@ public interface TierInputs {
 
     /** The first offset on the disk. */
     long localStartOffset();
+
+    /** On a leader, the first offset on each follower's disk by broker id; -1 for one that is not in sync or has not fetched yet. */
+    SortedMap<Integer, Long> followerStarts();
 
     /** The log start that the leader has to commit to the metadata, unless that has it already. */
     long wantedStartOffset();

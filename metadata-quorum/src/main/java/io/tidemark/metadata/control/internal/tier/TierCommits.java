@@ -9,6 +9,8 @@ import io.tidemark.metadata.command.internal.tier.TierCommands;
 import io.tidemark.metadata.control.Decision;
 import io.tidemark.metadata.control.internal.draft.ClusterDraft;
 import io.tidemark.metadata.control.internal.draft.Incarnations;
+import io.tidemark.metadata.control.internal.draft.PartitionDraft;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
@@ -97,8 +99,13 @@ public final class TierCommits {
             return ErrorCode.ERROR_CODE_FENCED_LEADER_EPOCH;
         }
         TierRecord row = Tiers.row(cluster.rows(Tiers.TABLE), key);
-        if (!Tiers.isEnabled(topic) || row.getMounted() || change.getStartOffset() < 0) {
+        if (!(Tiers.isEnabled(topic) || Tiers.isLeaving(row)) || row.getMounted() || change.getStartOffset() < 0) {
             return ErrorCode.ERROR_CODE_INVALID_REQUEST;
+        }
+        // A voter that does not know the field must decide the same.
+        if ((change.getLeave() || change.getSettlesStart())
+                && cluster.before().featureLevel() >= FeatureLevel.GRADUAL_TIER_EXIT) {
+            return leave(cluster, partition, row, change);
         }
         if (change.hasContent() && isOutdated(row, change)) {
             return ErrorCode.ERROR_CODE_INVALID_UPDATE_VERSION;
@@ -107,6 +114,27 @@ public final class TierCommits {
             return ErrorCode.ERROR_CODE_INVALID_REQUEST;
         }
         cluster.put(Tiers.TABLE, change.hasContent() ? replaced(row, change) : trimmed(row, change));
+        return ErrorCode.ERROR_CODE_UNSPECIFIED;
+    }
+
+    /** A follower that fetches in the new leader epoch has seen the row, so the local start that it reports is final. */
+    private static ErrorCode leave(ClusterDraft cluster, PartitionImage partition, TierRecord row, TierChange change) {
+        if (!Tiers.isLeaving(row)) {
+            return ErrorCode.ERROR_CODE_INVALID_UPDATE_VERSION;
+        }
+        if (partition.leaderEpoch() < row.getLeavingEpoch()) {
+            PartitionDraft draft = new PartitionDraft(partition);
+            draft.bumpLeaderEpoch();
+            cluster.put(Tiers.key(row), draft);
+        } else if (change.getSettlesStart()) {
+            cluster.put(
+                    Tiers.TABLE,
+                    trimmed(row, change).toBuilder()
+                            .setLeavingStartSettled(true)
+                            .build());
+        } else {
+            cluster.put(Tiers.TABLE, Tiers.closed(row));
+        }
         return ErrorCode.ERROR_CODE_UNSPECIFIED;
     }
 

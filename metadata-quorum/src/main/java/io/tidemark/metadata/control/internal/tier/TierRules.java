@@ -7,11 +7,11 @@ import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TableChanges;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.ErrorCode;
-import io.tidemark.v1.TierContent;
 import io.tidemark.v1.TierRecord;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
@@ -93,45 +93,58 @@ public final class TierRules {
                 && (!configs.isEnabled() || topic.state() != TopicState.TOPIC_STATE_READ_ONLY)) {
             return "it is a mount of another cluster's tier, so it stays tiered and read-only; delete it instead";
         }
-        if (!configs.isEnabled()) {
-            return old != null && Tiers.isEnabled(old) ? close(configs, rows) : null;
+        if (!configs.isEnabled() && old != null && Tiers.isEnabled(old)) {
+            return turnOff(configs, rows);
         }
-        if (Tiers.id(after).isEmpty()) {
+        if (configs.isEnabled() && Tiers.id(after).isEmpty()) {
             return "tiered storage is not set up in this cluster; set remote.log.storage.url on every broker first";
         }
-        if (old != null
-                && !old.status().getTruncationsList().equals(topic.status().getTruncationsList())) {
-            rows.forEach(row -> truncate(topic.status(), row));
+        boolean isFailback = old != null
+                && !old.status().getTruncationsList().equals(topic.status().getTruncationsList());
+        for (TierRecord row : rows) {
+            TierRecord next = configs.isEnabled() ? Tiers.staying(row) : row;
+            next = isFailback && (configs.isEnabled() || Tiers.isLeaving(row)) ? truncated(topic.status(), next) : next;
+            changes = next.equals(row) ? changes : changes.put(Tiers.TABLE, next);
         }
-        return configs.problem();
+        return configs.isEnabled() ? configs.problem() : null;
     }
 
-    private @Nullable String close(TierConfigs configs, Collection<TierRecord> rows) {
+    private @Nullable String turnOff(TierConfigs configs, Collection<TierRecord> rows) {
         if (!configs.deletesOnDisable()) {
             return "turning off " + Tiers.ENABLE + " deletes the records that are only in the tier; set "
                     + TierConfigs.DELETE_ON_DISABLE + "=true to accept that, or set " + TierConfigs.COPY_DISABLE
                     + "=true instead to keep them and stop uploading";
         }
-        rows.forEach(row -> replace(
-                row.toBuilder().setClosed(true).setRecovered(false),
-                Tiers.emptyAt(row.getContent().getEndOffset())));
+        for (TierRecord row : rows) {
+            PartitionImage partition = after.partition(Tiers.key(row));
+            changes = changes.put(
+                    Tiers.TABLE,
+                    partition != null && mayHaveShortReplica(partition, row)
+                            ? row.toBuilder()
+                                    .setLeavingEpoch(partition.leaderEpoch() + 1)
+                                    .build()
+                            : Tiers.closed(row));
+        }
         return null;
     }
 
-    /** A failback is the only change that takes records out of the tier's end. */
-    private void truncate(TopicStatus status, TierRecord row) {
-        if (row.getPartition() < status.getTruncationsCount() && !row.getClosed()) {
-            long forkOffset = status.getTruncations(row.getPartition()).getOffset();
-            replace(
-                    row.toBuilder().setLooseEndOffset(Math.min(row.getLooseEndOffset(), forkOffset)),
-                    Tiers.below(row.getContent(), forkOffset));
-        }
+    /** Only the leader learns where each disk begins, so it is the leader that closes such a row. */
+    private boolean mayHaveShortReplica(PartitionImage partition, TierRecord row) {
+        return before.featureLevel() >= FeatureLevel.GRADUAL_TIER_EXIT
+                && partition.replicas().size() > 1
+                && !row.getContent().getRootKey().isEmpty();
     }
 
-    /** The new version makes garbage of the uploads in flight. */
-    private void replace(TierRecord.Builder row, TierContent content) {
-        changes = changes.put(
-                Tiers.TABLE,
-                row.setVersion(row.getVersion() + 1).setContent(content).build());
+    /** A failback is the only change that takes records out of the tier's end. The new version makes garbage of the uploads in flight. */
+    private static TierRecord truncated(TopicStatus status, TierRecord row) {
+        if (row.getPartition() >= status.getTruncationsCount() || row.getClosed()) {
+            return row;
+        }
+        long forkOffset = status.getTruncations(row.getPartition()).getOffset();
+        return row.toBuilder()
+                .setLooseEndOffset(Math.min(row.getLooseEndOffset(), forkOffset))
+                .setVersion(row.getVersion() + 1)
+                .setContent(Tiers.below(row.getContent(), forkOffset))
+                .build();
     }
 }
