@@ -121,6 +121,8 @@ public enum FindingCode {
     TIER_OBJECTS_SHARED(Severity.WARNING),
     /** Tiering is off, but the store still serves records that some replicas lack. */
     TIER_STILL_NEEDED(Severity.WARNING),
+    /** The store may have the only copy of records that a partition lacks, as after a start from old disks. */
+    TIER_RECORDS_HELD(Severity.WARNING),
     /** A broker's disk or disk quota has no room for a batch of the largest size, so the broker rejects writes. */
     BROKER_DISK_FULL(Severity.ERROR),
     /** A broker cannot delete objects that no topic uses any more, so the store keeps deleted records. */

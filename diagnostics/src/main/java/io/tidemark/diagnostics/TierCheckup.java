@@ -23,6 +23,7 @@ final class TierCheckup {
     private static final class Topic {
         final SortedMap<Integer, String> errorsByBroker = new TreeMap<>();
         final SortedMap<Integer, String> stillNeededByPartition = new TreeMap<>();
+        final SortedMap<Integer, String> heldByPartition = new TreeMap<>();
         long localBytes;
         long remoteBytes;
         long backlogBytes;
@@ -46,6 +47,9 @@ final class TierCheckup {
             }
             if (!status.getStillNeeded().isEmpty()) {
                 topic.stillNeededByPartition.put(replica.getPartition(), status.getStillNeeded());
+            }
+            if (!status.getHeldRecords().isEmpty()) {
+                topic.heldByPartition.put(replica.getPartition(), status.getHeldRecords());
             }
             if (replica.getLeads()) {
                 topic.localBytes += replica.getSizeBytes();
@@ -120,6 +124,11 @@ final class TierCheckup {
 
     /** Each partition has offsets of its own. */
     private static void addRecordsAtRisk(Resource resource, Topic topic, List<Finding> findings) {
+        topic.heldByPartition.forEach((partition, held) -> findings.add(new Finding(
+                FindingCode.TIER_RECORDS_HELD,
+                resource,
+                "has lost records in partition " + partition + ": " + held,
+                "mount the records and copy those that you need; new records reuse their offsets")));
         topic.stillNeededByPartition.forEach((partition, reason) -> findings.add(new Finding(
                 FindingCode.TIER_STILL_NEEDED,
                 resource,

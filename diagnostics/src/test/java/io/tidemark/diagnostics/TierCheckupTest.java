@@ -70,6 +70,25 @@ class TierCheckupTest {
     }
 
     @Test
+    void recordsThatDependOnTheStoreAreNamedByPartition() {
+        ReplicaDescription.Builder replica =
+                ReplicaDescription.newBuilder().setTopic("orders").setLeads(true);
+        checkup.add(DescribeReplicasResponse.newBuilder()
+                .addReplicas(
+                        replica.setPartition(1).setTier(TierStatus.newBuilder().setHeldRecords("20 to 59")))
+                .addReplicas(
+                        replica.setPartition(2).setTier(TierStatus.newBuilder().setStillNeeded("0 to 47")))
+                .build());
+
+        assertThat(checkup.findings(List.of()))
+                .filteredOn(finding -> finding.severity() == Severity.WARNING)
+                .extracting(Finding::message)
+                .satisfiesExactly(
+                        held -> assertThat(held).contains("partition 1", "20 to 59"),
+                        needed -> assertThat(needed).contains("partition 2", "0 to 47"));
+    }
+
+    @Test
     void aFollowerWithTheWrongStoreAndAnOverdueUploadAreWarnings() {
         report(1, true, 301_000, "");
         report(2, false, 0, "it is not this cluster's store");

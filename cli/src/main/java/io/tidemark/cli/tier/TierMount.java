@@ -61,6 +61,15 @@ final class TierMount implements Callable<Integer> {
             description = "Brokers that can serve each partition. Default: the cluster's default.")
     private int replicationFactor;
 
+    @Option(
+            names = "--held",
+            arity = "0..1",
+            fallbackValue = "1",
+            paramLabel = "N",
+            description =
+                    "Mount the uploads that the source lacks after a start from old disks, as 'tidemark doctor' names them. N chooses among several histories.")
+    private int heldRoot;
+
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
@@ -86,6 +95,7 @@ final class TierMount implements Callable<Integer> {
                         .setTopicId(topicId)
                         .setSourceTierId(found.getTierId())
                         .setSourceTopicId(found.getTopicId())
+                        .setHeldRoot(heldRoot)
                         .build());
             } catch (TidemarkException e) {
                 session.terminal().news("topic " + name + " may lack records; repeat the command, or delete the topic");

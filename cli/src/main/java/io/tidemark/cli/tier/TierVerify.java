@@ -16,10 +16,12 @@ import io.tidemark.cli.topic.TopicText;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.internal.TierClient;
 import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.engine.tier.internal.HeldRoot;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierKey;
 import io.tidemark.engine.tier.internal.TierStore;
 import io.tidemark.metadata.image.Uuids;
+import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.tier.internal.MarkedStore;
 import io.tidemark.tier.internal.PartitionCheck;
 import io.tidemark.tier.internal.StoreLocation;
@@ -50,7 +52,7 @@ import picocli.CommandLine.Parameters;
         name = "verify",
         description =
                 "Read every object that tiered topics need, and check that they hold every uploaded offset. Reads the store from this"
-                        + " machine, with its credentials. Exits with 3 if an object is missing or corrupt.",
+                        + " machine, with its credentials. Exits with 3 if an object is missing or corrupt, or if the store holds records that a partition lacks.",
         footer = {"", "Example:", "  tidemark tier verify orders --quick"})
 final class TierVerify implements Callable<Integer> {
     private static final int THREADS = 4;
@@ -82,11 +84,33 @@ final class TierVerify implements Callable<Integer> {
             long objects,
             long bytes,
             List<Problem> problems,
-            List<String> unknownTopicIds) {}
+            List<String> unknownTopicIds,
+            List<Held> held) {}
 
-    record Problem(String topic, int partition, @Json.Inline PartitionCheck.Problem problem) {}
+    /** Records that the store holds, and the partition lacks. */
+    record Held(String topic, int partition, List<HeldRoot> roots, String message) {}
 
-    private record Task(String topic, int partition, Future<PartitionCheck.Result> result) {}
+    /**
+     * Offsets that cannot be read from the store.
+     *
+     * @param local those of them that a disk still has; null if no broker reports any
+     * @param unreportedBrokers the replicas that have not reported their disks
+     */
+    record Problem(
+            String topic,
+            int partition,
+            @Json.Inline PartitionCheck.Problem problem,
+            @Nullable Local local,
+            List<Integer> unreportedBrokers) {
+        /** The end of the offsets that no disk is known to have. */
+        long lostEndOffset() {
+            return local == null ? problem.endOffset() : local.startOffset();
+        }
+    }
+
+    record Local(int broker, long startOffset, long endOffset) {}
+
+    private record Task(TopicDescription topic, int partition, Future<PartitionCheck.Result> result) {}
 
     TierVerify(Session session) {
         this.session = session;
@@ -117,7 +141,8 @@ final class TierVerify implements Callable<Integer> {
                         admin,
                         store,
                         topics,
-                        names.isEmpty() ? unknownIds(admin, store, described.getTierId()) : List.of());
+                        names.isEmpty() ? unknownIds(admin, store, described.getTierId()) : List.of(),
+                        held(store, described.getTierId(), topics));
             } catch (TierException e) {
                 throw CommandException.failed(
                         e.getMessage() + " Pass --url if this machine reaches the store in another way.");
@@ -128,7 +153,7 @@ final class TierVerify implements Callable<Integer> {
         } else {
             print(report, session.terminal());
         }
-        return report.intact() ? ExitCode.OK : ExitCode.UNHEALTHY;
+        return report.intact() && report.held().isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY;
     }
 
     private static void requireTiered(TopicDescription topic) {
@@ -147,7 +172,8 @@ final class TierVerify implements Callable<Integer> {
         }
     }
 
-    private Report check(Admin admin, TierStore store, List<TopicDescription> topics, List<String> unknownIds)
+    private Report check(
+            Admin admin, TierStore store, List<TopicDescription> topics, List<String> unknownIds, List<Held> held)
             throws TierException, InterruptedException {
         long totalBytes = topics.stream()
                 .flatMap(topic -> topic.getTiersList().stream())
@@ -162,13 +188,13 @@ final class TierVerify implements Callable<Integer> {
                 for (TierRecord row : topic.getTiersList()) {
                     PartitionCheck check = new PartitionCheck(store, !isQuick, progress);
                     tasks.add(new Task(
-                            topic.getName(),
+                            topic,
                             row.getPartition(),
                             threads.submit(
                                     () -> check.run(row.getContent(), () -> current(admin, topic.getName(), row)))));
                 }
             }
-            return collect(tasks, unknownIds);
+            return collect(admin, tasks, unknownIds, held);
         } finally {
             threads.shutdownNow();
         }
@@ -183,11 +209,12 @@ final class TierVerify implements Callable<Integer> {
                 .getContent();
     }
 
-    private static Report collect(List<Task> tasks, List<String> unknownIds)
+    private Report collect(Admin admin, List<Task> tasks, List<String> unknownIds, List<Held> held)
             throws TierException, InterruptedException {
         List<Problem> problems = new ArrayList<>();
         long objects = 0;
         long bytes = 0;
+        LocalCopies copies = null;
         for (Task task : tasks) {
             PartitionCheck.Result result;
             try {
@@ -200,9 +227,37 @@ final class TierVerify implements Callable<Integer> {
             }
             objects += result.objects();
             bytes += result.bytes();
-            result.problems().forEach(problem -> problems.add(new Problem(task.topic(), task.partition(), problem)));
+            for (PartitionCheck.Problem problem : result.problems()) {
+                copies = copies == null ? LocalCopies.query(admin, names, session.terminal()) : copies;
+                problems.add(locate(task, problem, copies));
+            }
         }
-        return new Report(problems.isEmpty(), tasks.size(), objects, bytes, problems, unknownIds);
+        return new Report(problems.isEmpty(), tasks.size(), objects, bytes, problems, unknownIds, held);
+    }
+
+    private static Problem locate(Task task, PartitionCheck.Problem problem, LocalCopies copies) {
+        String topic = task.topic().getName();
+        Local local = copies.fullest(topic, task.partition(), problem.startOffset(), problem.endOffset())
+                .map(copy -> new Local(
+                        copy.broker(),
+                        Math.max(problem.startOffset(), copy.startOffset()),
+                        Math.min(problem.endOffset(), copy.endOffset())))
+                .orElse(null);
+        return new Problem(topic, task.partition(), problem, local, copies.unknown(task.topic(), task.partition()));
+    }
+
+    private static List<Held> held(TierStore store, String tierId, List<TopicDescription> topics) throws TierException {
+        List<Held> held = new ArrayList<>();
+        for (TopicDescription topic : topics) {
+            for (TierRecord row : topic.getTiersList()) {
+                String prefix = TierKey.prefix(tierId, Tiers.key(row));
+                List<HeldRoot> roots = HeldRoot.read(store, prefix);
+                if (!roots.isEmpty()) {
+                    held.add(new Held(topic.getName(), row.getPartition(), roots, HeldRoot.describe(roots, prefix)));
+                }
+            }
+        }
+        return held;
     }
 
     /** The store is listed first, so that a topic that is created meanwhile is not reported. */
@@ -223,18 +278,47 @@ final class TierVerify implements Callable<Integer> {
                 .forEach(each -> terminal.line(Printable.inline(each.topic() + "-" + each.partition() + ", offsets "
                         + each.problem().startOffset() + " to "
                         + (each.problem().endOffset() - 1) + ": "
-                        + each.problem().message())));
+                        + each.problem().message() + whereabouts(each))));
+        report.held()
+                .forEach(each ->
+                        terminal.line(Printable.inline(each.topic() + "-" + each.partition() + ": " + each.message())));
         report.unknownTopicIds()
                 .forEach(id ->
                         terminal.warn("the store has objects of topic id " + id + ", which this user sees no topic for;"
                                 + " brokers delete them only if they belong to a topic that was just deleted"));
         terminal.line("Checked " + (isQuick ? "the indexes of " : "") + report.objects() + " objects ("
                 + BackupText.size(report.bytes()) + ") of " + report.partitions() + " partitions.");
+        if (report.intact()) {
+            terminal.line("No object is missing" + (isQuick ? "." : " or corrupt."));
+            return;
+        }
         terminal.line(
-                report.intact()
-                        ? "No object is missing" + (isQuick ? "." : " or corrupt.")
-                        : "These offsets cannot be read from the store. Put the objects back, restore the topic from a backup, or"
-                                + " delete them and all earlier records of the partition with 'tidemark topic trim --partition'."
-                                + " Check that no lifecycle rule deletes objects here.");
+                "These offsets cannot be read from the store. Check that no lifecycle rule deletes objects here.");
+        if (report.problems().stream().anyMatch(each -> each.local() != null)) {
+            terminal.line(
+                    "Brokers keep the offsets that are on disk until the leader has uploaded them again. To start that"
+                            + " now, let the named broker become the leader, or restart it if it leads. Do not trim or"
+                            + " reassign the partition meanwhile, because that disk may have the only copy.");
+        }
+        if (report.problems().stream()
+                .anyMatch(each -> each.lostEndOffset() > each.problem().startOffset())) {
+            terminal.line("For the offsets that are on no disk, put the objects back, or restore a backup under another"
+                    + " name.");
+        }
+    }
+
+    private static String whereabouts(Problem each) {
+        Local local = each.local();
+        long startOffset = each.problem().startOffset();
+        String lost = each.lostEndOffset() == startOffset
+                ? ""
+                : "; offsets " + startOffset + " to " + (each.lostEndOffset() - 1) + " are on no disk"
+                        + (each.unreportedBrokers().isEmpty()
+                                ? ""
+                                : ", unless broker(s) " + each.unreportedBrokers() + " have them");
+        return local == null
+                ? lost
+                : lost + "; broker " + local.broker() + " still has offsets " + local.startOffset() + " to "
+                        + (local.endOffset() - 1) + " on disk";
     }
 }

@@ -77,9 +77,34 @@ class TierOperationsTest {
 
         assertThat(east.run(3, "tier verify"))
                 .contains("orders-0, offsets 0 to ", store.relativize(objects.get(0)) + " is missing")
-                .contains(store.relativize(corrupt) + " is corrupt");
+                .contains(store.relativize(corrupt) + " is corrupt", "are on no disk")
+                .doesNotContain("topic trim");
         assertThat(east.run(1, "tier verify orders --url " + directory)).contains("not this cluster's store");
         east.run(0, "topic delete orders");
+    }
+
+    @Test
+    @Tag("ci")
+    void verifyNamesTheDiskThatStillHasTheRecordsOfALostObject() throws IOException {
+        east.run(
+                0,
+                "topic create kept --partitions 1"
+                        + Site.TIERED.replace("retention.bytes=65536", "retention.bytes=-2"));
+        east.write("kept", "a", 20);
+        Site.eventually(() ->
+                assertThat(east.tier("kept", 0).get("endOffset").getAsLong()).isPositive());
+        List<String> written = east.read("kept");
+        Files.delete(east.objects(store, "kept").get(0));
+
+        assertThat(east.run(3, "tier verify kept"))
+                .contains("broker 1 still has offsets 0 to ")
+                .doesNotContain("on no disk", "topic trim");
+
+        east.run(0, "topic alter kept --set local.retention.bytes=0");
+        east.awaitRemote("kept", 0, 1);
+        east.run(0, "tier verify kept");
+        assertThat(east.read("kept")).isEqualTo(written);
+        east.run(0, "topic delete kept");
     }
 
     @Test

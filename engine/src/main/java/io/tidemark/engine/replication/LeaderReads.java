@@ -292,11 +292,13 @@ final class LeaderReads {
     }
 
     /**
-     * Whether the follower's uncommitted records cannot be verified: its last epoch precedes our epoch history, and its
-     * high watermark is below our log start.
+     * Whether the follower's uncommitted records cannot be verified: its last epoch precedes our epoch history, the
+     * tier does not show it either, and its high watermark is below our log start.
      */
     private boolean mayDivergeBelowLogStart(FetchInput.Follower fetch, int lastFetchedEpoch) {
-        return fetch.highWatermark() < log.logStartOffset() && log.epochs().beginsAbove(lastFetchedEpoch);
+        return fetch.highWatermark() < log.logStartOffset()
+                && log.epochs().beginsAbove(lastFetchedEpoch)
+                && !log.tier().reachesDiskIn(lastFetchedEpoch);
     }
 
     /**

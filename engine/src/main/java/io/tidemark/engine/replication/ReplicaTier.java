@@ -105,6 +105,15 @@ final class ReplicaTier {
         return known.endOffsetFor(leaderEpoch, log.logEndOffset());
     }
 
+    /** Whether the record before the disk's first is uploaded, and has this leader epoch. */
+    boolean reachesDiskIn(int leaderEpoch) {
+        long last = log.logStartOffset() - 1;
+        return bounds != null
+                && last >= bounds.startOffset()
+                && last < bounds.endOffset()
+                && bounds.epochs().leaderEpochAt(last) == leaderEpoch;
+    }
+
     /** Before a replica takes a role, starts to reset a log that does not continue the tier. Returns whether it did. */
     boolean resetsLog(PartitionAssignment assignment, int brokerId, Effects out) {
         TierBounds tier = bounds;

@@ -6,11 +6,13 @@ import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.engine.replication.internal.tier.TierBounds;
 import io.tidemark.engine.replication.internal.tier.TierInputs;
 import io.tidemark.engine.runtime.internal.tier.TierService;
+import io.tidemark.engine.tier.internal.StoredCopy;
 import io.tidemark.engine.tier.internal.TierEpochs;
 import io.tidemark.engine.tier.internal.TierPolicy;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.record.RecordBatch;
+import io.tidemark.v1.TierContent;
 import io.tidemark.v1.TierRecord;
 import io.tidemark.v1.TierStatus;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +25,7 @@ final class HostTier {
     private final TierService service;
     private final TierInputs core;
     private final TierReads reads;
+    private final LocalDeletion deletion;
     private TierRecord row;
     private TopicImage topic;
     private @Nullable TierLeader leader;
@@ -39,6 +42,7 @@ final class HostTier {
         this.row = row;
         this.topic = topic;
         this.reads = new TierReads(host, service, core, row);
+        this.deletion = new LocalDeletion(host, service, this::onVerified);
         host.log.reads().useTier(reads);
     }
 
@@ -104,13 +108,7 @@ final class HostTier {
     private void check(long nowMs) {
         ReplicaState state = host.state();
         TierPolicy policy = service.policy(topic, Housekeeping.mayExpire(topic, host.key));
-        if (!row.getClosed() && exit == null) {
-            long uploaded = Math.min(row.getContent().getEndOffset(), state.highWatermark());
-            long offset = policy.localStart(host.log(), service.space(), host.shard.wallMs(), uploaded);
-            if (Math.max(offset, row.getContent().getStartOffset()) > core.localStartOffset()) {
-                host.accept((r, now, out) -> core.onLocalRetention(offset, out), nowMs);
-            }
-        }
+        retainLocally(state, policy, nowMs);
         boolean uploads = state.role() == ReplicaState.Role.LEADER && !row.getMounted();
         if (leader != null && !(uploads && leader.isCurrent())) {
             resign();
@@ -121,6 +119,29 @@ final class HostTier {
             if (exit != null) {
                 exit.lead(row, nowMs);
             }
+        }
+    }
+
+    private void retainLocally(ReplicaState state, TierPolicy policy, long nowMs) {
+        TierContent content = row.getContent();
+        long startOffset = row.getClosed() ? 0 : content.getStartOffset();
+        long uploaded = Math.min(content.getEndOffset(), state.highWatermark());
+        long wanted = row.getClosed() || exit != null
+                ? 0
+                : policy.localStart(host.log(), service.space(), host.shard.wallMs(), uploaded);
+        // One intact copy is enough to repair an object, and a disk that is filling up cannot wait for a download.
+        boolean readsBlocks = state.role() == ReplicaState.Role.LEADER && service.space() == TierPolicy.Space.PLENTY;
+        long offset =
+                deletion.permit(content, Math.max(startOffset, core.localStartOffset()), wanted, readsBlocks, nowMs);
+        if (Math.max(offset, startOffset) > core.localStartOffset()) {
+            host.accept((r, now, out) -> core.onLocalRetention(offset, out), nowMs);
+        }
+    }
+
+    private void onVerified(StoredCopy.Result result) {
+        nextCheckMs = Long.MIN_VALUE;
+        if (leader != null && result.loss() != null) {
+            leader.audit().onLoss(result.loss().key());
         }
     }
 
@@ -146,6 +167,7 @@ final class HostTier {
                 .setBacklogBytes(hasBacklog ? Math.max(RecordBatch.HEADER_BYTES, log.sizeBytesFrom(endOffset)) : 0)
                 .setOverdueMs(leader == null ? 0 : leader.overdueMs(nowMs))
                 .setDeletionHold(leader == null ? "" : service.deletionHold(host.key))
+                .setHeldRecords(leader == null ? "" : leader.heldRecords())
                 .setStillNeeded(leader == null || exit == null ? "" : exit.obstacle())
                 .setError(error(nowMs))
                 .build();
@@ -153,6 +175,7 @@ final class HostTier {
 
     private String error(long nowMs) {
         String error = leader == null || leader.error().isEmpty() ? reads.error(nowMs) : leader.error();
+        error = error.isEmpty() ? deletion.error() : error;
         return error.isEmpty() ? service.heartbeatFailure() : error;
     }
 

@@ -5,10 +5,15 @@ import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.log.OffsetOutOfRangeException;
 import io.tidemark.engine.log.RetainedSegment;
 import io.tidemark.engine.replication.internal.tier.TierInputs;
+import io.tidemark.engine.runtime.internal.tier.RepairJob;
+import io.tidemark.engine.runtime.internal.tier.RootCheck;
 import io.tidemark.engine.runtime.internal.tier.TierJob;
 import io.tidemark.engine.runtime.internal.tier.TierService;
 import io.tidemark.engine.runtime.internal.tier.UploadJob;
+import io.tidemark.engine.tier.internal.HeldRoot;
 import io.tidemark.engine.tier.internal.NewerRoots;
+import io.tidemark.engine.tier.internal.RepairPlan;
+import io.tidemark.engine.tier.internal.TierAudit;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierKey;
 import io.tidemark.engine.tier.internal.TierPace;
@@ -43,10 +48,16 @@ final class TierLeader {
     private final TierInputs core;
     private final int leaderEpoch;
     private final HeadWriter head;
+    private final TierAudit audit = new TierAudit();
     private final TierPace pace;
     private @Nullable Running running;
     private boolean needsCheck = true;
     private boolean hasChecked;
+
+    /** Describes the held roots of the last check, which is repeated at {@link #heldDueMs} to notice their release. */
+    private String held = "";
+
+    private long heldDueMs = NEVER;
 
     /** The first data objects of the row in {@link #oldestVersion}. */
     private List<RetainedSegment> oldest = List.of();
@@ -66,17 +77,25 @@ final class TierLeader {
     private int failures;
     private String error = "";
 
+    private enum Kind {
+        /** Looks for roots that the row lacks. */
+        CHECK,
+        /** Looks for lost objects, and uploads their records again. */
+        REPAIR,
+        UPLOAD
+    }
+
     private static final class Running {
         final TierJob job;
         final TierRecord base;
-        final boolean isCheck;
+        final Kind kind;
         TierJob.@Nullable Done done;
         boolean isBusy;
 
-        Running(TierJob job, TierRecord base, boolean isCheck) {
+        Running(TierJob job, TierRecord base, Kind kind) {
             this.job = job;
             this.base = base;
-            this.isCheck = isCheck;
+            this.kind = kind;
         }
     }
 
@@ -95,6 +114,14 @@ final class TierLeader {
 
     boolean hasChecked() {
         return hasChecked;
+    }
+
+    String heldRecords() {
+        return held;
+    }
+
+    TierAudit audit() {
+        return audit;
     }
 
     String error() {
@@ -155,7 +182,7 @@ final class TierLeader {
     void check(TierRecord row, TopicImage topic, TierPolicy policy, long nowMs) {
         Running job = running;
         if (job != null && !isSame(job.base, row)) {
-            onReplaced(job, row);
+            onReplaced(job, row, nowMs);
         }
         expire(row, policy, nowMs);
         commitStart(row, nowMs);
@@ -182,14 +209,14 @@ final class TierLeader {
                 && base.getContent().getEndOffset() == row.getContent().getEndOffset();
     }
 
-    private void onReplaced(Running job, TierRecord row) {
+    private void onReplaced(Running job, TierRecord row, long nowMs) {
         running = null;
         retryMs = Long.MIN_VALUE;
         TierChange change = job.done == null ? null : job.done.change();
         if (job.done != null
                 && change != null
                 && change.getContent().getRootKey().equals(row.getContent().getRootKey())) {
-            onFinished(job, job.done, row.getVersion());
+            onFinished(job, job.done, row.getVersion(), nowMs);
         }
         if (row.getContent().getEndOffset() > job.base.getContent().getEndOffset()) {
             backlogSinceMs = NEVER;
@@ -197,11 +224,16 @@ final class TierLeader {
         }
     }
 
-    private void onFinished(Running job, TierJob.Done done, long version) {
+    private void onFinished(Running job, TierJob.Done done, long version, long nowMs) {
         running = null;
-        if (job.isCheck) {
+        if (job.kind == Kind.CHECK) {
             needsCheck = false;
             hasChecked = true;
+            onHeld(((RootCheck) job.job).held(), nowMs);
+            return;
+        }
+        if (job.kind == Kind.REPAIR) {
+            endAudit(nowMs);
             return;
         }
         oldest = Objects.requireNonNull(done.oldest());
@@ -212,6 +244,20 @@ final class TierLeader {
         }
         error = "";
         failures = 0;
+    }
+
+    private void onHeld(List<HeldRoot> roots, long nowMs) {
+        String now = HeldRoot.describe(
+                roots, TierKey.prefix(Tiers.id(host.ports.image().get()), host.key));
+        if (!now.isEmpty() && !now.equals(held)) {
+            LOG.error("{}: {}", host.label(), now);
+        }
+        held = now;
+        heldDueMs = roots.isEmpty() ? NEVER : nowMs + service.deleteDelayMs();
+    }
+
+    private void endAudit(long nowMs) {
+        audit.onEnded(host.state().replicas(), service.deleteDelayMs(), nowMs);
     }
 
     private void expire(TierRecord row, TierPolicy policy, long nowMs) {
@@ -250,17 +296,28 @@ final class TierLeader {
         ClusterImage image = host.ports.image().get();
         String prefix = TierKey.prefix(Tiers.id(image), host.key);
         TierContent content = row.getContent();
-        if (needsCheck) {
+        if (needsCheck || nowMs >= heldDueMs) {
             NewerRoots roots = new NewerRoots(
                     row,
                     host.replica.epochs(),
                     core.localStartOffset(),
                     host.log().logEndOffset());
-            return new Running(TierJob.check(roots, prefix, host.log()), row, true);
+            return new Running(
+                    new RootCheck(roots, prefix, host.log(), topic.status().getTruncationsCount() > 0),
+                    row,
+                    Kind.CHECK);
         }
         if (core.localStartOffset() > content.getEndOffset()) {
             onGap(row, nowMs);
             return null;
+        }
+        if (audit.isDue(host.state().replicas(), nowMs)) {
+            if (!content.getRootKey().isEmpty() && core.localStartOffset() < content.getEndOffset()) {
+                RepairPlan plan = new RepairPlan(content, prefix, core.localStartOffset(), audit.suspectKey());
+                TierJob repair = new RepairJob(row, plan, describe(topic), policy.objectBytes(), TierSource.of(host));
+                return new Running(repair, row, Kind.REPAIR);
+            }
+            endAudit(nowMs);
         }
         boolean isSurveyed = oldestVersion == row.getVersion()
                 && (publishedStart == content.getStartOffset()
@@ -268,31 +325,41 @@ final class TierLeader {
         if (upload == null && isSurveyed && error.isEmpty()) {
             return null;
         }
-        TierRoot description = TierRoot.newBuilder()
-                .setClusterId(image.clusterId())
+        TierPolicy.Upload due = upload == null ? new TierPolicy.Upload(0, 0) : upload;
+        return new Running(
+                new UploadJob(row, prefix, describe(topic), policy, due, TierSource.of(host)), row, Kind.UPLOAD);
+    }
+
+    private TierRoot describe(TopicImage topic) {
+        return TierRoot.newBuilder()
+                .setClusterId(host.ports.image().get().clusterId())
                 .setTopic(topic.name())
                 .setPartitionCount(topic.partitions().size())
                 .putAllConfigs(topic.configs())
                 .setWrittenMs(host.shard.wallMs())
                 .build();
-        TierPolicy.Upload due = upload == null ? new TierPolicy.Upload(0, 0) : upload;
-        return new Running(new UploadJob(row, prefix, description, policy, due, TierSource.of(host)), row, false);
     }
 
     /** The disk begins above the tier's end, and the store has no root that closes the gap. */
     private void onGap(TierRecord row, long nowMs) {
         long localStart = core.localStartOffset();
-        if (localStart <= row.getLooseEndOffset()
-                || row.getContent().getRootKey().isEmpty()) {
+        boolean wasDeleted = localStart <= row.getLooseEndOffset() && !row.getRecovered();
+        boolean mayBeOnFollower = core.followerStarts().values().stream().anyMatch(start -> start < localStart);
+        boolean isUnlisted = localStart <= row.getLooseEndOffset()
+                || row.getContent().getRootKey().isEmpty();
+        if (wasDeleted || (isUnlisted && !mayBeOnFollower)) {
             raiseStart(localStart, nowMs);
             return;
         }
         needsCheck = true;
         onFailure(
                 "offsets " + row.getContent().getEndOffset() + " to " + (localStart - 1) + " are neither on this broker"
-                        + " nor in a complete root; restore the objects, elect another leader, or delete the records"
-                        + " below offset " + localStart,
+                        + " nor in a complete root; " + advice(row),
                 nowMs);
+    }
+
+    private String advice(TierRecord row) {
+        return TierAudit.advice(row.getContent(), core.localStartOffset(), core.followerStarts());
     }
 
     private void advance(Running job) {
@@ -317,12 +384,32 @@ final class TierLeader {
         }
         if (step instanceof TierJob.Failed failed) {
             onFailed(job, failed.cause(), nowMs);
+        } else if (step instanceof TierJob.Confirm) {
+            confirm(job);
         } else if (step instanceof TierJob.Done done && done.change() == null) {
-            onFinished(job, done, job.base.getVersion());
+            onFinished(job, done, job.base.getVersion(), nowMs);
         } else {
             job.done = step instanceof TierJob.Done done ? done : null;
             advance(job);
         }
+    }
+
+    /** Sends a change that changes nothing, which the controller accepts only from the current leader. */
+    private void confirm(Running job) {
+        job.isBusy = true;
+        service.commits()
+                .submit(
+                        addressed(TierChange.newBuilder())
+                                .setLogEndOffset(host.log().logEndOffset())
+                                .build(),
+                        false,
+                        outcome -> host.log.deliver((same, nowMs) -> {
+                            job.isBusy = false;
+                            if (job.equals(running) && outcome != ErrorCode.ERROR_CODE_UNSPECIFIED) {
+                                running = null;
+                                retryMs = nowMs + RETRY_MS;
+                            }
+                        }));
     }
 
     /** The same change is sent until the image shows some successor of its row, so an unknown outcome needs no new upload. */
@@ -360,8 +447,12 @@ final class TierLeader {
         running = null;
         if (cause instanceof TierException lost) {
             needsCheck = true;
-            long endOffset = Math.max(job.base.getContent().getEndOffset(), core.localStartOffset());
-            onFailure(lost.getMessage() + "; restore it, or delete the records below offset " + endOffset, nowMs);
+            if (job.kind == Kind.UPLOAD) {
+                audit.onLoss(job.base.getContent().getRootKey());
+            } else if (job.kind == Kind.REPAIR) {
+                endAudit(nowMs);
+            }
+            onFailure(lost.getMessage() + "; " + advice(job.base), nowMs);
         } else if (cause instanceof DamagedLogException damaged) {
             onFailure("the local log is corrupt: " + damaged.getMessage(), nowMs);
             host.damaged(String.valueOf(damaged.getMessage()), nowMs);

@@ -14,7 +14,9 @@ import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.command.internal.tier.TierCommands;
+import io.tidemark.metadata.control.internal.tier.TierRules;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.metadata.recovery.RecoveredImage;
@@ -31,6 +33,7 @@ import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicState;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -188,6 +191,23 @@ class TierCommandsTest {
 
         commit(0, change().setLeave(true));
         assertThat(Tiers.of(cluster.image, P0)).isNull();
+        assertThat(row().getClosed()).isTrue();
+    }
+
+    @Test
+    void belowItsFeatureLevelOnlyBrokersKeepAReplicatedTopicFromLeavingTheTier() {
+        cluster.ok(new ClusterCommand.UpgradeFeatures(FeatureLevel.TIERED_STORAGE));
+        cluster.ok(new TierCommands.Identify(
+                TierIdentity.newBuilder().setTierId("first").build()));
+        set(TOPIC, ON);
+        commit(0, change());
+        TopicImage topic = Objects.requireNonNull(cluster.image.topics().get(TOPIC));
+        assertThat(TierRules.obstacleToTurningOff(cluster.image, topic)).isNull();
+
+        commit(0, upload(0, 0, 10));
+
+        assertThat(TierRules.obstacleToTurningOff(cluster.image, topic)).contains("feature level 12");
+        set(TOPIC, "remote.storage.enable=false", "remote.log.delete.on.disable=true");
         assertThat(row().getClosed()).isTrue();
     }
 

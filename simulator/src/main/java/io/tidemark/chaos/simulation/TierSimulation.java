@@ -10,6 +10,8 @@ import io.tidemark.chaos.simulation.cluster.World;
 import io.tidemark.chaos.simulation.faults.Fault;
 import io.tidemark.chaos.simulation.faults.FaultPlan;
 import io.tidemark.engine.replication.ReplicaState;
+import io.tidemark.engine.tier.internal.HeldRoot;
+import io.tidemark.engine.tier.internal.TierKey;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
@@ -94,7 +96,10 @@ final class TierSimulation {
                     continue;
                 }
                 if (!Tiers.isEnabled(topic)) {
-                    tier.configure(topic, "remote.storage.enable=true", localRetention);
+                    // A topic stays off for long enough to leave the tier under the faults.
+                    if (Tiers.rowsOf(image.rows(Tiers.TABLE), topic.topicId()).isEmpty() || prng.chance(0.04)) {
+                        tier.configure(topic, "remote.storage.enable=true", localRetention);
+                    }
                 } else if (disables && prng.chance(0.02)) {
                     tier.configure(topic, "remote.storage.enable=false", "remote.log.delete.on.disable=true");
                 }
@@ -167,10 +172,27 @@ final class TierSimulation {
             if (world.nowMs() > limitMs) {
                 world.violated("garbage is deleted", tier.model.garbage().toString());
             }
+            releaseHeldRoots();
             world.runUntil(world.nowMicros() + 1_000_000);
         }
         stage.quorum().image().rows(Tiers.TABLE).values().forEach(this::readAll);
         return world;
+    }
+
+    /** As an operator would. Only a partition that has lost committed records may hold any. */
+    private void releaseHeldRoots() {
+        ClusterImage image = stage.quorum().image();
+        for (PartitionKey key : image.rows(Tiers.TABLE).keySet()) {
+            String held = HeldRoot.key(TierKey.prefix(Tiers.id(image), key));
+            PartitionImage partition = image.partition(key);
+            if (tier.store.keys().contains(held)) {
+                if (partition != null && partition.lastUncleanLeaderEpoch() < 0) {
+                    world.violated("only lost records are held", held);
+                }
+                world.reached("held tier root released");
+                tier.store.delete(held);
+            }
+        }
     }
 
     /** Leadership may still return to a preferred replica meanwhile. */

@@ -16,7 +16,10 @@ class TierMutantsTest {
     private static final String COMMITS = "metadata.control.internal.tier.TierCommits";
     private static final String CORE = "engine.replication.ReplicaTier";
     private static final String REPLICAS = "chaos.simulation.TierReplicasTest#";
+    private static final String OPERATOR = "chaos.simulation.TierOperatorTest#";
     private static final Change NO = new Change.Returns(false);
+    private static final Site UNVERIFIED =
+            site("engine.runtime.LocalDeletion", "verifiedPartOf", new Change.CallReturnsArgument("min", 0));
 
     static Stream<Arguments> mutants() {
         return Stream.of(
@@ -29,7 +32,18 @@ class TierMutantsTest {
                 killedBy(
                         REPLICAS + "aLeaderWithoutAStoreKeepsItsRecordsAndSaysWhy",
                         site(CORE, "uploadedPartOf", new Change.CallReturnsArgument("min", 0)),
-                        site("engine.runtime.HostTier", "check", new Change.CallReturnsArgument("min", 1))),
+                        site("engine.runtime.HostTier", "retainLocally", new Change.CallReturnsArgument("min", 1)),
+                        UNVERIFIED),
+                killedBy(OPERATOR + "changesOfTieringAndLostObjectsCostNoRecord", UNVERIFIED),
+                killedBy(
+                        OPERATOR + "changesOfTieringAndLostObjectsCostNoRecord",
+                        site("metadata.control.internal.tier.TierRules", "mayHaveShortReplica", NO)),
+                killedBy(
+                        OPERATOR + "oldDisksCostNoLaterUpload",
+                        site("engine.tier.internal.NewerRoots", "isHeld", new Change.Returns(true))),
+                killedBy(
+                        "chaos.simulation.TierOldDisksTest#newRecordsAtTheUploadedOffsetsAreNotTakenForUploaded",
+                        site("engine.tier.internal.OwnRecords", "isSame", new Change.Returns(true))),
                 killedBy(REPLICAS + "anUncleanLeaderBelowTheTiersEndReusesNoOffset", site(CORE, "mustReset", NO)),
                 killedBy(REPLICAS + "aTrimNeedsNoStoreAndSurvivesAFailover", site(CORE, "awaitsStart", NO)),
                 killedBy(

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.chaos.simulation.TieredCluster.Partition;
 import io.tidemark.chaos.simulation.cluster.World;
 import io.tidemark.engine.tier.internal.Heartbeat;
+import io.tidemark.engine.tier.internal.HeldRoot;
+import io.tidemark.engine.tier.internal.TierKey;
 import io.tidemark.metadata.command.ClusterCommand;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -102,6 +104,8 @@ class TierForksTest {
         assertThat(kept.status().getDeletionHold()).isEmpty();
         assertThat(kept.earliest()).isZero();
         assertThat(kept.read(0, 20)).hasSize(10);
+        assertThat(kept.status().getHeldRecords()).contains("offsets 20 to 29");
+        original.store.delete(HeldRoot.key(TierKey.prefix("simulated", kept.key)));
         List<String> objects = kept.objects();
         kept.deleteBefore(20);
         original.await("objects are deleted", () -> !kept.objects().contains(objects.get(0)));
@@ -122,6 +126,8 @@ class TierForksTest {
         kept.failOver(1_000);
         kept.configure("remote.log.copy.disable=false");
         kept.awaitTiered(30);
+        original.await("the preferred replica leads", () -> kept.metadata().leader() == 0);
+        kept.awaitLeader();
 
         assertThat(kept.read(0, 30)).isEqualTo(written);
     }

@@ -7,8 +7,10 @@ import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.engine.broker.BrokerContext;
 import io.tidemark.engine.tier.internal.Head;
 import io.tidemark.engine.tier.internal.Heartbeat;
+import io.tidemark.engine.tier.internal.HeldRoot;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierKey;
+import io.tidemark.engine.tier.internal.TierTree;
 import io.tidemark.metadata.command.internal.tier.TierCommands;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
@@ -40,6 +42,9 @@ final class Mounts {
     /** A source that works has published a root's head by then. */
     private static final long PUBLISHED_WITHIN_MS = 60_000;
 
+    /** Extends the prefix of a mount of a held root to one without a head, so the mount keeps that root while it exists. */
+    private static final String HELD = "held-";
+
     private final BrokerContext broker;
     private final MarkedStore store;
 
@@ -61,7 +66,8 @@ final class Mounts {
         if (!store.tierIds().contains(request.getSourceTierId())) {
             throw new Commands.Refused("the store has no tier with this id; see 'tidemark tier list'");
         }
-        if (isShared(request.getSourceTierId())) {
+        // A held root never changes, so a copy of the source cannot affect its mount.
+        if (request.getHeldRoot() == 0 && isShared(request.getSourceTierId())) {
             throw sharedTier(request.getSourceTierId());
         }
         List<AdoptedPartition> changed = new ArrayList<>();
@@ -71,14 +77,26 @@ final class Mounts {
                     broker.metadata().image().rows(Tiers.TABLE), new PartitionKey(topic.topicId(), partition));
             String prefix = TierKey.prefix(
                     request.getSourceTierId(), new PartitionKey(Uuids.of(request.getSourceTopicId()), partition));
-            if (row.getMounted() ? !row.getAdoptedPrefixesList().contains(prefix) : row.getLooseEndOffset() > 0) {
+            String followed = request.getHeldRoot() == 0 ? prefix : prefix + HELD + request.getHeldRoot() + "/";
+            if (row.getMounted() ? !row.getAdoptedPrefixesList().contains(followed) : row.getLooseEndOffset() > 0) {
                 throw new Commands.Refused("topic " + topic.name() + " has other records; use a new topic");
             }
-            String doubt = new Head(store, prefix).doubt(System.currentTimeMillis() - PUBLISHED_WITHIN_MS);
+            List<HeldRoot> held = HeldRoot.read(store, prefix);
+            if (request.getHeldRoot() != 0) {
+                heldPart(held, request.getHeldRoot(), partition, followed).ifPresent(changed::add);
+                continue;
+            }
+            String doubt = held.isEmpty()
+                    ? new Head(store, prefix).doubt(System.currentTimeMillis() - PUBLISHED_WITHIN_MS)
+                    : HeldRoot.describe(held, prefix);
             if (!doubt.isEmpty()) {
                 doubts.add("in partition " + partition + ", " + doubt);
             }
             next(row, prefix).ifPresent(changed::add);
+        }
+        if (request.getHeldRoot() != 0 && changed.isEmpty()) {
+            throw new Commands.Refused("no partition of the source has a held root with the number "
+                    + request.getHeldRoot() + "; 'tidemark doctor' on the source names the held records");
         }
         adopt(request.getTopicId(), changed);
         if (!doubts.isEmpty()) {
@@ -86,6 +104,19 @@ final class Mounts {
                     + " of its partitions: " + doubts.get(0) + "; run 'tidemark doctor' on the source, or restore a"
                     + " backup if the source is lost");
         }
+    }
+
+    private Optional<AdoptedPartition> heldPart(List<HeldRoot> held, int number, int partition, String followed)
+            throws TierException {
+        if (number < 1 || number > held.size()) {
+            return Optional.empty();
+        }
+        HeldRoot root = held.get(number - 1);
+        return Optional.of(AdoptedPartition.newBuilder()
+                .setPartition(partition)
+                .setContent(new TierTree(store).content(root.rootKey(), root.endOffset()))
+                .addPrefixes(followed)
+                .build());
     }
 
     /**
@@ -102,6 +133,10 @@ final class Mounts {
         for (Map.Entry<ByteString, List<TierRecord>> topic : led.entrySet()) {
             String tierId = TierKey.tierId(topic.getValue().get(0).getAdoptedPrefixes(0));
             try {
+                if (topic.getValue().get(0).getAdoptedPrefixes(0).contains("/" + HELD)) {
+                    follow(topic.getKey(), topic.getValue());
+                    continue;
+                }
                 if (isShared(tierId)) {
                     pausedUntilMs.put(tierId, MonotonicClock.nowMs() + pauseMs);
                     throw sharedTier(tierId);
@@ -135,7 +170,7 @@ final class Mounts {
         return new Commands.Refused(
                 "a copy of the source cluster may have written to the same objects; remove the object "
                         + Heartbeat.sharedKey(tierId)
-                        + " once no other copy will run again, and then wait for a minute");
+                        + " once no other copy will run again, and then wait for a minute; --held mounts the records that the source lacks at any time");
     }
 
     private boolean leads(ClusterImage image, PartitionKey key) {

@@ -15,8 +15,10 @@ import io.tidemark.metadata.control.ReplicationThrottles;
 import io.tidemark.metadata.control.TopicConfigKey;
 import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.control.internal.cluster.StoredLimits;
+import io.tidemark.metadata.control.internal.tier.TierRules;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.AlterConfigsRequest;
 import io.tidemark.v1.AlterConfigsResponse;
 import io.tidemark.v1.ConfigEntry;
@@ -232,6 +234,11 @@ public final class ConfigRequests {
             Optional.ofNullable(lockout(values.configs, request.getRemoveList()))
                     .ifPresent(problems::add);
         }
+        if (topic != null && turnsTieringOff(values.configs, request.getRemoveList())) {
+            Optional.ofNullable(
+                            TierRules.obstacleToTurningOff(backend.metadata().image(), topic))
+                    .ifPresent(problems::add);
+        }
         if (!problems.isEmpty()) {
             return refuse(problems);
         }
@@ -240,6 +247,14 @@ public final class ConfigRequests {
         values.configs.forEach((key, value) -> changes.add(new ClusterCommand.ConfigChange(topicId, key, value)));
         request.getRemoveList().forEach(key -> changes.add(new ClusterCommand.ConfigChange(topicId, key, null)));
         return backend.submit(new ClusterCommand.AlterConfigs(changes), validateOnly);
+    }
+
+    /** A name from a Kafka client has a prefix. */
+    private static boolean turnsTieringOff(Map<String, String> set, List<String> removed) {
+        return removed.stream().anyMatch(name -> name.endsWith(Tiers.ENABLE))
+                || set.entrySet().stream()
+                        .anyMatch(
+                                config -> config.getKey().endsWith(Tiers.ENABLE) && !"true".equals(config.getValue()));
     }
 
     /** The controller knows no broker's file, so this broker's stands in for all. */

@@ -20,24 +20,64 @@ public record Garbage(TierStore store, TierTree tree, String tierId, Deletions d
 
     /** Deletes what the row does not need. Nothing is deleted unless its root and pages can be read. */
     public void collect(TierRecord row) throws TierException {
-        collect(row, row);
+        String unused = collect(row, row);
     }
 
-    /** Also keeps what the current row needs, because the root of a lost commit lists objects of earlier versions. */
-    public void collect(TierRecord row, TierRecord current) throws TierException {
+    /** Also keeps what the current row needs, because the root of a lost commit lists objects of earlier versions. Returns why objects stay for another history; empty if none do. */
+    public String collect(TierRecord row, TierRecord current) throws TierException {
+        String unchecked = laterCommit(current);
+        if (!unchecked.isEmpty()) {
+            return unchecked;
+        }
         deletions.begin();
         KeySet reached = new KeySet();
         long startOffset = reach(row, reached);
         if (current.getVersion() != row.getVersion()) {
             reach(current, reached);
         }
+        List<HeldRoot> held = heldRoots(row);
+        for (HeldRoot root : held) {
+            reach(root.rootKey(), 0, reached);
+        }
         if (owns(row)) {
             Predicate<TierKey> isGarbage = key -> isReleased(key, row) && !reached.contains(key.toString());
             repairHead(current, isGarbage);
             delete(prefix(row), isGarbage);
         }
-        deleteAdopted(row, startOffset);
+        deleteAdopted(row, held.isEmpty() ? startOffset : 0);
         deletions.end();
+        return HeldRoot.describe(held, prefix(row));
+    }
+
+    private List<HeldRoot> heldRoots(TierRecord row) throws TierException {
+        return HeldRoot.read(store, prefix(row));
+    }
+
+    /** Why a purged topic's objects may be the only copy of records that nobody has asked to delete; empty if they are not. */
+    public String otherHistory(TierRecord row) throws TierException {
+        String held = HeldRoot.describe(heldRoots(row), prefix(row));
+        return held.isEmpty() ? laterCommit(row) : held;
+    }
+
+    /** A leader overwrites the head only after it has taken or held the roots that its row lacks. */
+    private String laterCommit(TierRecord row) throws TierException {
+        Head head = new Head(store, prefix(row));
+        TierContent published;
+        try {
+            published = head.read();
+        } catch (TierException failed) {
+            if (failed.kind() != TierException.Kind.CORRUPT) {
+                throw failed;
+            }
+            return "";
+        }
+        TierKey root = published == null ? null : TierKey.parse(published.getRootKey());
+        if (published == null || root == null || !root.prefix().equals(head.prefix()) || isReleased(root, row)) {
+            return "";
+        }
+        return "the store has offsets " + published.getStartOffset() + " to " + (published.getEndOffset() - 1)
+                + " from commits that this cluster lacks, as after a start from old disks; read them with"
+                + " 'tidemark tier mount', and remove the object " + head.key() + " only once they may be deleted";
     }
 
     /** A deposed leader's write can arrive late, and a closed row has no leader that writes its head. */
@@ -63,8 +103,11 @@ public record Garbage(TierStore store, TierTree tree, String tierId, Deletions d
 
     /** Adds the keys that a row's root lists, and returns the offset at which that root starts. */
     private long reach(TierRecord row, KeySet reached) throws TierException {
-        String rootKey = row.getContent().getRootKey();
-        long startOffset = row.getContent().getStartOffset();
+        return reach(row.getContent().getRootKey(), row.getContent().getStartOffset(), reached);
+    }
+
+    private long reach(String rootKey, long emptyAtOffset, KeySet reached) throws TierException {
+        long startOffset = emptyAtOffset;
         if (!rootKey.isEmpty()) {
             // Mounts and a recovered quorum read the root without the row, so all that it lists stays.
             TierContent content = tree.root(rootKey).getContent().toBuilder()

@@ -1,12 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.tier.internal;
 
-import io.tidemark.engine.log.LogSlice;
-import io.tidemark.engine.log.PartitionLog;
-import io.tidemark.engine.log.internal.MappedReads;
 import io.tidemark.engine.replication.EpochHistory;
 import io.tidemark.metadata.image.internal.Tiers;
-import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.TierChange;
 import io.tidemark.v1.TierContent;
 import io.tidemark.v1.TierExtent;
@@ -23,11 +19,16 @@ import org.jspecify.annotations.Nullable;
  * @param epochs the leader's epochs
  */
 public record NewerRoots(TierRecord row, EpochHistory epochs, long localStartOffset, long logEndOffset) {
-    /** The change that takes up the newest complete root, as far as it agrees with the log; null if there is none. A root with the only copy of some records is taken even if it is incomplete. Blocks. */
+    /** The change that takes up the newest complete root, as far as its epochs agree with the log; null if there is none. A root with the only copy of some records is taken even if it is incomplete. Blocks. */
     public TierChange.@Nullable Builder find(TierStore store, TierTree tree, String prefix) throws TierException {
-        List<TierKey> roots = tree.roots(prefix).stream()
-                .filter(key -> key.version() > row.getVersion())
-                .toList();
+        return find(store, tree, prefix, tree.roots(prefix));
+    }
+
+    /** As the other method, with the prefix's roots, newest first. */
+    public TierChange.@Nullable Builder find(TierStore store, TierTree tree, String prefix, List<TierKey> listed)
+            throws TierException {
+        List<TierKey> roots =
+                listed.stream().filter(key -> key.version() > row.getVersion()).toList();
         if (roots.isEmpty()) {
             return null;
         }
@@ -37,7 +38,9 @@ public record NewerRoots(TierRecord row, EpochHistory epochs, long localStartOff
         for (int i = 0; content == null && i < roots.size(); i++) {
             content = usablePart(tree, roots.get(i), stored);
         }
-        if ((content == null ? row.getContent() : content).getEndOffset() < localStartOffset) {
+        boolean lacksRoot =
+                content == null && row.getContent().getStartOffset() < localStartOffset && !isRowEnough(store);
+        if (lacksRoot || (content == null ? row.getContent() : content).getEndOffset() < localStartOffset) {
             content = reachingDisk(tree, roots, content);
         }
         return content == null
@@ -51,31 +54,81 @@ public record NewerRoots(TierRecord row, EpochHistory epochs, long localStartOff
      * Whether a change from {@link #find} only adds records that the log has too. A copy of the cluster writes roots under the same
      * prefix, with its own log start and with other records in the same leader epochs. Blocks.
      */
-    public boolean onlyExtends(TierContent found, TierTree tree, PartitionLog log) throws TierException, IOException {
-        long last = found.getEndOffset() - 1;
-        if (last < row.getContent().getEndOffset()
+    public boolean onlyExtends(TierContent found, TierTree tree, OwnRecords own) throws TierException, IOException {
+        if (found.getEndOffset() <= row.getContent().getEndOffset()
                 || found.getStartOffset() > row.getContent().getStartOffset()) {
             return false;
         }
-        List<Integer> uploaded = new ArrayList<>();
-        List<Integer> local = new ArrayList<>();
         try {
-            if (listsGarbage(found, tree)) {
-                return false;
-            }
-            tree.block(tree.blocksFrom(found, last).get(0))
-                    .batches(last, 1, Long.MAX_VALUE)
-                    .forEach(each -> uploaded.add(RecordBatch.crc(each.batch())));
+            return !listsGarbage(found, tree) && own.commonEnd(found) == found.getEndOffset();
         } catch (TierException failed) {
             if (failed.kind() == TierException.Kind.UNAVAILABLE) {
                 throw failed;
             }
             return false;
         }
-        try (LogSlice slice = log.readVerified(last, 1, logEndOffset)) {
-            MappedReads.run(() -> slice.forEachStamped((batch, stamp) -> local.add(RecordBatch.crc(batch))));
+    }
+
+    /**
+     * What a row that is not enough takes of a change from {@link #find}; null for nothing. If the root's history has deleted records
+     * that the disk still has, the disk is their last copy, and the leader uploads them again instead. Blocks.
+     */
+    public @Nullable TierContent lastResort(TierContent found, TierTree tree, OwnRecords own)
+            throws TierException, IOException {
+        if (found.getStartOffset() > Math.max(localStartOffset, row.getContent().getStartOffset())) {
+            return Tiers.from(row.getContent(), localStartOffset);
         }
-        return uploaded.equals(local);
+        long endOffset = Math.max(own.commonEnd(found), Math.min(localStartOffset, found.getEndOffset()));
+        if (endOffset < row.getContent().getEndOffset()) {
+            return null;
+        }
+        return endOffset == found.getEndOffset() ? found : tree.content(found.getRootKey(), endOffset);
+    }
+
+    /**
+     * Adds the roots with records that neither the leader nor a held root has. Blocks.
+     *
+     * @param roots newest first
+     */
+    public List<HeldRoot> hold(List<TierKey> roots, List<HeldRoot> known, TierTree tree, OwnRecords own)
+            throws TierException, IOException {
+        List<HeldRoot> held = new ArrayList<>(known);
+        for (TierKey key : roots) {
+            TierContent root = readable(tree, key.toString());
+            if (root == null || root.getEndOffset() <= root.getStartOffset() || isHeld(root, held, tree, own)) {
+                continue;
+            }
+            long agreedEnd = TierEpochs.agreedEnd(root, epochs, localStartOffset, logEndOffset);
+            long fromOffset = Math.min(Math.max(agreedEnd, root.getStartOffset()), own.commonEnd(root));
+            if (fromOffset < root.getEndOffset()) {
+                held.add(new HeldRoot(fromOffset, root.getEndOffset(), root.getRootKey()));
+            }
+        }
+        return held;
+    }
+
+    private static boolean isHeld(TierContent root, List<HeldRoot> held, TierTree tree, OwnRecords own)
+            throws TierException {
+        for (HeldRoot each : held) {
+            TierContent other = readable(tree, each.rootKey());
+            if (other != null && (other.equals(root) || own.continues(other, root))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static @Nullable TierContent readable(TierTree tree, String rootKey) throws TierException {
+        try {
+            return tree.root(rootKey).getContent().toBuilder()
+                    .setRootKey(rootKey)
+                    .build();
+        } catch (TierException failed) {
+            if (failed.kind() == TierException.Kind.UNAVAILABLE) {
+                throw failed;
+            }
+            return null;
+        }
     }
 
     /** Whether a root needs objects that the row has released: those of another history that used the same versions. */
@@ -120,7 +173,7 @@ public record NewerRoots(TierRecord row, EpochHistory epochs, long localStartOff
     private @Nullable TierContent reachingDisk(TierTree tree, List<TierKey> roots, @Nullable TierContent otherwise)
             throws TierException {
         for (TierKey root : roots) {
-            if (root.endOffset() >= localStartOffset) {
+            if (root.endOffset() >= Math.max(localStartOffset, row.getContent().getEndOffset())) {
                 return agreedPart(tree, root);
             }
         }

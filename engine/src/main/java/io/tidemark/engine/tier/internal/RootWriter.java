@@ -53,7 +53,12 @@ public final class RootWriter {
 
     public void upload(ObjectWriter.Written object) throws TierException {
         store.put(object.extent().getKey(), object.bytes());
-        added.add(object.extent());
+        add(object.extent());
+    }
+
+    /** Appends a data object that is in the store. */
+    public void add(TierExtent object) {
+        added.add(object);
     }
 
     /** Whether a new root would add objects, raise the start, release objects, or replace that of another cluster. */
@@ -95,9 +100,16 @@ public final class RootWriter {
      */
     public TierContent finish(TierRoot description, List<EpochHistory.Start> localEpochs, long compactedEndOffset)
             throws TierException {
+        return finish(tree.extents(row.getContent()), description, localEpochs, compactedEndOffset);
+    }
+
+    /** As the other method, with other extents for the row's offsets. */
+    public TierContent finish(
+            List<TierExtent> kept, TierRoot description, List<EpochHistory.Start> localEpochs, long compactedEndOffset)
+            throws TierException {
         TierContent old = row.getContent();
         List<TierExtent> extents = new ArrayList<>();
-        addUncut(tree.extents(old), extents);
+        addUncut(kept, extents);
         extents.addAll(added);
         long sizeBytes = tree.sizeBytes(extents, old.getStartOffset());
         int firstObject = (int) extents.stream().filter(TierTree::isPage).count();

@@ -125,11 +125,21 @@ public final class TierTree {
         long bytes = 0;
         for (TierExtent extent : extents) {
             boolean isPartial = isCut(extent) || (isPage(extent) && extent.getBaseOffset() < fromOffset);
-            bytes += isPartial
-                    ? sizeBytes(children(extent, isPage(extent) ? fromOffset : 0), fromOffset)
-                    : extent.getSizeBytes();
+            bytes += isPartial ? partialBytes(extent, fromOffset) : extent.getSizeBytes();
         }
         return bytes;
+    }
+
+    /** A lost data object must not stop the uploads, so it counts in full. */
+    private long partialBytes(TierExtent extent, long fromOffset) throws TierException {
+        try {
+            return sizeBytes(children(extent, isPage(extent) ? fromOffset : 0), fromOffset);
+        } catch (TierException failed) {
+            if (isPage(extent) || failed.kind() == TierException.Kind.UNAVAILABLE) {
+                throw failed;
+            }
+            return extent.getSizeBytes();
+        }
     }
 
     /** Whether a page or data object holds void records above its extent's end. */

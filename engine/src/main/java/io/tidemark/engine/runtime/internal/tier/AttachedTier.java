@@ -4,10 +4,12 @@ package io.tidemark.engine.runtime.internal.tier;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.tier.internal.Garbage;
 import io.tidemark.engine.tier.internal.IndexCache;
+import io.tidemark.engine.tier.internal.StoredCopy;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierStore;
 import io.tidemark.engine.tier.internal.TierTree;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.v1.TierContent;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -79,6 +81,17 @@ public final class AttachedTier {
             return job.step(this);
         } catch (TierException | IOException | RuntimeException failed) {
             return new TierJob.Failed(failed);
+        }
+    }
+
+    /** Verifies objects within the memory for uploads. Blocks. */
+    public StoredCopy.Result verify(TierContent content, long fromOffset, long toOffset, boolean readsBlocks)
+            throws TierException {
+        Runnable release = holdForUpload(readsBlocks ? setup.sizes().objectBytes() : 0);
+        try {
+            return new StoredCopy(store, readsBlocks).verify(content, fromOffset, toOffset);
+        } finally {
+            release.run();
         }
     }
 

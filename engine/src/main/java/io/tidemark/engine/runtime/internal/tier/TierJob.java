@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime.internal.tier;
 
-import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.RetainedSegment;
-import io.tidemark.engine.tier.internal.NewerRoots;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.v1.TierChange;
 import java.io.IOException;
@@ -21,6 +19,9 @@ public interface TierJob {
     /** There is more to do, after the other partitions have had a turn. */
     record More() implements Step {}
 
+    /** The next step must wait until the controller has confirmed that this broker still leads. */
+    record Confirm() implements Step {}
+
     /** The store, the log or the code failed. */
     record Failed(Exception cause) implements Step {}
 
@@ -31,14 +32,4 @@ public interface TierJob {
      * @param oldest the first data objects once that is committed; null if the job did not read them
      */
     record Done(@Nullable TierChange change, @Nullable List<RetainedSegment> oldest) implements Step {}
-
-    /** Looks for a root that the row lacks. One that may be another history's is only the last resort. */
-    static TierJob check(NewerRoots roots, String prefix, PartitionLog log) {
-        return tier -> {
-            TierChange.Builder found = roots.find(tier.store, tier.tree, prefix);
-            boolean takes = found != null
-                    && (!roots.isRowEnough(tier.store) || roots.onlyExtends(found.getContent(), tier.tree, log));
-            return new Done(found != null && takes ? found.build() : null, null);
-        };
-    }
 }

@@ -20,7 +20,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** What the tiered partitions of a broker share. Trims and local retention work without a store. Thread-safe. */
+/** What the tiered partitions of a broker share. Trims work without a store. Thread-safe. */
 public final class TierService implements TierPort {
     private static final long SWEEP_MAX_MS = 5_000;
 
@@ -143,6 +143,12 @@ public final class TierService implements TierPort {
         if (tier != null) {
             tier.blocks().tick();
         }
+    }
+
+    /** How long unused objects stay; 0 without a store. */
+    public long deleteDelayMs() {
+        AttachedTier tier = attached;
+        return tier == null ? 0 : tier.setup.deleteDelayMs();
     }
 
     /** The topic's current policy. */

@@ -54,7 +54,7 @@ public record TierSetup(
                 paceMs);
     }
 
-    /** The queue holds at most one upload for each partition, and no more reads than there are threads. */
+    /** The queue holds at most a few jobs for each partition, and no more reads than there are threads. */
     private static ExecutorService pool(int threads, String name) {
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
                 threads, threads, 30, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new NamedThreads(name));

@@ -124,15 +124,16 @@ final class TierSweeper implements Runnable {
             // After a failure, the next sweep starts over with the row of that time.
             sweeps.remove(key);
             attempt(image, key, garbage -> {
-                garbage.collect(planned.row, row);
+                String spared = garbage.collect(planned.row, row);
                 String hold = garbage.hold(planned.row);
                 tier.holds.put(key, hold);
                 sweeps.put(
                         key,
-                        hold.isEmpty()
+                        hold.isEmpty() && spared.isEmpty()
                                 ? new Sweep(planned.row, planned.dueMs, true)
                                 : new Sweep(row, nowMs + tier.setup.deleteDelayMs(), false));
-                return "";
+                // The leader of an open row reports held records itself.
+                return row.getClosed() ? spared : "";
             });
         }
     }
@@ -150,8 +151,9 @@ final class TierSweeper implements Runnable {
         boolean isComplete = true;
         for (TierRecord row : rows) {
             isComplete &= attempt(image, Tiers.key(row), garbage -> {
-                found[0] |= garbage.purge(row);
-                return garbage.adoptedHold(row);
+                String spared = garbage.otherHistory(row);
+                found[0] |= !spared.isEmpty() || garbage.purge(row);
+                return spared.isEmpty() ? garbage.adoptedHold(row) : spared;
             });
         }
         if (planned != null && planned.wasComplete && isComplete && !found[0]) {

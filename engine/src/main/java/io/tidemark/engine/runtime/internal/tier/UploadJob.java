@@ -14,6 +14,7 @@ import io.tidemark.engine.tier.internal.TierPolicy;
 import io.tidemark.engine.tier.internal.TierTree;
 import io.tidemark.v1.TierChange;
 import io.tidemark.v1.TierContent;
+import io.tidemark.v1.TierExtent;
 import io.tidemark.v1.TierRecord;
 import io.tidemark.v1.TierRoot;
 import java.io.IOException;
@@ -69,7 +70,8 @@ public final class UploadJob implements TierJob {
             writer = new RootWriter(tier.store, tier.indexes, prefix, row, tier.setup.random());
         }
         if (writer.objectCount() < OBJECTS_MAX && policy.continues(upload, source.log(), writer.endOffset())) {
-            uploadObject(tier, writer);
+            writer.add(
+                    uploadObject(tier, writer, source, policy.objectBytes(), writer.endOffset(), upload.upperOffset()));
             return new More();
         }
         if (!writer.hasChanges()) {
@@ -81,22 +83,25 @@ public final class UploadJob implements TierJob {
         return new Done(TierChange.newBuilder().setContent(content).build(), oldest(tier.tree, content));
     }
 
-    private void uploadObject(AttachedTier tier, RootWriter root) throws TierException, IOException {
-        int blockBytes = (int) Math.min(tier.setup.sizes().blockBytes(), policy.objectBytes());
-        ObjectWriter object = new ObjectWriter(root.endOffset());
+    /** Uploads one data object with the first records of a range, and returns its extent. */
+    static TierExtent uploadObject(
+            AttachedTier tier, RootWriter root, Source source, long objectBytes, long fromOffset, long upperOffset)
+            throws TierException, IOException {
+        int blockBytes = (int) Math.min(tier.setup.sizes().blockBytes(), objectBytes);
+        ObjectWriter object = new ObjectWriter(fromOffset);
         List<LogSlice> slices = new ArrayList<>();
         Runnable release = () -> {};
         try {
             do {
-                slices.add(source.addBlock(object, blockBytes, upload.upperOffset()));
-            } while (object.endOffset() < upload.upperOffset()
-                    && object.sizeBytes() + blockBytes / 2 < policy.objectBytes());
+                slices.add(source.addBlock(object, blockBytes, upperOffset));
+            } while (object.endOffset() < upperOffset && object.sizeBytes() + blockBytes / 2 < objectBytes);
             release = tier.holdForUpload(object.sizeBytes());
             String key = root.newKey(TierKey.Kind.DATA, object.endOffset());
             ObjectWriter.Written written = MappedReads.get(() -> object.finish(key));
             // The store may hang, and an open slice keeps its segment's space.
             slices.forEach(LogSlice::close);
-            root.upload(written);
+            tier.store.put(key, written.bytes());
+            return written.extent();
         } finally {
             release.run();
             slices.forEach(LogSlice::close);

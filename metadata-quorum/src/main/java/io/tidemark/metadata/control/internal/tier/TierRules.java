@@ -46,6 +46,24 @@ public final class TierRules {
         return new TierRules(cluster, delta).complete(delta, decision);
     }
 
+    /**
+     * Why a broker refuses to turn tiering off for a topic; null if it does not. Below the feature level, voters must close its rows
+     * at once, as older ones do.
+     */
+    public static @Nullable String obstacleToTurningOff(ClusterImage image, TopicImage topic) {
+        boolean isUnsafe = image.featureLevel() < FeatureLevel.GRADUAL_TIER_EXIT
+                && Tiers.rowsOf(image.rows(Tiers.TABLE), topic.topicId()).stream()
+                        .anyMatch(
+                                row -> !row.getMounted() && mayHaveShortReplica(image.partition(Tiers.key(row)), row));
+        return isUnsafe
+                ? "turning off " + Tiers.ENABLE + " for a replicated topic needs feature level "
+                        + FeatureLevel.GRADUAL_TIER_EXIT
+                        + ", or a replica that has only the newest records would delete"
+                        + " the others; run `tidemark features upgrade` first, or set " + TierConfigs.COPY_DISABLE
+                        + "=true"
+                : null;
+    }
+
     private Decision complete(ClusterDelta delta, Decision decision) {
         if ("true".equals(after.clusterConfigs().get(Tiers.ENABLE))) {
             return cluster.refused(
@@ -119,7 +137,9 @@ public final class TierRules {
             PartitionImage partition = after.partition(Tiers.key(row));
             changes = changes.put(
                     Tiers.TABLE,
-                    partition != null && mayHaveShortReplica(partition, row)
+                    partition != null
+                                    && before.featureLevel() >= FeatureLevel.GRADUAL_TIER_EXIT
+                                    && mayHaveShortReplica(partition, row)
                             ? row.toBuilder()
                                     .setLeavingEpoch(partition.leaderEpoch() + 1)
                                     .build()
@@ -129,8 +149,8 @@ public final class TierRules {
     }
 
     /** Only the leader learns where each disk begins, so it is the leader that closes such a row. */
-    private boolean mayHaveShortReplica(PartitionImage partition, TierRecord row) {
-        return before.featureLevel() >= FeatureLevel.GRADUAL_TIER_EXIT
+    private static boolean mayHaveShortReplica(@Nullable PartitionImage partition, TierRecord row) {
+        return partition != null
                 && partition.replicas().size() > 1
                 && !row.getContent().getRootKey().isEmpty();
     }
