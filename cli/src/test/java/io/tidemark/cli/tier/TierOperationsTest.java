@@ -10,8 +10,10 @@ import io.tidemark.backup.restore.RestoreTarget;
 import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.store.DirectoryStore;
 import io.tidemark.backup.store.ObjectStore;
+import io.tidemark.client.admin.Admin;
 import io.tidemark.client.producer.TransactionalProducer;
 import io.tidemark.testkit.EmbeddedCluster;
+import io.tidemark.v1.TierContent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,6 +107,28 @@ class TierOperationsTest {
         east.run(0, "tier verify kept");
         assertThat(east.read("kept")).isEqualTo(written);
         east.run(0, "topic delete kept");
+    }
+
+    @Test
+    @Tag("ci")
+    void heldRecordsAreNamedAndMounted() throws IOException {
+        fill("rolled");
+        assertThat(west.run(1, "tier mount rolled --as lost --held")).contains("no partition of the source has");
+        List<String> written = east.read("rolled");
+        Path held = east.objects(store, "rolled").get(0).resolveSibling("held");
+        try (Admin admin = Admin.create(east.cluster.clientConfig())) {
+            TierContent content =
+                    admin.describeTopics(List.of("rolled")).get(0).getTiers(0).getContent();
+            Files.writeString(held, "20 60 " + content.getRootKey());
+        }
+
+        assertThat(east.run(3, "tier verify rolled")).contains("offsets 20 to 59", "--held");
+        west.run(0, "tier mount rolled --as lost --held");
+        east.run(0, "topic delete rolled");
+
+        assertThat(west.read("lost")).startsWith(written.subList(0, 50).toArray(String[]::new));
+        west.run(0, "topic delete lost");
+        Files.delete(held);
     }
 
     @Test

@@ -270,11 +270,14 @@ final class LeaderReads {
      */
     private boolean isOnSameLineage(
             FetchInput.Follower fetch, ReplicaProgress progress, int lastFetchedEpoch, Effects out) {
-        if (mayDivergeBelowLogStart(fetch, lastFetchedEpoch)) {
+        boolean needsTier = mayDivergeBelowLogStart(fetch, lastFetchedEpoch);
+        if (needsTier && !log.tier().listsEpochsFrom(lastFetchedEpoch)) {
             answerOutOfRange(fetch, log.logStartOffset(), true, out);
             return false;
         }
-        EpochHistory.End end = log.epochs().endOffsetFor(lastFetchedEpoch, log.logEndOffset());
+        EpochHistory.End end = needsTier
+                ? log.tier().endOffsetFor(lastFetchedEpoch)
+                : log.epochs().endOffsetFor(lastFetchedEpoch, log.logEndOffset());
         if (end == null) {
             if (progress.raiseAlarm()) {
                 out.emit(new Effect.Announce("follower " + progress.replica + " claims leader epoch " + lastFetchedEpoch
@@ -292,13 +295,11 @@ final class LeaderReads {
     }
 
     /**
-     * Whether the follower's uncommitted records cannot be verified: its last epoch precedes our epoch history, the
-     * tier does not show it either, and its high watermark is below our log start.
+     * Whether the follower's uncommitted records cannot be verified: its last epoch precedes our epoch history, and its
+     * high watermark is below our log start.
      */
     private boolean mayDivergeBelowLogStart(FetchInput.Follower fetch, int lastFetchedEpoch) {
-        return fetch.highWatermark() < log.logStartOffset()
-                && log.epochs().beginsAbove(lastFetchedEpoch)
-                && !log.tier().reachesDiskIn(lastFetchedEpoch);
+        return fetch.highWatermark() < log.logStartOffset() && log.epochs().beginsAbove(lastFetchedEpoch);
     }
 
     /**

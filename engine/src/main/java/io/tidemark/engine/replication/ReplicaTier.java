@@ -105,13 +105,14 @@ final class ReplicaTier {
         return known.endOffsetFor(leaderEpoch, log.logEndOffset());
     }
 
-    /** Whether the record before the disk's first is uploaded, and has this leader epoch. */
-    boolean reachesDiskIn(int leaderEpoch) {
+    /** Whether the row has every leader epoch from this one up to the disk, so that a follower need not give up its records. */
+    boolean listsEpochsFrom(int leaderEpoch) {
         long last = log.logStartOffset() - 1;
         return bounds != null
                 && last >= bounds.startOffset()
                 && last < bounds.endOffset()
-                && bounds.epochs().leaderEpochAt(last) == leaderEpoch;
+                && bounds.epochs().leaderEpochAt(last) >= 0
+                && !epochs().beginsAbove(leaderEpoch);
     }
 
     /** Before a replica takes a role, starts to reset a log that does not continue the tier. Returns whether it did. */
