@@ -29,7 +29,8 @@ class RequestedStartTest {
     void anExpiryWhileTheTierIsInUseDoesNotBecauseItMayBeOnlyLocalRetention() {
         EpochHistory uploaded = new EpochHistory();
         uploaded.assign(0, 0);
-        TierInputs.of(leader.replica).onBounds(new TierBounds(0, 80, 0, false, uploaded), effect -> {});
+        TierInputs.of(leader.replica)
+                .onBounds(new TierBounds(0, 80, 0, false, uploaded, TierBounds.Phase.ON), effect -> {});
 
         leader.trim(40);
 
