@@ -5,6 +5,7 @@ import io.tidemark.engine.runtime.internal.tier.TierJob;
 import io.tidemark.engine.runtime.internal.tier.TierService;
 import io.tidemark.engine.tier.internal.StoredCopy;
 import io.tidemark.engine.tier.internal.TierException;
+import io.tidemark.engine.tier.internal.TierPolicy;
 import io.tidemark.v1.TierContent;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -29,6 +30,10 @@ final class LocalDeletion {
     /** The root of the last check that failed. Another root is checked without waiting for {@link #dueMs}. */
     private String failedRootKey = "";
 
+    /** The end of the objects that the last check has read. Small segments must not have them read again before {@link #rereadMs}. */
+    private long readEndOffset;
+
+    private long rereadMs = Long.MIN_VALUE;
     private long dueMs = Long.MIN_VALUE;
     private int failures;
     private boolean isBusy;
@@ -59,6 +64,7 @@ final class LocalDeletion {
             error = "";
         } else if (permitted <= localStart
                 && !isBusy
+                && (wantedOffset > readEndOffset || nowMs >= rereadMs || service.space() != TierPolicy.Space.PLENTY)
                 && (nowMs >= dueMs || !content.getRootKey().equals(failedRootKey))) {
             start(content, localStart, wantedOffset, readsBlocks, nowMs);
         }
@@ -99,6 +105,8 @@ final class LocalDeletion {
         verifiedOffset = result.endOffset();
         StoredCopy.Loss loss = result.loss();
         if (loss == null) {
+            readEndOffset = result.endOffset();
+            rereadMs = nowMs + service.paceMs();
             failures = 0;
             error = "";
         } else {

@@ -13,6 +13,8 @@ import io.tidemark.v1.TierContent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -104,6 +106,21 @@ class TierCostTest {
         trickle(orders, -DAY_MS);
 
         assertThat(written).filteredOn(key -> key.contains("/0/")).hasSizeLessThanOrEqualTo(3);
+    }
+
+    @Test
+    void segmentsThatExpireOneByOneDoNotReadTheirObjectEachTime() {
+        Partition orders = cluster.tiered("orders", "segment.ms=1", "local.retention.ms=20000");
+        trickle(orders, 0);
+        cluster.await("the first segment is gone", () -> orders.disk(0).logStartOffset() > 0);
+        Set<Long> starts = new TreeSet<>();
+
+        cluster.await("the disk is empty", () -> {
+            starts.add(orders.disk(0).logStartOffset());
+            return starts.contains(5L);
+        });
+
+        assertThat(starts).hasSizeLessThanOrEqualTo(3);
     }
 
     @Test

@@ -2,7 +2,6 @@
 package io.tidemark.tier.internal;
 
 import io.tidemark.engine.tier.internal.TierException;
-import io.tidemark.engine.tier.internal.TierKey;
 import io.tidemark.engine.tier.internal.TierStore;
 import io.tidemark.engine.tier.internal.TierTree;
 import io.tidemark.record.Crc;
@@ -90,7 +89,7 @@ public final class PartitionCheck {
             }
             TierContent now = row.get();
             boolean isReplaced = !now.getRootKey().equals(content.getRootKey());
-            if ((offset < endOffset && now.getStartOffset() >= endOffset) || (isReplaced && !isData(key))) {
+            if ((offset < endOffset && now.getStartOffset() >= endOffset) || (isReplaced && !listsData(now, key))) {
                 content = now;
                 return false;
             }
@@ -129,9 +128,17 @@ public final class PartitionCheck {
         }
     }
 
-    private static boolean isData(String key) {
-        TierKey parsed = TierKey.parse(key);
-        return parsed != null && parsed.kind() == TierKey.Kind.DATA;
+    /** Whether a newer root still has the data object for the current offset, and has not merged it. */
+    private boolean listsData(TierContent newer, String key) throws TierException {
+        List<String> first = new ArrayList<>();
+        try {
+            tree.forEachObject(tree.extents(newer), offset, object -> !first.add(object.getKey()));
+        } catch (TierException e) {
+            if (e.kind() == TierException.Kind.UNAVAILABLE) {
+                throw e;
+            }
+        }
+        return first.contains(key);
     }
 
     private TierException unlisted(String key) {

@@ -156,6 +156,23 @@ public record NewerRoots(TierRecord row, EpochHistory epochs, long localStartOff
         return tree.forEachObject(extents, content.getStartOffset(), visitor);
     }
 
+    /** Whether the row's own objects are all there. A newer root may have merged them, and a sweep deletes their root last. Blocks. */
+    public boolean hasObjects(TierStore store, TierTree tree, String prefix) throws TierException {
+        KeySet stored = new KeySet();
+        store.list(prefix, stored::add);
+        try {
+            return tree.forEachObject(
+                    tree.extents(row.getContent()),
+                    row.getContent().getStartOffset(),
+                    object -> !object.getKey().startsWith(prefix) || stored.contains(object.getKey()));
+        } catch (TierException failed) {
+            if (failed.kind() == TierException.Kind.UNAVAILABLE) {
+                throw failed;
+            }
+            return false;
+        }
+    }
+
     /** Whether the row's own root is still there and reaches the disk. Blocks. */
     public boolean isRowEnough(TierStore store) throws TierException {
         try {

@@ -9,8 +9,12 @@ import io.tidemark.v1.TierIndex;
 import io.tidemark.v1.TierRecord;
 import io.tidemark.v1.TierRoot;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Writes the objects of one commit: data objects, then any pages that they fill, and the root last. One thread at a time. */
 public final class RootWriter {
@@ -24,6 +28,10 @@ public final class RootWriter {
     private final TierRecord row;
     private final LongSupplier random;
     private final List<TierExtent> added = new ArrayList<>();
+    private final Set<String> unreadable = new HashSet<>();
+
+    /** What the next root lists before the added objects. */
+    private @Nullable List<TierExtent> kept;
 
     /** For the commit that will replace the row. */
     public RootWriter(TierStore store, IndexCache cache, String prefix, TierRecord row, LongSupplier random) {
@@ -59,6 +67,55 @@ public final class RootWriter {
     /** Appends a data object that is in the store. */
     public void add(TierExtent object) {
         added.add(object);
+    }
+
+    /**
+     * The next committed objects to {@link #merge}; empty for none. Pages never change, another cluster's objects are deleted by other
+     * rules, and an object that the row holds only in part stays as it is.
+     */
+    public List<TierExtent> nextMerge(MergePolicy policy) throws TierException {
+        return policy.run(
+                kept(),
+                extent -> !TierTree.isPage(extent)
+                        && extent.getKey().startsWith(prefix)
+                        && extent.getBaseOffset() >= row.getContent().getStartOffset()
+                        && !unreadable.contains(extent.getKey())
+                        && !TierTree.isCut(extent));
+    }
+
+    /**
+     * Writes one object for the run, which the next root lists instead. If one of the run is missing or corrupt, nothing changes, and
+     * later runs leave it out.
+     */
+    public void merge(List<TierExtent> run, int blockBytes) throws TierException {
+        ObjectMerge merge = new ObjectMerge(run.get(0).getBaseOffset(), blockBytes);
+        for (TierExtent source : run) {
+            try {
+                merge.add(source, store.get(source.getKey()));
+            } catch (TierException failed) {
+                if (failed.kind() == TierException.Kind.UNAVAILABLE) {
+                    throw failed;
+                }
+                unreadable.add(source.getKey());
+                return;
+            }
+        }
+        ObjectWriter.Written merged =
+                merge.finish(newKey(TierKey.Kind.DATA, run.get(run.size() - 1).getEndOffset()));
+        store.put(merged.extent().getKey(), merged.bytes());
+        int from = Collections.indexOfSubList(kept(), run);
+        kept().subList(from, from + run.size()).clear();
+        kept().add(from, merged.extent());
+    }
+
+    private List<TierExtent> kept() throws TierException {
+        List<TierExtent> extents = kept;
+        if (extents == null) {
+            extents = new ArrayList<>();
+            addUncut(tree.extents(row.getContent()), extents);
+            kept = extents;
+        }
+        return extents;
     }
 
     /** Whether a new root would add objects, raise the start, release objects, or replace that of another cluster. */
@@ -100,16 +157,19 @@ public final class RootWriter {
      */
     public TierContent finish(TierRoot description, List<EpochHistory.Start> localEpochs, long compactedEndOffset)
             throws TierException {
-        return finish(tree.extents(row.getContent()), description, localEpochs, compactedEndOffset);
+        return finish(kept(), description, localEpochs, compactedEndOffset);
     }
 
     /** As the other method, with other extents for the row's offsets. */
     public TierContent finish(
-            List<TierExtent> kept, TierRoot description, List<EpochHistory.Start> localEpochs, long compactedEndOffset)
+            List<TierExtent> listed,
+            TierRoot description,
+            List<EpochHistory.Start> localEpochs,
+            long compactedEndOffset)
             throws TierException {
         TierContent old = row.getContent();
         List<TierExtent> extents = new ArrayList<>();
-        addUncut(kept, extents);
+        addUncut(listed, extents);
         extents.addAll(added);
         long sizeBytes = tree.sizeBytes(extents, old.getStartOffset());
         int firstObject = (int) extents.stream().filter(TierTree::isPage).count();

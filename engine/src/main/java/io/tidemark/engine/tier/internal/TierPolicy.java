@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param lag the segments that this would delete may be uploaded; null if every committed record may
  * @param objectBytes a backlog of this size is uploaded at once
  * @param waitMs a smaller backlog is uploaded after this time
+ * @param merges what an upload merges on its way
  */
 public record TierPolicy(
         RetentionPolicy total,
@@ -26,7 +27,8 @@ public record TierPolicy(
         @Nullable RetentionPolicy lag,
         boolean copies,
         long objectBytes,
-        long waitMs) {
+        long waitMs,
+        MergePolicy merges) {
     private static final long WAIT_MAX_MS = 3_600_000;
 
     /** How much room the disk has. */
@@ -48,7 +50,12 @@ public record TierPolicy(
 
     /** The policy of a topic. A state in which it may not expire records does not suspend its local retention. */
     public static TierPolicy of(
-            TierConfigs configs, RetentionPolicy retention, boolean mayExpire, LogConfig log, long objectMaxBytes) {
+            TierConfigs configs,
+            RetentionPolicy retention,
+            boolean mayExpire,
+            LogConfig log,
+            long objectMaxBytes,
+            long mergeMaxBytes) {
         RetentionPolicy local = new RetentionPolicy(
                 configs.localRetentionBytes() == TierConfigs.AS_TOTAL
                         ? retention.retentionBytes()
@@ -66,7 +73,8 @@ public record TierPolicy(
                 lag,
                 !configs.isCopyDisabled(),
                 Math.min(objectMaxBytes, log.segmentBytes()),
-                Math.min(WAIT_MAX_MS, log.segmentMs()));
+                Math.min(WAIT_MAX_MS, log.segmentMs()),
+                MergePolicy.of(retention, Math.min(mergeMaxBytes, log.segmentBytes())));
     }
 
     /** Where local retention would start the disk, if the records below {@code upperOffset} were uploaded; 0 for no change. */

@@ -12,17 +12,21 @@ import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.BatchRecords;
+import io.tidemark.record.ClosedTransaction;
 import io.tidemark.record.Compression;
 import io.tidemark.record.Crc;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordView;
 import io.tidemark.record.StampedBatch;
+import io.tidemark.record.TransactionMarker;
 import io.tidemark.v1.TierChange;
 import io.tidemark.v1.TierContent;
+import io.tidemark.v1.TierExtent;
 import io.tidemark.v1.TierRecord;
 import io.tidemark.v1.TierRoot;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -39,6 +43,7 @@ import org.junit.jupiter.api.Test;
 class TierObjectsTest {
     private static final PartitionKey KEY = new PartitionKey(new UUID(1, 2), 3);
     private static final String PREFIX = TierKey.prefix("ours", KEY);
+    private static final MergePolicy MERGES = new MergePolicy(1 << 20, Long.MAX_VALUE);
 
     private final NavigableMap<String, byte[]> objects = new TreeMap<>();
     private final TierStore store = new MapStore();
@@ -257,6 +262,44 @@ class TierObjectsTest {
         assertThat(newer(stale, epochs).getContent().getEndOffset()).isEqualTo(10);
     }
 
+    @Test
+    void aMergeKeepsBatchesStampsAndMarkersAndLeavesACorruptObjectAlone() throws TierException {
+        commit(3 + MergePolicy.OBJECTS_MIN);
+        List<StampedBatch> before = new ArrayList<>();
+        for (long offset = 12; offset < 44; offset += 2) {
+            before.add(batchAt(offset));
+        }
+        String corrupt = tree.extents(row.getContent()).get(2).getKey();
+        store.get(corrupt)[10] ^= 1;
+
+        commit(1, MERGES);
+        garbage.collect(row);
+
+        assertThat(tree.extents(row.getContent()))
+                .extracting(TierExtent::getEndOffset)
+                .containsExactly(4L, 8L, 12L, 44L, 48L);
+        assertThat(objects).hasSize(6).containsKey(corrupt);
+        TierBlock merged = tree.block(tree.blocksFrom(row.getContent(), 12).get(0));
+        assertThat(merged.batches()).isEqualTo(before);
+        assertThat(merged.transactions())
+                .extracting(ClosedTransaction::markerOffset)
+                .containsExactly(15L, 23L, 31L, 39L, 47L);
+        assertThat(merged.mayBeInTransaction()).isTrue();
+    }
+
+    @Test
+    void aRowWhoseMergedObjectsAreBeingDeletedGivesWayToTheNewerRoot() throws TierException {
+        commit(MergePolicy.OBJECTS_MIN);
+        NewerRoots stale = new NewerRoots(row, new EpochHistory(), 0, 100);
+        held.add(row.getContent().getRootKey());
+        commit(1, MERGES);
+        assertThat(stale.hasObjects(store, tree, PREFIX)).isTrue();
+
+        assertThatThrownBy(() -> garbage.collect(row)).hasMessageContaining("legal hold");
+
+        assertThat(stale.hasObjects(store, tree, PREFIX)).isFalse();
+    }
+
     private TierChange newer(TierRecord known, EpochHistory epochs) throws TierException {
         return Objects.requireNonNull(new NewerRoots(known, epochs, 6, 100).find(store, tree, PREFIX))
                 .build();
@@ -264,6 +307,10 @@ class TierObjectsTest {
 
     /** Each object has two blocks of one batch, whose two records have their offsets as timestamps. */
     private void commit(int objectCount) throws TierException {
+        commit(objectCount, new MergePolicy(0, 0));
+    }
+
+    private void commit(int objectCount, MergePolicy merges) throws TierException {
         RootWriter root = new RootWriter(store, new IndexCache(0), PREFIX, row, () -> keys++);
         for (int i = 0; i < objectCount; i++) {
             ObjectWriter object = new ObjectWriter(root.endOffset());
@@ -271,15 +318,26 @@ class TierObjectsTest {
                 long offset = object.endOffset();
                 StampedBatch batch =
                         new StampedBatch(batch(offset), ArrivalStamp.of(5_000 + offset, ArrivalStamp.EXACT));
-                object.add(new HeapSlice(batch.batch().remaining(), offset + 2, List.of(batch)), List.of(), false);
+                object.add(
+                        new HeapSlice(batch.batch().remaining(), offset + 2, List.of(batch)),
+                        List.of(transactionAt(offset)),
+                        offset == 20);
             }
             root.upload(object.finish(root.newKey(TierKey.Kind.DATA, object.endOffset())));
+        }
+        for (List<TierExtent> run = root.nextMerge(merges); !run.isEmpty(); run = root.nextMerge(merges)) {
+            root.merge(run, 1 << 20);
         }
         TierContent content = root.finish(TierRoot.getDefaultInstance(), List.of(new EpochHistory.Start(0, 0)), 0);
         row = row.toBuilder()
                 .setVersion(row.getVersion() + 1)
                 .setContent(content)
                 .build();
+    }
+
+    private static ClosedTransaction transactionAt(long offset) {
+        long first = offset - offset % 8;
+        return new ClosedTransaction(new TransactionMarker(7, (short) 0, first, first % 16 == 0, 1), first, first + 7);
     }
 
     static ByteBuffer batch(long offset) {

@@ -109,7 +109,7 @@ class TierPolicyTest {
     }
 
     private TierPolicy policy(RetentionPolicy total) {
-        return new TierPolicy(total, KEEP, null, true, segmentBytes, 1_000);
+        return new TierPolicy(total, KEEP, null, true, segmentBytes, 1_000, MergePolicy.of(total, 0));
     }
 
     private ByteBuffer batch(long offset) {

@@ -18,6 +18,7 @@ import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.StampedBatch;
 import io.tidemark.v1.TierContent;
+import io.tidemark.v1.TierExtent;
 import io.tidemark.v1.TierRecord;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -101,14 +102,25 @@ public final class TierModel {
         if (!content.getRootKey().equals(old.getContent().getRootKey())) {
             stage.world().reached(content.getRootKey().isEmpty() ? "tier emptied" : "tier root committed");
             try {
-                // The objects of the old root were checked with it.
-                checkBatches(key, Tiers.from(content, old.getContent().getEndOffset()), known);
+                checkBatches(key, Tiers.from(content, firstNewOffset(old.getContent(), row)), known);
                 checkContiguous(content);
                 noteRest(content);
             } catch (TierException unreadable) {
                 violated("every tiered offset is readable", unreadable.getMessage());
             }
         }
+    }
+
+    /** The objects of the old root were checked with it, but a merge writes their records again. */
+    private long firstNewOffset(TierContent old, TierRecord row) throws TierException {
+        for (TierExtent extent : tree.extents(row.getContent())) {
+            TierKey key = TierKey.parse(extent.getKey());
+            if (key != null && key.version() == row.getVersion() && extent.getBaseOffset() < old.getEndOffset()) {
+                stage.world().reached(TierTree.isPage(extent) ? "tier page written" : "tier objects merged");
+                return extent.getBaseOffset();
+            }
+        }
+        return old.getEndOffset();
     }
 
     private void noteRest(TierContent content) throws TierException {

@@ -97,8 +97,14 @@ final class LoadedBlocks {
     }
 
     void put(Place place, Loaded loaded) {
-        Loaded replaced = blocks.put(place.at(loaded.block.extent().getBaseOffset()), loaded);
-        usedBytes += loaded.bytes() - (replaced == null ? 0 : replaced.bytes());
+        Place base = place.at(loaded.block.extent().getBaseOffset());
+        // The blocks of objects that have been merged would hide the rest of this one.
+        Map<Place, Loaded> covered =
+                blocks.subMap(base, place.at(loaded.block.extent().getEndOffset()));
+        usedBytes += loaded.bytes()
+                - covered.values().stream().mapToLong(Loaded::bytes).sum();
+        covered.clear();
+        blocks.put(base, loaded);
     }
 
     /** Evicts blocks, at most those in the given use, until the rest fit. Evicts none and returns false if that is impossible. */

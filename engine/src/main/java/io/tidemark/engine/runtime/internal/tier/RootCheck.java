@@ -71,7 +71,7 @@ public final class RootCheck implements TierJob {
             return null;
         }
         OwnRecords own = own(tier, roots.row().getContent());
-        if (!roots.isRowEnough(tier.store)) {
+        if (!roots.isRowEnough(tier.store) || !roots.hasObjects(tier.store, tier.tree, prefix)) {
             return roots.lastResort(found.getContent(), tier.tree, own);
         }
         return roots.onlyExtends(found.getContent(), tier.tree, own) ? found.getContent() : null;

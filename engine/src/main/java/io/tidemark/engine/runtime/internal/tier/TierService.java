@@ -11,6 +11,7 @@ import io.tidemark.engine.tier.internal.TierPolicy;
 import io.tidemark.engine.tier.internal.TierStore;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.control.internal.tier.TierConfigs;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.Tiers;
@@ -160,6 +161,7 @@ public final class TierService implements TierPort {
                 settings.retention(topic),
                 mayExpire,
                 settings.logConfig(topic),
-                sizes.objectBytes());
+                sizes.objectBytes(),
+                metadata.image().featureLevel() >= FeatureLevel.MERGED_OBJECTS ? sizes.mergeBytes() : 0);
     }
 }

@@ -40,6 +40,11 @@ public record TierSetup(
                     Budget.TIER_READ.ceiling(limits.heapBytes(), limits.directBytes()), uploadBytes, 1 << 20, (int)
                             Math.min(16 << 20, uploadBytes / 2));
         }
+
+        /** The largest merged object. Beyond a few blocks, a merge saves readers no request. */
+        int mergeBytes() {
+            return Math.min(objectBytes, 4 * blockBytes);
+        }
     }
 
     /** With threads that exist only while they have work. */

@@ -21,10 +21,16 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Uploads data objects, one in each step, and then a root. Without new records it still releases the objects below the start. */
 public final class UploadJob implements TierJob {
+    private static final Logger LOG = LoggerFactory.getLogger(UploadJob.class);
     private static final int OBJECTS_MAX = 64;
+
+    /** The commit waits for them. */
+    private static final int MERGES_MAX = 4;
 
     /** Retention deletes at most these objects before the next root. */
     private static final int OLDEST_MAX = 64;
@@ -36,6 +42,7 @@ public final class UploadJob implements TierJob {
     private final TierPolicy.Upload upload;
     private final Source source;
     private @Nullable RootWriter writer;
+    private int merges;
 
     /** The leader's log as it was when the job began. Any thread. */
     public interface Source {
@@ -74,6 +81,10 @@ public final class UploadJob implements TierJob {
                     uploadObject(tier, writer, source, policy.objectBytes(), writer.endOffset(), upload.upperOffset()));
             return new More();
         }
+        // A merge needs no root of its own, and so never makes one that would release other objects earlier.
+        if (writer.objectCount() > 0 && merges < MERGES_MAX && merge(tier, writer)) {
+            return new More();
+        }
         if (!writer.hasChanges()) {
             writer.markEmpty(description);
             return new Done(null, oldest(tier.tree, row.getContent()));
@@ -81,6 +92,26 @@ public final class UploadJob implements TierJob {
         TierContent content =
                 writer.finish(description, source.epochs(), source.log().compactedEndOffset());
         return new Done(TierChange.newBuilder().setContent(content).build(), oldest(tier.tree, content));
+    }
+
+    /** Returns whether there was a run to merge. A failure costs only the merge, because the disk waits for the upload. */
+    private boolean merge(AttachedTier tier, RootWriter root) throws TierException {
+        List<TierExtent> run = root.nextMerge(policy.merges());
+        if (run.isEmpty()) {
+            return false;
+        }
+        Runnable release = tier.holdForUpload(
+                2 * run.stream().mapToInt(object -> (int) object.getSizeBytes()).sum());
+        try {
+            merges++;
+            root.merge(run, tier.setup.sizes().blockBytes());
+        } catch (TierException failed) {
+            merges = MERGES_MAX;
+            LOG.debug("Failed to merge the small objects under {}: {}", prefix, failed.getMessage());
+        } finally {
+            release.run();
+        }
+        return true;
     }
 
     /** Uploads one data object with the first records of a range, and returns its extent. */
