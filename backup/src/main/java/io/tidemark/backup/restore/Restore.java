@@ -85,7 +85,7 @@ public final class Restore {
             tier.plan(
                     planned,
                     contents.lastSelected(),
-                    target instanceof ClusterTarget cluster
+                    () -> target instanceof ClusterTarget cluster
                             ? OldCluster.whyItMayRun(
                                     repository, cluster.describeCluster(), options.has(Flag.OLD_CLUSTER_STOPPED))
                             : Optional.empty());

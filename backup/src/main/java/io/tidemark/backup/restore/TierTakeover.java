@@ -41,6 +41,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
@@ -85,12 +86,7 @@ final class TierTakeover {
     }
 
     /** Asks what the store has, and compares it with the backup. Changes nothing. */
-    void plan(RestorePlan plan, BackupContents backup, Optional<String> whyItMayRun) {
-        if (whyItMayRun.isPresent()) {
-            warnings.add("Nothing can be taken from the tier, because " + whyItMayRun.get()
-                    + ". The records are copied from the backup.");
-            return;
-        }
+    void plan(RestorePlan plan, BackupContents backup, Supplier<Optional<String>> whyItMayRun) {
         Map<Integer, String> names = new TreeMap<>();
         Map<Integer, String> obstacles = new TreeMap<>();
         for (TopicPlan topic : plan.pending()) {
@@ -122,6 +118,12 @@ final class TierTakeover {
                         + " is copied from the backup, because " + each.getValue() + "."));
         if (obstacles.size() > WARNINGS_MAX) {
             warnings.add("So are " + (obstacles.size() - WARNINGS_MAX) + " more partitions.");
+        }
+        if (!offers.isEmpty()) {
+            whyItMayRun.get().ifPresent(reason -> {
+                offers.clear();
+                warnings.add("The records are copied from the backup, because " + reason + ".");
+            });
         }
         warnings.add(summary());
     }
