@@ -28,6 +28,7 @@ import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.Reversal;
 import io.tidemark.mirror.sync.SwitchDecision;
 import io.tidemark.mirror.sync.TopicSync;
+import io.tidemark.mirror.sync.internal.PromotedAccess;
 import io.tidemark.v1.AlterMirrorRequest;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.DescribeMirrorRequest;
@@ -244,6 +245,9 @@ final class LinkOperations {
         }
         if (next == MIRROR_PHASE_FAILING_OVER && change.getLink().getPromotedMs() == 0) {
             change.getLinkBuilder().setPromotedMs(target.promotionTimeMs());
+        }
+        if (next == MIRROR_PHASE_FAILING_OVER && MirrorLinks.isFollowing(mirror.getLink())) {
+            PromotedAccess.record(image, change.getLinkBuilder());
         }
         if (request.getExecute()) {
             boolean promotes = next == MIRROR_PHASE_FAILING_OVER && MirrorLinks.isFollowing(mirror.getLink());

@@ -26,7 +26,6 @@ import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.source.internal.UnlistedStates;
-import io.tidemark.mirror.sync.internal.PromotedAccess;
 import io.tidemark.text.internal.StreamsState;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.MirrorDescription;
@@ -229,9 +228,6 @@ public final class SwitchDecision {
         mirror.getReport().getOmissionsList().forEach(this::warnOf);
         warnOfProblems();
         enter(MIRROR_PHASE_FAILING_OVER);
-        if (MirrorLinks.isFollowing(link)) {
-            PromotedAccess.record(image, change.getLinkBuilder());
-        }
         // The response may be lost, and a repeated request could not derive them again.
         change.getLinkBuilder()
                 .addAllUncopiedTopics(uncopied)
@@ -255,7 +251,7 @@ public final class SwitchDecision {
         plan.addWarnings("Topics and partitions that the source has created since the last contact are missing here.");
         plan.addWarnings(
                 "Producers that still reach the source can write there until it is read-only. Redirect or stop them.");
-        PromotedAccess.warning(link, mirror.getReport(), wallMs).ifPresent(plan::addWarnings);
+        AccessAge.warning(link, mirror.getReport(), wallMs).ifPresent(plan::addWarnings);
     }
 
     private void failback(ClusterImage image) {

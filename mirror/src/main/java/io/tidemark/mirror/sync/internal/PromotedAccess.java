@@ -7,14 +7,11 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.SecurityTables;
 import io.tidemark.security.QuotaEntity;
-import io.tidemark.text.Times;
 import io.tidemark.v1.MirrorDigests;
 import io.tidemark.v1.MirrorLink;
-import io.tidemark.v1.MirrorReport;
 import io.tidemark.v1.Quota;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -27,7 +24,7 @@ public final class PromotedAccess {
     private PromotedAccess() {}
 
     /** Whether a link copies any users, quotas or ACLs. */
-    public static boolean isCopied(MirrorLink link) {
+    private static boolean isCopied(MirrorLink link) {
         return link.getSpec().getSyncAcls()
                 || AccessSync.isEnabled(link.getSpec().getAccess());
     }
@@ -54,20 +51,6 @@ public final class PromotedAccess {
         return carried.size() + link.getWithheldAccessCount() + state.getDigestsCount() > KEYS_MAX
                 ? link
                 : link.setPromotedAccess(state);
-    }
-
-    /** The warning of a failover's plan about their age. */
-    public static Optional<String> warning(MirrorLink link, MirrorReport report, long wallMs) {
-        if (!isCopied(link)) {
-            return Optional.empty();
-        }
-        long copiedMs = report.getAccessCopiedMs();
-        String age = copiedMs == 0
-                ? "are of unknown age, and may be older than the recovery point"
-                : "were last copied at " + Times.format(copiedMs) + ", up to "
-                        + (Math.max(0, wallMs - copiedMs) / 1000 + 1) + " s ago";
-        return Optional.of("Users, quotas and ACLs " + age
-                + ". Access that the source has revoked since still works here, so revoke it again.");
     }
 
     static Map<QuotaEntity, Quota> quotas(ClusterImage image) {
