@@ -3,10 +3,10 @@ package io.tidemark.engine.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.wire.internal.LogForks;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.LogFork;
 import io.tidemark.v1.ShareState;
+import io.tidemark.wire.internal.LogForks;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -72,7 +72,8 @@ class ForkedCommitsTest {
     void anUncheckedCommitNeverTakesAGroupPastTheLastFork() {
         assertThat(commit(590, LogForks.UNCHECKED_EPOCH, 0)).isEqualTo(590);
         assertThat(commit(610, LogForks.UNCHECKED_EPOCH, 0)).isEqualTo(600);
-        assertThat(commit(610, LogForks.UNCHECKED_EPOCH, 10 * ForkedCommits.REPEATS_MS)).isEqualTo(600);
+        assertThat(commit(610, LogForks.UNCHECKED_EPOCH, 10 * ForkedCommits.REPEATS_MS))
+                .isEqualTo(600);
         assertThat(commit(605, -1, 0)).isEqualTo(605);
         assertThat(commit(610, LogForks.UNCHECKED_EPOCH, 0)).isEqualTo(610);
         assertThat(group.offsets()).containsEntry(KEY, new CommittedOffset(610, -1, "", 0));
