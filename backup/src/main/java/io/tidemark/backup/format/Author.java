@@ -35,8 +35,9 @@ public record Author(
      * @param brokers some addresses, as {@code HOST:PORT}
      * @param location the repository's, under which the cluster has recorded {@code reportedMs}
      * @param reportedMs the restorable points of a few topics. A cluster that later has earlier ones was rolled back.
+     * @param allowsVersion4 whether it can no longer return to a release that refuses that format version
      */
-    public record Cluster(List<String> brokers, String location, Map<UUID, Long> reportedMs) {}
+    public record Cluster(List<String> brokers, String location, Map<UUID, Long> reportedMs, boolean allowsVersion4) {}
 
     /** One process at a time holds each role. The two roles run concurrently. */
     public enum Role {

@@ -15,6 +15,7 @@ import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.catalog.internal.MergedGaps;
+import io.tidemark.backup.catalog.internal.PossibleLoss;
 import java.io.BufferedWriter;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -28,6 +29,7 @@ import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes commits, checkpoints and indexes: JSON, then zstd, then encryption, in a checksummed frame. Thread-safe. */
 public final class DocumentCodec {
@@ -63,17 +65,26 @@ public final class DocumentCodec {
         List<Timeline> timelines = List.of();
         List<TopicHistory> topics = List.of();
         List<MissedTopic> missed = null;
+        List<Author> authors = List.of();
         Index index = document instanceof Index own ? own : Index.EMPTY;
         if (document instanceof RepositoryState state) {
             topics = state.topics();
             timelines = state.timelines();
             index = state.tail();
             missed = state.missed();
+            authors = state.authors();
         } else if (document instanceof Commit commit && commit.change().append() != null) {
             topics = commit.change().append().topics();
             timelines = commit.change().append().timelines();
             index = commit.change().append().index();
             missed = commit.change().append().missed();
+            authors = List.of(commit.author());
+        }
+        if (authors.stream()
+                        .anyMatch(author ->
+                                author.cluster() != null && author.cluster().allowsVersion4())
+                && hasPossibleLosses(timelines, missed)) {
+            return Frame.POSSIBLE_LOSSES_VERSION;
         }
         boolean lacksTopics =
                 missed != null && missed.stream().anyMatch(each -> each.cause() == MissedTopic.Cause.DELETED);
@@ -91,9 +102,15 @@ public final class DocumentCodec {
                 : Frame.FIRST_VERSION;
     }
 
+    private static boolean hasPossibleLosses(List<Timeline> timelines, @Nullable List<MissedTopic> missed) {
+        return (missed != null && missed.stream().anyMatch(each -> each.cause() == MissedTopic.Cause.ROLLED_BACK))
+                || timelines.stream()
+                        .anyMatch(timeline -> !PossibleLoss.of(timeline).isEmpty());
+    }
+
     /** Throws an {@link IOException} with the reason if the object is corrupt. */
     public <T> T decode(String key, byte[] object, Class<T> type) throws IOException {
-        byte[] payload = Frame.unwrap(encryption.qualify(key), Frame.INTERLUDES_VERSION, object);
+        byte[] payload = Frame.unwrap(encryption.qualify(key), Frame.POSSIBLE_LOSSES_VERSION, object);
         InputStream packed = new ByteArrayInputStream(encryption.decrypt(key, payload, 0, payload.length));
         try (Reader json = new InputStreamReader(new ZstdInputStreamNoFinalizer(packed), StandardCharsets.UTF_8)) {
             return GSON.fromJson(json, type);

@@ -34,7 +34,7 @@ final class ClusterWitness {
         this.seen = writer.state()
                 .author(Author.Role.BACKUP)
                 .map(Author::cluster)
-                .orElse(new Author.Cluster(List.of(), "", Map.of()));
+                .orElse(new Author.Cluster(List.of(), "", Map.of(), false));
     }
 
     /** Follows a listing, and precedes the next report. Returns the times within which the cluster was rolled back, if it was. */
@@ -74,7 +74,7 @@ final class ClusterWitness {
     }
 
     private void set(List<String> brokers, String location, Map<UUID, Long> reportedMs) {
-        seen = new Author.Cluster(brokers, location, reportedMs);
+        seen = new Author.Cluster(brokers, location, reportedMs, seen.allowsVersion4() || source.allowsVersion4());
         writer.setCluster(seen);
     }
 }

@@ -166,6 +166,11 @@ public interface BackupSource extends AutoCloseable {
         return true;
     }
 
+    /** False while the cluster can still be rolled back to a release that refuses a repository of format version 4. */
+    default boolean allowsVersion4() {
+        return true;
+    }
+
     /** All ACLs, in a stable order; nothing if the source does not support them. */
     default Optional<List<Acl>> acls() {
         return Optional.empty();

@@ -50,6 +50,7 @@ public final class ClusterSource implements BackupSource {
     private static final int ARRIVAL_TIMES_FEATURE_LEVEL = 5;
     private static final int TRANSACTIONS_FEATURE_LEVEL = 9;
     private static final int MERGED_GAPS_FEATURE_LEVEL = 11;
+    private static final int POSSIBLE_LOSSES_FEATURE_LEVEL = 12;
     private static final long CLOCK_CHECK_MS = 60_000;
 
     private final Admin admin;
@@ -197,10 +198,19 @@ public final class ClusterSource implements BackupSource {
 
     @Override
     public boolean allowsMergedGaps() {
+        return allowsFormat(MERGED_GAPS_FEATURE_LEVEL);
+    }
+
+    @Override
+    public boolean allowsVersion4() {
+        return allowsFormat(POSSIBLE_LOSSES_FEATURE_LEVEL);
+    }
+
+    private boolean allowsFormat(int level) {
         try {
-            return hasLevel(MERGED_GAPS_FEATURE_LEVEL);
+            return hasLevel(level);
         } catch (TidemarkException unknown) {
-            // A backup continues while the quorum is down, and the gaps can be merged later.
+            // A backup continues while the quorum is down, and can use the newer format later.
             return false;
         }
     }

@@ -42,6 +42,7 @@ public final class ModelSource implements BackupSource {
     private long startedMs = nowMs;
     private boolean unreachable;
     private boolean allowsMergedGaps = true;
+    private boolean allowsVersion4 = true;
 
     public ModelSource(String clusterId) {
         this.clusterId = clusterId;
@@ -141,6 +142,15 @@ public final class ModelSource implements BackupSource {
     @Override
     public boolean allowsMergedGaps() {
         return allowsMergedGaps;
+    }
+
+    public void setAllowsVersion4(boolean allowed) {
+        allowsVersion4 = allowed;
+    }
+
+    @Override
+    public boolean allowsVersion4() {
+        return allowsVersion4;
     }
 
     public BackupProgress backUp(ObjectStore store) {

@@ -3,8 +3,10 @@ package io.tidemark.backup.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.backup.format.Layout;
 import io.tidemark.backup.model.ModelLog;
 import io.tidemark.backup.model.ModelSource;
+import io.tidemark.backup.model.Stored;
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.repository.Verification;
 import io.tidemark.backup.restore.plan.RestoreOptions;
@@ -12,6 +14,7 @@ import io.tidemark.backup.restore.plan.RestorePlan;
 import io.tidemark.backup.run.BackupListener;
 import io.tidemark.backup.run.BackupProgress;
 import io.tidemark.backup.store.MemoryStore;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +68,29 @@ class UnreadRecordsTest {
         assertThat(plan("a", pointMs).omissions()).isEmpty();
         assertThat(plan("b", firstMs).omissions()).isEmpty();
         assertThat(plan(".*", last.lastRestorableMs()).omissions()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void olderReleasesMustRefuseAPossibleLossOnceTheFeatureLevelAllowsThat(boolean isRaised) {
+        MemoryStore own = new MemoryStore();
+        source.setAllowsVersion4(isRaised);
+        source.backUp(own);
+        assertThat(newestVersion(own)).isLessThan(4);
+
+        b.fill(10);
+        a.rollBack(5);
+        b.rollBack(10);
+        source.backUp(own);
+
+        assertThat(newestVersion(own) == 4).isEqualTo(isRaised);
+    }
+
+    private static int newestVersion(MemoryStore store) {
+        return Stored.keys(store, Layout.COMMITS).stream()
+                .mapToInt(key -> ByteBuffer.wrap(store.get(key)).getInt(Integer.BYTES))
+                .max()
+                .orElseThrow();
     }
 
     @Test
