@@ -341,6 +341,7 @@ class TierOperationsTest {
     }
 
     @Test
+    @Tag("ci")
     void theUploadRateChangesAtRunTime() throws IOException {
         String rate = "remote.log.manager.copy.max.bytes.per.second";
         assertThat(west.run(1, "config set " + rate + "=0")).contains(rate);
