@@ -100,6 +100,17 @@ class QueueSimulationTest {
     }
 
     @Test
+    @Tag("ci")
+    void aLeaderThatOpensItsSessionLateHasMissedNoTurn() {
+        SimulationConfig config = SimulationConfig.of(364731390, false, true);
+        Simulation.Outcome outcome =
+                QueueSimulation.run(389, config, QueueFaults.of(364731390, config), false, (stage, journal) -> {});
+
+        assertThat(outcome.violation()).isNull();
+        assertThat(outcome.coverage()).containsKey(LoneWorkerRun.FINISHED);
+    }
+
+    @Test
     @Tag("full")
     void aPowerLossTakesNoRecordByWhichCompactionHasRemovedAGroupsType() {
         assertThat(QueueSimulation.run(364731768, false, false).violation()).isNull();

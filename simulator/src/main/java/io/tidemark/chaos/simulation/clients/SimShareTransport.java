@@ -32,13 +32,18 @@ final class SimShareTransport implements ShareTransport {
     private final Runnable wake;
     private boolean hasBroken;
 
+    /** The response to the first request of each broker's latest session. */
+    private final Map<NodeAddress, CompletableFuture<ShareFetchResponse>> openings = new LinkedHashMap<>();
+
     private final class SimStream implements Stream {
+        private final NodeAddress address;
         private final SimConnection connection;
         private final RequestContext context;
         private final Map<SimBroker, ShareConnection> ends = new LinkedHashMap<>();
         private CompletableFuture<ShareFetchResponse> waiting = new CompletableFuture<>();
 
         SimStream(int broker) {
+            address = addressOf(broker);
             connection = new SimConnection(client.stage().network(), client.node(), broker);
             context = new RequestContext(Principal.ANONYMOUS, "simulated", client.node() + ":" + broker, "");
             connection.onBroken(client, () -> {
@@ -53,6 +58,9 @@ final class SimShareTransport implements ShareTransport {
                 return false;
             }
             waiting = answer;
+            if (request.getSessionEpoch() == 0) {
+                openings.put(address, answer);
+            }
             connection.toServer(target -> serve((SimBroker) target, request, answer));
             return true;
         }
@@ -101,6 +109,12 @@ final class SimShareTransport implements ShareTransport {
     /** Whether a response may have been lost, whose deliveries the broker counts. */
     boolean hasBroken() {
         return hasBroken;
+    }
+
+    /** Whether the broker has yet to respond to the request that opens its session, for which it loads the group's state. */
+    boolean isOpening(NodeAddress broker) {
+        CompletableFuture<ShareFetchResponse> first = openings.get(broker);
+        return first != null && !first.isDone();
     }
 
     @Override

@@ -22,6 +22,7 @@ import io.tidemark.v1.ShareHeartbeatRequest;
 import io.tidemark.v1.ShareHeartbeatResponse;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -244,8 +245,13 @@ public final class SimShareWorker extends SimClient {
     }
 
     private void check(List<ShareDelivery> jobs) {
+        Set<Integer> opening = new HashSet<>();
+        leaders().forEach((leader, led) -> led.stream()
+                .filter(partition -> transport.isOpening(leader))
+                .forEach(partition -> opening.add(partition.name().partition())));
         for (int partition = 0; partition < passed.length && !jobs.isEmpty(); partition++) {
-            passed[partition]++;
+            // The other leaders rightly serve while one has not opened its session yet.
+            passed[partition] += opening.contains(partition) ? 0 : 1;
         }
         for (ShareDelivery job : jobs) {
             int partition = job.record().partition();
