@@ -315,7 +315,8 @@ final class TierVerify implements Callable<Integer> {
                 : "; offsets " + startOffset + " to " + (each.lostEndOffset() - 1) + " are on no disk"
                         + (each.unreportedBrokers().isEmpty()
                                 ? ""
-                                : ", unless broker(s) " + each.unreportedBrokers() + " have them");
+                                : ", unless broker(s) " + each.unreportedBrokers()
+                                        + " have them (copy their log directories before they start)");
         return local == null
                 ? lost
                 : lost + "; broker " + local.broker() + " still has offsets " + local.startOffset() + " to "

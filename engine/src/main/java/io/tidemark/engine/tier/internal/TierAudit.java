@@ -54,7 +54,8 @@ public final class TierAudit {
                 .orElse(null);
         if (lowest != null && lowest.getValue() < 0) {
             return "broker " + lowest.getKey() + " is not in sync, and may have the offsets below " + localStartOffset
-                    + " on its disk; put the objects back, or start that broker";
+                    + " on its disk; put the objects back, or copy its log directory before it starts, because it deletes"
+                    + " a log that ends below that offset";
         }
         if (lowest != null && lowest.getValue() < localStartOffset) {
             return "broker " + lowest.getKey() + " has the offsets from " + lowest.getValue() + " on its disk; put the"
