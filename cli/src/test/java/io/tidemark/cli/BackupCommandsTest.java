@@ -69,6 +69,7 @@ class BackupCommandsTest {
     }
 
     @Test
+    @Tag("ci")
     void aLostPackIsReportedByTheNextBackupTheListingAndTheDoctor() throws IOException {
         Files.write(file, List.of("a"));
         run(0, "topic create payments CLUSTER");
@@ -93,6 +94,7 @@ class BackupCommandsTest {
     }
 
     @Test
+    @Tag("ci")
     void commandsThatLeaveSomethingOutExitWith3AndALostRepositoryFailsItsDrill() {
         run(0, "topic create audit CLUSTER");
         String topics = " --topic audit --topic adit CLUSTER";
@@ -111,6 +113,7 @@ class BackupCommandsTest {
     }
 
     @Test
+    @Tag("ci")
     void onlyADrillOfTheCurrentRepositoryIsRecorded() throws IOException {
         run(0, "topic create invoices CLUSTER");
         run(0, "backup run REPO --topic invoices CLUSTER");
@@ -126,6 +129,7 @@ class BackupCommandsTest {
     }
 
     @Test
+    @Tag("ci")
     void aReadOnlyTopicIsRestoredReadOnlyAfterItsConfigIsRepaired() throws IOException {
         Files.write(file, List.of("a"));
         run(0, "topic create ledger CLUSTER");
@@ -146,6 +150,7 @@ class BackupCommandsTest {
     }
 
     @Test
+    @Tag("ci")
     void badArgumentsCreateNothing() {
         assertThat(run(1, "backup list REPO").err()).contains("There is no backup repository");
         assertThat(run(2, "backup run REPO --interval 0 CLUSTER").err()).contains("between 1ms and 1h");
@@ -155,6 +160,7 @@ class BackupCommandsTest {
     }
 
     @Test
+    @Tag("ci")
     void readsAPassphraseFileAsEditorsSaveIt() throws IOException {
         new DirectoryStore(repository)
                 .createIfAbsent(

@@ -83,6 +83,7 @@ class ShareCommandsTest {
     }
 
     @Test
+    @Tag("ci")
     void configsPrecedeTheirGroupAndAreChecked() {
         run(0, "group", "alter", "future", "--set", "share.record.lock.duration.ms=20s");
 
@@ -98,6 +99,7 @@ class ShareCommandsTest {
     }
 
     @Test
+    @Tag("ci")
     void deadLettersWaitAndTheCauseIsReportedUntilTheirTopicTakesThem() {
         create("mail", "kept");
         run(0, "group", "reset", "mailers", "--share", "--topic", "mail", "--to", "earliest", "--yes");
@@ -178,6 +180,7 @@ class ShareCommandsTest {
     }
 
     @Test
+    @Tag("ci")
     void aWorkerThatHasStoppedPollingUsesNoDeliveryOfALaterRecord() {
         create("late", "first");
         run(0, "group", "reset", "idlers", "--share", "--topic", "late", "--to", "earliest", "--yes");
@@ -197,6 +200,7 @@ class ShareCommandsTest {
     }
 
     @Test
+    @Tag("ci")
     void aWorkerThatCommitsEachPollGetsEveryPartitionInTurn() {
         List<String> topics = List.of("left", "right");
         for (String topic : topics) {
@@ -220,6 +224,7 @@ class ShareCommandsTest {
     }
 
     @Test
+    @Tag("ci")
     void aConsumerGroupRefusesShareMembers() {
         create("orders", "a");
         run(0, "group", "reset", "billing", "--topic", "orders", "--to", "earliest", "--yes");
@@ -230,6 +235,7 @@ class ShareCommandsTest {
     }
 
     @Test
+    @Tag("ci")
     void aConsumerGroupsOwnSessionTimeoutRemovesASilentMember() {
         run(
                 0,

@@ -91,7 +91,8 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @MethodSource("sampled")
+    @EnumSource(mode = EXCLUDE, names = "V0_1_0")
+    @Tag("ci")
     void repositoriesRestoreIntoANewCluster(Release release, @TempDir Path directory) throws IOException {
         release.unpack("sites", directory);
         Path site = directory.resolve("source");

@@ -55,6 +55,7 @@ class ReleasedLevel11Test {
     }
 
     @Test
+    @Tag("ci")
     void theBackupRestoresAndTheObjectsMountInANewCluster() throws IOException {
         assertThat(versionsOfCommits()).contains(3);
         Shell.run(

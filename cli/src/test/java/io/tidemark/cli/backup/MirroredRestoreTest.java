@@ -49,6 +49,7 @@ class MirroredRestoreTest {
     }
 
     @Test
+    @Tag("ci")
     void theRunbookRemovesABadWriteFromTheStandbyToo() throws IOException {
         mirror("orders");
         run(east, 0, "backup run --repo DIR/repo --topic orders");
@@ -67,6 +68,7 @@ class MirroredRestoreTest {
     }
 
     @Test
+    @Tag("ci")
     void discardedRecordsReachNoPatternAndNoStandbyAndStayReadableByName() throws IOException {
         mirror("tax.eu", "tax.*");
         backUp("tax.eu");
@@ -141,6 +143,7 @@ class MirroredRestoreTest {
     }
 
     @Test
+    @Tag("ci")
     void aRestoreNamesTheGroupsAndTheDeadLetterTopicThatItCannotGive() throws IOException {
         run(east, 0, "topic create jobs --partitions 1");
         run(east, 0, "topic create dlq.jobs --partitions 1 --config errors.deadletterqueue.group.enable=true");

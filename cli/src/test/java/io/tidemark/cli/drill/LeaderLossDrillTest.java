@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
+@Tag("ci")
 class LeaderLossDrillTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A node with both roles on a real volume of 64 MiB. Skipped where the process may not mount one. */
 @Timeout(120)
 @Tag("root")
+@Tag("ci")
 class FullVolumeTest {
     private static final String TOPIC = "t";
     private static final String PADDING = "x".repeat(500_000);
@@ -103,7 +104,6 @@ class FullVolumeTest {
     }
 
     @Test
-    @Tag("ci")
     void aSegmentSizeThatTheVolumeCapsIsReported() {
         admin.createTopic("capped", 1, 1, Map.of("segment.bytes", "1048577"));
         admin.createTopic("fitting", 1, 1, Map.of("segment.bytes", "1048576"));

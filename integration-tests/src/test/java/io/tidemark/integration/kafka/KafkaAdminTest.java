@@ -44,10 +44,12 @@ import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(180)
+@Tag("ci")
 class KafkaAdminTest {
     private static final EmbeddedCluster CLUSTER =
             EmbeddedCluster.of(1, Map.of("num.partitions", "3", "log.retention.check.interval.ms", "100"));

@@ -56,6 +56,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** After a switch, no client of an application gets an answer from the old source's copy, or makes a second one. */
 @Timeout(120)
+@Tag("ci")
 class OneClusterTest {
     private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
     private static final TopicPartition AUDIT = new TopicPartition("audit", 0);
@@ -253,7 +254,6 @@ class OneClusterTest {
     }
 
     @Test
-    @Tag("ci")
     void aTopicThatHasStayedGetsNoSecondWritableCopyInEitherDirection() throws IOException {
         eastAdmin.createTopic("reversed", 1, 1, Map.of());
         link("both", "reversed");
@@ -278,7 +278,6 @@ class OneClusterTest {
     }
 
     @Test
-    @Tag("ci")
     void aCommitWithoutAnEpochPassesTheForkOnlyForAClientThatReadsHere() throws Exception {
         TopicPartition lost = new TopicPartition("lost", 0);
         eastAdmin.createTopic("lost", 1, 1, Map.of());

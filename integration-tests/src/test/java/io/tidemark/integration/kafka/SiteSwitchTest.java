@@ -84,6 +84,7 @@ class SiteSwitchTest {
     }
 
     @Test
+    @Tag("ci")
     void aPromotedTopicContinuesItsSourcesProducersAndReadersAcrossAFailback() throws IOException {
         mirror("lost", false);
         Uuid sourceId = KafkaIds.toKafka(topic(eastAdmin, "lost").getTopicId());
@@ -191,6 +192,7 @@ class SiteSwitchTest {
     }
 
     @Test
+    @Tag("ci")
     void theJavaClientFollowsAFencedSourceAndReturnsToTheFork() {
         mirror("native", true);
         List<String> read = new ArrayList<>();
@@ -249,6 +251,7 @@ class SiteSwitchTest {
     }
 
     @Test
+    @Tag("ci")
     void aLinkThatClientsCouldNotFollowIsRefusedOrReportsWhy() {
         for (MirrorSpec.Builder spec : List.of(
                 spec("refused").setPrefix("east."),

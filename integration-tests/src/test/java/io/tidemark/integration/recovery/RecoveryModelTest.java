@@ -45,6 +45,7 @@ class RecoveryModelTest {
 
     @Test
     @Timeout(600)
+    @Tag("ci")
     void aFixedSampleMatchesTheModel() {
         assertThat(Batch.run(List.of(25L, 27L), null, false, directory, tally)).isEmpty();
         assertThat(tally.seen())

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
+@Tag("ci")
 class UserExportTest {
     private static final ExportUsersResponse NONE = ExportUsersResponse.getDefaultInstance();
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Who votes: disks, not node ids; and only with each other's knowledge. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("ci")
 class QuorumMembershipTest {
     @Test
     @Tag("full")
@@ -128,7 +129,6 @@ class QuorumMembershipTest {
     }
 
     @Test
-    @Tag("ci")
     void aVoterThatIsRemovedVotesNoMoreAndTheOthersGoOn(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root)) {
             RemoteMetadataClient client = quorum.client();
@@ -233,7 +233,6 @@ class QuorumMembershipTest {
     }
 
     @Test
-    @Tag("ci")
     void leadershipIsHandedToTheVoterAskedFor(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root)) {
             int target = quorum.anyFollower();
@@ -243,7 +242,6 @@ class QuorumMembershipTest {
     }
 
     @Test
-    @Tag("ci")
     void theFeatureLevelIsRaisedOnlyWhenEveryVoterIsKnownToSupportIt(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root)) {
             int controller = quorum.activeController();
@@ -267,7 +265,6 @@ class QuorumMembershipTest {
     }
 
     @Test
-    @Tag("ci")
     void whatMakesNoSenseIsRefusedInOneLine(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = TestQuorum.started(root)) {
             ControllerEndpoint controller =

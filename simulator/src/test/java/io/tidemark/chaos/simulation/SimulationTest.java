@@ -52,7 +52,8 @@ class SimulationTest {
 
     @Test
     void noRandomConfigurationBreaksAnInvariant() {
-        assertThat(run(true, SEEDS / 5)).isNotEmpty();
+        assertThat(run(true, SEEDS / (Boolean.getBoolean("tidemark.ci") ? 5 : 10)))
+                .isNotEmpty();
     }
 
     @ParameterizedTest(name = "{1}")
