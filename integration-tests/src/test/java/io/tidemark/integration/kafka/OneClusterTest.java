@@ -71,7 +71,7 @@ class OneClusterTest {
     /** Its coordinator has a broker id that both clusters have. */
     private static String readers;
 
-    /** Without a reversed link, the old source ends at 2 for good, and the new one at 5. */
+    /** Without a reversed link, the old source stays at 2, and the new one at 5. */
     @BeforeAll
     static void switchOver() throws Exception {
         Map<String, String> settings = Map.of("offsets.topic.num.partitions", "3", "auto.create.topics.enable", "true");
