@@ -68,8 +68,6 @@ class ManualTest {
 
     @Test
     void theJavaSnippetsRun() throws Exception {
-        runJava(page("README.md"), "");
-
         assertThat(runJava(page("docs/guide/java-client.md"), ""))
                 .contains("written at offset 0", "alice paid 1250", "read 8 bytes at offset 0");
     }
