@@ -22,9 +22,12 @@ final class RecoveryPoint {
         return completeUntilMs;
     }
 
-    /** Everything that the source acknowledged before the time lies below the offset. */
+    /**
+     * Everything that the source acknowledged before the time lies below the offset. This replaces the marks above it: their batches
+     * were dropped before the import, and a source that has lost them since may never reach those offsets again.
+     */
     void mark(long offset, long timeMs) {
-        if (marks.size() == MARKS_MAX) {
+        while (marks.size() == MARKS_MAX || (!marks.isEmpty() && marks.getLast().offset() > offset)) {
             marks.removeLast();
         }
         marks.addLast(new Mark(offset, timeMs));

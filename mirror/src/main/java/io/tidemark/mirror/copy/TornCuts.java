@@ -21,11 +21,8 @@ final class TornCuts {
 
     private final Checkpoint checkpoint;
 
-    /** The source's high watermark after the removal; -1 until the source responds to this leader. */
-    private long endOffset = -1;
-
-    /** The first completeness time from that offset on, which may date from before the removal; 0 until there is one. */
-    private long staleMs;
+    /** Searches since the last removal, or since this broker became the leader. */
+    private LaterSourceTime end = new LaterSourceTime();
 
     TornCuts(Checkpoint checkpoint) {
         this.checkpoint = checkpoint;
@@ -54,15 +51,10 @@ final class TornCuts {
             // No cut withholds a batch without its commit time.
             open(batches.stream().anyMatch(CommitTimes::mayBeLost) ? ALWAYS : lastIntactMs(copiedUntilMs), cutMs);
         }
-        endOffset = endOffset < 0 ? records.highWatermark() : endOffset;
         MirrorCutRange range = checkpoint.row().getTornCuts();
-        if (range.getBeforeMs() != OPEN || offset < endOffset) {
-            return;
-        }
-        if (staleMs == 0) {
-            staleMs = history.completeUntilMs();
-        } else if (history.completeUntilMs() > staleMs) {
-            put(range.getAfterMs(), history.completeUntilMs() + 1 + CommitTimes.CLOCK_ERROR_MS);
+        long laterMs = range.getBeforeMs() == OPEN ? end.onFetched(records, offset) : 0;
+        if (laterMs > 0) {
+            put(range.getAfterMs(), laterMs + 1 + CommitTimes.CLOCK_ERROR_MS);
         }
     }
 
@@ -70,8 +62,7 @@ final class TornCuts {
     void open(long afterMs, long cutMs) {
         MirrorCutRange stored = checkpoint.row().getTornCuts();
         put(cutMs < stored.getBeforeMs() ? Math.min(afterMs, stored.getAfterMs()) : afterMs, OPEN);
-        endOffset = -1;
-        staleMs = 0;
+        end = new LaterSourceTime();
     }
 
     /** Includes all cuts before a time. */

@@ -41,6 +41,10 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
     int frozenBroker = -2;
     boolean keepsHistory;
     boolean confirmsCompleteness;
+
+    /** Whether a response with batches is complete until it is sent. */
+    boolean datesBatches;
+
     boolean hasTransactions;
     boolean quorumDown;
     long roundTripMs = 2;
@@ -145,11 +149,7 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
                             ? new SourceRead.History(
                                     List.of(),
                                     0,
-                                    confirmsCompleteness
-                                                    && position.offset() >= log.stableOffset()
-                                                    && log.stableOffset() == log.end
-                                            ? wallMs()
-                                            : 0,
+                                    completeUntilMs(log, position.offset()),
                                     log.compactedEnd,
                                     hasTransactions,
                                     position.offset() < log.sparseEnd,
@@ -161,6 +161,12 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
             reads.add(read);
         }
         return bytes > fetch.reservedBytes() ? fetch.failed(SourceRead.Cause.TOO_LARGE, "") : reads;
+    }
+
+    private long completeUntilMs(ModelLog log, long offset) {
+        boolean isKnown =
+                offset < log.stableOffset() ? datesBatches : confirmsCompleteness && log.stableOffset() == log.end;
+        return isKnown ? wallMs() : 0;
     }
 
     @Override

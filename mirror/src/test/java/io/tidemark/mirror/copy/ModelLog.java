@@ -47,6 +47,9 @@ final class ModelLog {
     /** Where an open transaction begins. */
     long openOffset = Long.MAX_VALUE;
 
+    /** Below the end while a new leader has not heard from its followers. */
+    long highWatermark = Long.MAX_VALUE;
+
     void append(int count, int valueBytes) {
         for (int i = 0; i < count; i++) {
             BatchBuilder batch = new BatchBuilder(Compression.NONE);
@@ -74,7 +77,7 @@ final class ModelLog {
     }
 
     long stableOffset() {
-        return Math.min(end, openOffset);
+        return Math.min(Math.min(end, highWatermark), openOffset);
     }
 
     List<ByteBuffer> live() {
@@ -98,7 +101,8 @@ final class ModelLog {
         }
         ByteString found = ByteString.EMPTY;
         for (ByteBuffer batch : batches) {
-            if (RecordBatch.endOffset(batch) > position.offset() && RecordBatch.baseOffset(batch) < openOffset) {
+            if (RecordBatch.endOffset(batch) > position.offset()
+                    && RecordBatch.baseOffset(batch) < Math.min(highWatermark, openOffset)) {
                 if (found.size() + batch.remaining() > maxBytes && !(first && found.isEmpty())) {
                     break;
                 }
@@ -108,7 +112,7 @@ final class ModelLog {
         return new SourceRead.Records(
                 ByteBuffer.wrap(found.toByteArray()),
                 start,
-                end,
+                Math.min(end, highWatermark),
                 history,
                 new ReadSession("connection " + restarts, epoch, 0),
                 stableOffset());

@@ -127,7 +127,8 @@ final class SimLinkSync {
         }
         MirrorDescription.Builder mirror = MirrorDescription.newBuilder();
         for (PartitionKey key : partitions.keySet()) {
-            MirrorPartitionStatus.Builder described = mirror.addPartitionsBuilder();
+            MirrorPartitionStatus.Builder described = mirror.addPartitionsBuilder()
+                    .setTornCuts(partitions.get(key).tornCuts());
             statuses.stream().filter(status -> status.partition().equals(key)).forEach(status -> {
                 described.setCopiedUntilMs(Math.max(described.getCopiedUntilMs(), status.copiedUntilMs()));
                 if (status.state().isStopped()) {
@@ -136,8 +137,11 @@ final class SimLinkSync {
                 }
             });
         }
-        long timeMs =
-                Cuts.copiedUntilMs(mirror.build(), broker.machine().clock().wallMs());
+        long wallMs = broker.machine().clock().wallMs();
+        if (Cuts.isTornAt(mirror.build(), wallMs, wallMs)) {
+            target.world().reached("mirror cut waits for removed records");
+        }
+        long timeMs = Cuts.copiedUntilMs(mirror.build(), wallMs);
         submit(
                 broker,
                 new TopicStateCommands.ChangeLink(Links.change(link)

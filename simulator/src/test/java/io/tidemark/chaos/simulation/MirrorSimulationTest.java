@@ -106,6 +106,12 @@ class MirrorSimulationTest {
 
     @Test
     @Tag("full")
+    void theCutMovesAgainAfterTheSourceLosesRecordsThatWereFetchedButNotImported() {
+        assertThat(MirrorSimulation.run(823414051, false, true).violation()).isNull();
+    }
+
+    @Test
+    @Tag("full")
     void aSeedRepeatsExactly() {
         assertThat(MirrorSimulation.run(1, false, false)).isEqualTo(MirrorSimulation.run(1, false, false));
     }

@@ -8,6 +8,7 @@ import io.tidemark.chaos.simulation.cluster.Stage;
 import io.tidemark.chaos.simulation.cluster.Truth;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.replication.ReplicaState;
+import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.mirror.copy.CopyState;
@@ -15,6 +16,8 @@ import io.tidemark.mirror.copy.CopyStatus;
 import io.tidemark.record.BatchRecords;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordView;
+import io.tidemark.v1.MirrorCutRange;
+import io.tidemark.v1.MirrorPartitionRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -115,6 +118,15 @@ public final class MirroredPartition {
         return transactions.shownMs();
     }
 
+    /** The times that the cut must skip for this partition. */
+    public MirrorCutRange tornCuts() {
+        return target.quorum()
+                .image()
+                .rows(MirrorLinks.PARTITIONS)
+                .getOrDefault(to, MirrorPartitionRecord.getDefaultInstance())
+                .getTornCuts();
+    }
+
     /** A cut holds whole transactions. */
     public @Nullable String checkCut(long cutMs) {
         return transactions.checkCut(cutMs);
@@ -174,6 +186,8 @@ public final class MirroredPartition {
                 || copy.logStartOffset() < original.logStartOffset()) {
             return status + " from " + copy.logStartOffset() + ", the source has " + original.logStartOffset() + " to "
                     + original.logEndOffset();
+        } else if (tornCuts().getBeforeMs() == Long.MAX_VALUE) {
+            return to + " still rules out every cut after " + tornCuts().getAfterMs();
         }
         target.world().reached("mirror compared with its source");
         long fromOffset = Math.max(copy.logStartOffset(), source.voidCompactionEndOffset(from));
