@@ -21,6 +21,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("ci")
 class QualifyTest {
     private static final String ONE_INVALID = "echo 2 runs: 1 good, 0 with anomalies, 1 invalid, 0 broken off";
+    private static final String GOOD = "CHAOS=echo 1 runs: 1 good";
+    private static final String ANOMALY = "CHAOS=echo 1 runs: 0 good, 1 with anomalies; exit 1";
+    private static final String SEARCHED = "all - no tests *\nfaults no - chaos campaign\n";
     private static final String TWO_PARTS = "first - no tests one/*\nrest - no tests *\n";
 
     /** Builds, and runs $BUILD. Or reports one test for each selected class, with $RESULT inside, runs $AFTER, and ends without a newline as Maven does. */
@@ -66,11 +69,11 @@ class QualifyTest {
     }
 
     private void commit() throws IOException {
-        Shell.run(
-                "sh",
-                "-ec",
-                "cd \"$0\"; git init -q; git add .; git -c user.name=a -c user.email=a@b -c commit.gpgsign=false commit -qmx",
-                directory.resolve("repo").toString());
+        shell("git init -q; git add .; git -c user.name=a -c user.email=a@b -c commit.gpgsign=false commit -qmx");
+    }
+
+    private void shell(String script) throws IOException {
+        Shell.run("sh", "-ec", "cd \"$0\"; " + script, directory + "/repo");
     }
 
     private void write(String name, String text) throws IOException {
@@ -203,6 +206,110 @@ class QualifyTest {
     }
 
     @Test
+    void aPassBeforeTheFaultOrOfARevertedFixClearsNothing() throws Exception {
+        commit(SEARCHED);
+        change("two/src/main/java/a/Fault.java");
+        qualify("--search", "--seed", "7", ANOMALY);
+
+        shell("git checkout -q HEAD~");
+        qualify("--search", "--seed", "7", GOOD);
+        shell("git checkout -q -");
+        change("two/src/main/java/a/Fix.java");
+        qualify("--report");
+        assertThat(output).contains("Failed attempts: 1.");
+
+        assertThat(qualify(GOOD)).isZero();
+        assertThat(output).contains("Cleared: 001-faults, by 'git diff ");
+        shell("git rm -q two/src/main/java/a/Fix.java");
+        change("simulator/pom.xml");
+        qualify("--report");
+        assertThat(output).contains("Failed attempts: 1.");
+    }
+
+    @Test
+    void aFailureOutlastsAShorterSearchAnEmptyResultAndARenamedRow() throws Exception {
+        commit(SEARCHED.replace("no - chaos", "no 15 chaos"));
+        qualify("--search", "--seed", "7", ANOMALY);
+        change("two/src/main/java/a/Fix.java");
+        String aMinute = "; sed -i -E 's/ 1 [0-9]+ / 1 '$(($(date +%s) - 60))' /' ../kept/*/002*/start";
+
+        assertThat(qualify("--search", "--seed", "7", "--minutes", "1", GOOD + aMinute))
+                .isZero();
+        write("kept/attempts/001-faults/result", "");
+        commit("all - no tests *\n");
+
+        assertThat(qualify()).isEqualTo(1);
+        assertThat(output).contains("restore the row 'faults'");
+    }
+
+    @Test
+    void theThousandthAttemptFollowsTheOthers() throws Exception {
+        commit(SEARCHED);
+        qualify();
+        shell("cd ../kept/attempts; mv 001-all 999-all");
+
+        assertThat(qualify("--search", ANOMALY)).isEqualTo(1);
+
+        assertThat(output).contains("faults 1000 failed");
+    }
+
+    @Test
+    void aCampaignDependsOnItsOwnClassAndItsRunnersBuild() throws Exception {
+        commit("all - no tests *\nfaults - no chaos campaign\nqueue - no recovery method QueueTest\n");
+        qualify("faults", "queue", GOOD);
+
+        change("chaos-tests/pom.xml");
+        change("integration-tests/src/test/java/mirror/QueueTest.java");
+        qualify("--report");
+
+        assertThat(output).contains("faults - missing", "queue - missing");
+    }
+
+    @Test
+    void gitHidesNeitherAClassNorAnEdit() throws Exception {
+        commit("first - no tests one/*\nsecond - no tests two/*\n");
+        shell("git update-index --assume-unchanged .gitignore");
+        assertThat(qualify()).isEqualTo(2);
+
+        shell("git update-index --no-assume-unchanged .gitignore; mkdir -p three/src/test/java;"
+                + " touch three/src/test/java/$(printf '\\303\\204')Test.java; git add .");
+        commit();
+        assertThat(qualify()).isEqualTo(2);
+        assertThat(output).contains("no row of build/qualify-parts runs");
+    }
+
+    @Test
+    void aRunningAttemptHoldsItsCheckoutAndTheVerdict() throws Exception {
+        commit(TWO_PARTS);
+        qualify();
+        Process process = startWaiting("RESULT=");
+        try {
+            assertThat(qualify("QUALIFY_DIR=" + directory + "/other")).isEqualTo(2);
+            assertThat(qualify("--report")).isEqualTo(1);
+        } finally {
+            process.destroy();
+            process.waitFor();
+        }
+    }
+
+    @Test
+    void aPartThatFailsAfterItsScriptWasKilledHasFailedInEveryClone() throws Exception {
+        commit(SEARCHED);
+        shell("git clone -q . ../clone");
+        // The stand-in's ancestors are the part, "timeout" and the script.
+        String kill = "up() { cut -d' ' -f4 /proc/$1/stat; }; kill -KILL $(up $(up $PPID))";
+        String ended = "flock ../kept/attempts/lock flock build true; ";
+
+        qualify("--search", "CHAOS=" + kill + "; exit 1");
+        shell(ended);
+        qualify("all", FAILURE, "AFTER=" + kill);
+        shell(ended + "QUALIFY_DIR=../kept PATH=../bin:$PATH ../clone/build/qualify --report || true");
+
+        assertThat(kept("001-faults/result")).contains("failed", "exit code 1");
+        assertThat(kept("002-all/result")).contains("failed", "OneTest");
+    }
+
+    @Test
     void aPartThatACommandLeavesOutIsRefused() throws Exception {
         commit("all - no tests *\n");
 
@@ -233,8 +340,10 @@ class QualifyTest {
         qualify("RESULT=<skipped type=\"Aborted\"><![CDATA[Aborted: Assumption failed: run build/install-kafka");
         assertThat(qualify("all", "AFTER=echo >one/target/surefire-reports/TEST-a.TwoTest.xml"))
                 .isEqualTo(1);
+        qualify("all", "AFTER=echo >one/target/surefire-reports/TEST-a.HeirOfATagTest.xml");
 
         assertThat(output)
+                .containsPattern("all 004 incomplete .* no test of HeirOfATagTest ran")
                 .containsPattern("all 001 incomplete .* skipped: run build/install-kafka")
                 .containsPattern("empty 002 incomplete .* nothing ran")
                 .containsPattern("all 003 incomplete .* no test of TwoTest ran");
@@ -259,8 +368,11 @@ class QualifyTest {
         commit(TWO_PARTS);
 
         qualify("first", "AFTER=echo x >>one/src/test/java/a/OneTest.java; git checkout -q one");
+        qualify("rest", "BUILD=echo >>.gitignore; git checkout -q .gitignore");
 
-        assertThat(output).containsPattern("first 001 incomplete .* the checkout changed");
+        assertThat(output)
+                .containsPattern("first 001 incomplete .* the checkout changed")
+                .containsPattern("rest 002 incomplete .* the checkout changed");
     }
 
     @Test
