@@ -310,8 +310,8 @@ class QualifyTest {
     }
 
     @Test
-    void aPartThatACommandLeavesOutIsRefused() throws Exception {
-        commit("all - no tests *\n");
+    void aPartThatACommandLeavesOutIsRefusedEvenInALastRowWithoutANewline() throws Exception {
+        commit("first - no tests one/*\nall - no tests *");
 
         assertThat(qualify("all", "--search")).isEqualTo(2);
 
