@@ -25,6 +25,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -33,11 +34,14 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Share groups and group configs through the commands and the Java client, against one node. */
 class ShareCommandsTest {
@@ -148,6 +152,49 @@ class ShareCommandsTest {
             assertThat(receive(worker, 99))
                     .extracting(ShareRecord::deliveryCount)
                     .containsOnly(1);
+        }
+    }
+
+    @Test
+    @Tag("ci")
+    @EnabledOnOs(OS.LINUX)
+    void aCommandAcceptsOnlyWhatWasReadFromItsPipe() throws Exception {
+        create("heads", "a", "b", "c", "d", "e");
+        run(0, "group", "reset", "heads", "--share", "--topic", "heads", "--to", "earliest", "--yes");
+
+        assertThat(shell("\"$@\" --max 5 | head -1", "heads")).isEqualTo("a\n");
+        assertThat(run(0, "group", "describe", "heads")).containsPattern("heads-0 +1 +5 +4 ");
+        // This caller reads the output only after the command has ended.
+        assertThat(shell("exec \"$@\" --max 2", "heads")).isEqualTo("b\nc\n");
+
+        try (ShareConsumer worker = worker("heads", "heads")) {
+            assertThat(receive(worker, 2))
+                    .extracting(ShareRecord::deliveryCount)
+                    .containsExactly(1, 1);
+        }
+    }
+
+    /** Runs a script whose arguments are a process that consumes a topic in the share group of the same name. */
+    private static String shell(String script, String name) throws Exception {
+        List<String> words = new ArrayList<>(List.of("sh", "-c", script, "sh"));
+        words.addAll(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
+                "-Dlogback.configurationFile=tidemark-client-logback.xml",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Main.class.getName()));
+        words.addAll(List.of("consume", name, "--share", name, "--bootstrap-server", CLUSTER.bootstrapServers()));
+        Process process = new ProcessBuilder(words)
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        try {
+            assertThat(process.onExit().get(2, TimeUnit.MINUTES).exitValue()).isZero();
+            return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        } finally {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly();
         }
     }
 

@@ -180,9 +180,10 @@ public final class Restore {
             throw new IllegalStateException("this restore has already run; prepare a new one to resume");
         }
         started = true;
-        groups.configure(plan);
         List<PartitionCopy> copies = new ArrayList<>();
         plan.pending().forEach(topic -> copies.addAll(open(topic)));
+        // The cluster accepts copied dead-letter configs only for a topic that is being restored.
+        groups.configure(plan);
         LogTransfer transfer = new LogTransfer(target, copies, progress);
         transfer.importAll(backup);
         Map<Integer, RestoreResult.Partition> verified = transfer.verifyAll();

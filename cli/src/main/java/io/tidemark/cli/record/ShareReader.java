@@ -2,6 +2,7 @@
 package io.tidemark.cli.record;
 
 import io.tidemark.cli.terminal.ExitCode;
+import io.tidemark.cli.terminal.OutputPipe;
 import io.tidemark.cli.terminal.Printable;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.client.TidemarkException;
@@ -23,18 +24,35 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prints the records that a share group gives to this member, and accepts them once they are printed: each at least once. A record
- * that it does not print uses up no delivery.
+ * that it does not print uses up no delivery. A pipe gets one record at a time, because a reader that stops early discards what it has
+ * read ahead. That record counts as printed once it has left the pipe.
  */
-record ShareReader(Terminal terminal, RecordWriter writer, OutputStream out) {
+final class ShareReader {
     private static final Duration POLL = Duration.ofMillis(500);
 
     /** Well within the shortest lock that a group can have. */
-    private static final long RENEW_MS = 300;
+    private static final long RENEW_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
     private static final String RESET = "share.auto.offset.reset";
+
+    private final Terminal terminal;
+    private final RecordWriter writer;
+    private final OutputStream out;
+    private volatile @Nullable OutputPipe pipe;
+    private long printed;
+    private boolean isOutputGone;
+    private boolean isAccepted = true;
+
+    ShareReader(Terminal terminal, RecordWriter writer, OutputStream out) {
+        this.terminal = terminal;
+        this.writer = writer;
+        this.out = out;
+        this.pipe = terminal.pipe().orElse(null);
+    }
 
     /** Unlike every other way to consume, a new share group prints none of the existing records by default. */
     void explainStart(GroupAdmin admin, String groupId) {
@@ -65,31 +83,62 @@ record ShareReader(Terminal terminal, RecordWriter writer, OutputStream out) {
             thread.setDaemon(true);
             return thread;
         });
-        long printed = 0;
-        boolean isAccepted = true;
         try {
-            while (printed < recordsMax && !isStopped.getAsBoolean() && !terminal.isOutputGone()) {
+            while (printed < recordsMax && !isStopped.getAsBoolean() && !isOutputGone) {
                 List<ShareRecord> polled = consumer.poll(POLL);
                 List<ShareRecord> records = polled.subList(0, (int) Math.min(polled.size(), recordsMax - printed));
                 polled.subList(records.size(), polled.size()).forEach(consumer::giveBack);
-                boolean isPrinted = false;
-                try {
-                    isPrinted = await(printer.submit(() -> print(records)), consumer, records, isStopped);
-                } finally {
-                    if (!isPrinted) {
-                        records.forEach(consumer::giveBack);
-                    }
-                }
-                if (isPrinted) {
-                    records.forEach(record -> consumer.acknowledge(record, Acknowledgement.ACCEPT));
-                    isAccepted &= commit(consumer);
-                    printed += records.size();
-                }
+                deliver(consumer, records, printer, isStopped);
             }
         } finally {
-            printer.shutdown();
+            printer.shutdownNow();
         }
         return isAccepted ? ExitCode.OK : ExitCode.UNHEALTHY;
+    }
+
+    /** Accepts what the output takes and gives back the rest. Renews the locks while a slow reader blocks the output. */
+    private void deliver(
+            ShareConsumer consumer, List<ShareRecord> records, ExecutorService printer, BooleanSupplier isStopped)
+            throws IOException {
+        int done = 0;
+        int end = records.size();
+        boolean renews = true;
+        long dueNanos = System.nanoTime() + RENEW_NANOS;
+        try {
+            while (done < end && !isStopped.getAsBoolean()) {
+                List<ShareRecord> part = records.subList(done, pipe == null ? end : done + 1);
+                Future<Boolean> printing = printer.submit(() -> print(part));
+                Boolean isPrinted = await(printing, dueNanos);
+                for (; isPrinted == null && !isStopped.getAsBoolean(); isPrinted = await(printing, dueNanos)) {
+                    if (renews && !renew(consumer, records.subList(done, end))) {
+                        // Their locks would expire while they wait here.
+                        records.subList(done + part.size(), end).forEach(consumer::giveBack);
+                        end = done + part.size();
+                        renews = false;
+                    }
+                    dueNanos = System.nanoTime() + RENEW_NANOS;
+                }
+                if (isPrinted == null || !isPrinted) {
+                    isOutputGone = true;
+                    break;
+                }
+                part.forEach(record -> consumer.acknowledge(record, Acknowledgement.ACCEPT));
+                done += part.size();
+            }
+        } finally {
+            records.subList(done, end).forEach(consumer::giveBack);
+            printed += done;
+            if (done > 0) {
+                isAccepted &= commit(consumer);
+            }
+        }
+    }
+
+    /** The accepts go first, because a refused renewal fails everything in its request. */
+    private boolean renew(ShareConsumer consumer, List<ShareRecord> records) {
+        isAccepted &= commit(consumer);
+        records.forEach(record -> consumer.acknowledge(record, Acknowledgement.RENEW));
+        return commit(consumer);
     }
 
     /** Returns whether the output has taken the records. */
@@ -98,33 +147,33 @@ record ShareReader(Terminal terminal, RecordWriter writer, OutputStream out) {
             writer.write(record.record());
         }
         out.flush();
-        return !terminal.isOutputGone();
+        OutputPipe watched = pipe;
+        if (terminal.isOutputGone()) {
+            return false;
+        }
+        OutputPipe.Outcome outcome = watched == null ? OutputPipe.Outcome.READ : watched.awaitRead();
+        if (outcome == OutputPipe.Outcome.DEFERRED) {
+            pipe = null;
+            terminal.warn("the program that started this command is not reading its output, so records are accepted"
+                    + " before they are read; read the output while the command runs");
+        }
+        return outcome != OutputPipe.Outcome.UNREAD;
     }
 
-    /** Renews the locks while a slow reader blocks the output. Returns whether the records are printed. */
-    private boolean await(
-            Future<Boolean> printing, ShareConsumer consumer, List<ShareRecord> records, BooleanSupplier isStopped)
-            throws IOException {
-        boolean renews = true;
-        while (true) {
-            try {
-                return printing.get(RENEW_MS, TimeUnit.MILLISECONDS);
-            } catch (TimeoutException blocked) {
-                if (isStopped.getAsBoolean()) {
-                    return false;
-                } else if (renews) {
-                    records.forEach(record -> consumer.acknowledge(record, Acknowledgement.RENEW));
-                    renews = commit(consumer);
-                }
-            } catch (ExecutionException failed) {
-                if (failed.getCause() instanceof RuntimeException cause) {
-                    throw cause;
-                }
-                throw new IOException("print a record: " + failed.getCause(), failed);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new InterruptedIOException("interrupted while printing");
+    /** Null if the records are still being printed at that time. */
+    private static @Nullable Boolean await(Future<Boolean> printing, long dueNanos) throws IOException {
+        try {
+            return printing.get(dueNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException blocked) {
+            return null;
+        } catch (ExecutionException failed) {
+            if (failed.getCause() instanceof RuntimeException cause) {
+                throw cause;
             }
+            throw new IOException("print a record: " + failed.getCause(), failed);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while printing");
         }
     }
 

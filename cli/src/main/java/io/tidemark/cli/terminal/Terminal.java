@@ -20,6 +20,7 @@ public final class Terminal {
     private final boolean interactive;
     private final boolean errInteractive;
     private boolean hasProgress;
+    private boolean isOfProcess;
 
     /**
      * A terminal on two streams.
@@ -37,11 +38,13 @@ public final class Terminal {
 
     /** The process's own streams. */
     public static Terminal ofProcess() {
-        return new Terminal(
+        Terminal terminal = new Terminal(
                 new FileOutputStream(FileDescriptor.out),
                 System.err,
                 Boolean.getBoolean("tidemark.terminal"),
                 Boolean.getBoolean("tidemark.terminal.err"));
+        terminal.isOfProcess = true;
+        return terminal;
     }
 
     /** Prints one line of result. */
@@ -109,6 +112,11 @@ public final class Terminal {
     /** Whether a write to standard output has failed, for any reason. */
     public boolean isOutputGone() {
         return out.checkError();
+    }
+
+    /** Empty unless standard output is a pipe that can be watched. */
+    public Optional<OutputPipe> pipe() {
+        return Optional.ofNullable(isOfProcess ? OutputPipe.ofProcess() : null);
     }
 
     /** Standard output for text, as picocli writes it. */

@@ -109,6 +109,61 @@ class DeadLetterCopiesTest {
         }
     }
 
+    @Test
+    void aRestoredAuthorGetsOnlyTheTopicThatWasRestoredWithIt() throws IOException {
+        try (SecuredSite site = new SecuredSite(directory, 1)) {
+            startQueue(site);
+            site.admin("backup run --repo DIR/repo");
+
+            removeQueue(site);
+            site.admin("backup restore --yes --repo DIR/repo");
+            assertThat(site.admin("group describe workers")).doesNotContain("dead letters");
+            site.admin("topic delete dlq.jobs");
+            site.admin(CREATE_TARGET);
+            assertThat(site.admin("group describe workers")).contains("copied from another cluster");
+
+            removeQueue(site);
+            site.run("admin", 3, "backup restore --yes --topic jobs --repo DIR/repo");
+            site.admin(CREATE_TARGET);
+            reject(site, 2);
+            assertLettersWaitUntilConfirmed(site);
+        }
+    }
+
+    private static void removeQueue(SecuredSite site) {
+        site.admin("topic delete jobs");
+        site.admin("topic delete dlq.jobs");
+        site.admin("group alter workers --remove share.auto.offset.reset --remove " + TOPIC
+                + " --remove errors.deadletterqueue.copy.record.enable");
+    }
+
+    @Test
+    void aMirroredAuthorGetsOnlyTheTopicThatWasMirroredWithIt() throws IOException {
+        try (SecuredSite east = new SecuredSite(directory.resolve("east"), 1);
+                SecuredSite west = new SecuredSite(directory.resolve("west"), 1)) {
+            startQueue(east);
+            east.admin("group reset early --share --topic jobs --to earliest --yes");
+            east.admin("group alter early --set " + TOPIC + "=dlq.later");
+            west.addSource(east, "admin");
+            west.admin("mirror create dr --sync-interval 50ms --source " + east.cluster.bootstrapServers());
+            west.await("consume jobs", text -> text.contains("a\nb\n"));
+            west.await("group configs", text -> text.contains("dlq.jobs") && text.contains("dlq.later"));
+            west.await("group describe early", text -> text.contains("jobs-0"));
+            Polling.await().untilAsserted(() -> assertThat(west.admin("group describe workers"))
+                    .contains("jobs-0")
+                    .doesNotContain("dead letters"));
+            west.admin("mirror failover dr --yes --no-fence");
+
+            assertThat(west.admin("group describe workers")).doesNotContain("dead letters");
+            west.admin(CREATE_TARGET.replace("dlq.jobs", "dlq.later"));
+            assertThat(west.admin("group describe early")).contains("copied from another cluster");
+            west.admin("topic delete dlq.jobs");
+            west.admin(CREATE_TARGET);
+            reject(west, 2);
+            assertLettersWaitUntilConfirmed(west);
+        }
+    }
+
     private static void assertLettersWaitUntilConfirmed(SecuredSite site) {
         assertThat(site.admin("group describe workers"))
                 .contains("copied from another cluster")

@@ -146,6 +146,9 @@ public final class FeatureLevel {
     /** A link records the age of its users and ACLs and their state at the promotion, and its reversal undoes no revocation. */
     public static final int KEPT_REVOCATIONS = 12;
 
+    /** Copied dead-letter configs store the id of the topic that was copied with them. */
+    public static final int DEAD_LETTER_TOPIC_IDS = 12;
+
     /** A link stores the names of the topics whose writes stay on its source. */
     public static final int STAYING_NAMES = 12;
 

@@ -26,6 +26,7 @@ import io.tidemark.v1.AlterUsersRequest;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.MirrorAccess;
 import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.MirrorSharedAccess;
 import io.tidemark.v1.QuotaChange;
 import io.tidemark.v1.UserChange;
 import io.tidemark.v1.UserRecord;
@@ -75,9 +76,10 @@ final class AccessFollower {
         return new AccessSync(target.image(), link, read, authorizer(target).credentialExporters(), isMirrored);
     }
 
-    /** Stores the keys of what a link carries and withholds, and returns the link with its new version. */
-    MirrorLink store(MirrorLink link, Set<ByteString> keys, Set<ByteString> withheld) {
+    /** Stores the keys of what a link carries and withholds, and what it shares with its source, and returns the link with its new version. */
+    MirrorLink store(MirrorLink link, Set<ByteString> keys, Set<ByteString> withheld, MirrorSharedAccess shared) {
         if (keys.equals(new HashSet<>(link.getCarriedList()))
+                && shared.equals(link.getSharedAccess())
                 && withheld.equals(new HashSet<>(link.getWithheldAccessList()))) {
             return link;
         }
@@ -85,7 +87,11 @@ final class AccessFollower {
                 .clearCarried()
                 .addAllCarried(keys)
                 .clearWithheldAccess()
-                .addAllWithheldAccess(withheld);
+                .addAllWithheldAccess(withheld)
+                .clearSharedAccess();
+        if (!shared.equals(MirrorSharedAccess.getDefaultInstance())) {
+            next.setSharedAccess(shared);
+        }
         target.submit(Links.change(link).setLink(next));
         MirrorLink stored = next.setVersion(target.image()
                         .rows(MirrorLinks.TABLE)

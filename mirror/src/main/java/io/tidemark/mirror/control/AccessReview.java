@@ -15,6 +15,7 @@ import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.LinkFilter;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.internal.AccessSync;
+import io.tidemark.mirror.sync.internal.SharedAccess;
 import io.tidemark.mirror.sync.internal.UnmirroredAccess;
 import io.tidemark.mirror.sync.internal.WithheldAccess;
 import io.tidemark.v1.Acl;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +81,7 @@ final class AccessReview {
 
     private boolean hasCopiedUsers() {
         return AccessSync.isEnabled(link.getSpec().getAccess())
-                && link.getCarriedCount() + link.getWithheldAccessCount() > 0;
+                && (link.getCarriedCount() + link.getWithheldAccessCount() > 0 || link.hasSharedAccess());
     }
 
     private UnmirroredAccess compare(WithheldAccess withheld) {
@@ -88,10 +90,11 @@ final class AccessReview {
         List<Acl> acls = AclFollower.read(source, link, withheld);
         Set<String> groups = groupsWithAcls(Stream.concat(local.stream(), acls.stream()));
         AclSync sync = new AclSync(acls, local);
-        if (hasCopiedUsers()) {
-            AccessSync users = new AccessFollower(target, source)
-                    .compare(
-                            link, acls, AclFollower.isMirrored(link, new HashSet<>(topics.values()), groups), withheld);
+        Predicate<Acl> isMirrored = AclFollower.isMirrored(link, new HashSet<>(topics.values()), groups);
+        AccessSync users =
+                hasCopiedUsers() ? new AccessFollower(target, source).compare(link, acls, isMirrored, withheld) : null;
+        found.addShared(new SharedAccess(image, link, acls, users, isMirrored), topics);
+        if (users != null) {
             users.addTo(sync);
             found.addUsers(users);
         }

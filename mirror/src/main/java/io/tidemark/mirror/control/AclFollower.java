@@ -18,6 +18,7 @@ import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.mirror.sync.internal.AccessSync;
+import io.tidemark.mirror.sync.internal.SharedAccess;
 import io.tidemark.mirror.sync.internal.WithheldAccess;
 import io.tidemark.security.Acls;
 import io.tidemark.v1.Acl;
@@ -28,6 +29,7 @@ import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorProblemKind;
 import io.tidemark.v1.MirrorReport;
+import io.tidemark.v1.MirrorSharedAccess;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -82,8 +84,8 @@ final class AclFollower {
             WithheldAccess withheld = new WithheldAccess(target.image(), link);
             List<Acl> acls = read(source, link, withheld);
             Set<String> names = topics.stream().map(pair -> pair.local().name()).collect(Collectors.toSet());
-            AccessSync users =
-                    copiesAccess ? compareUsers(link, acls, isMirrored(link, names, groups), withheld, report) : null;
+            Predicate<Acl> isMirrored = isMirrored(link, names, groups);
+            AccessSync users = copiesAccess ? compareUsers(link, acls, isMirrored, withheld, report) : null;
             AclSync sync =
                     new AclSync(acls, target.image().rows(SecurityTables.ACLS).values());
             if (users != null) {
@@ -100,7 +102,8 @@ final class AclFollower {
                 apply(link, sync);
                 return false;
             }
-            apply(link, sync, users, withheld.remaining());
+            SharedAccess shared = new SharedAccess(target.image(), link, acls, users, isMirrored);
+            apply(link, sync, users, withheld.remaining(), shared.next());
             if (groups != null || !link.getSpec().getSyncAcls()) {
                 date(link, report, readMs);
             }
@@ -130,16 +133,21 @@ final class AclFollower {
                 };
     }
 
-    private void apply(MirrorLink link, AclSync sync, @Nullable AccessSync users, Set<ByteString> withheld) {
+    private void apply(
+            MirrorLink link,
+            AclSync sync,
+            @Nullable AccessSync users,
+            Set<ByteString> withheld,
+            MirrorSharedAccess shared) {
         if (users == null) {
-            apply(access.store(link, new LinkedHashSet<>(link.getCarriedList()), withheld), sync);
+            apply(access.store(link, new LinkedHashSet<>(link.getCarriedList()), withheld, shared), sync);
             return;
         }
-        MirrorLink current = access.store(link, users.during(), withheld);
+        MirrorLink current = access.store(link, users.during(), withheld, shared);
         access.deleteUsers(current, users);
         apply(current, sync);
         access.setQuotasAndUsers(current, users);
-        access.store(current, users.after(), withheld);
+        access.store(current, users.after(), withheld, shared);
     }
 
     /** A failover reports the age of the copies, when this broker may be gone too. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.control;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RequestContext;
@@ -8,7 +9,6 @@ import io.tidemark.metadata.command.internal.group.AlterGroupConfigs;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
-import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.GroupConfigs;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceException;
@@ -25,6 +25,8 @@ import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorProblemKind;
 import io.tidemark.v1.MirrorReport;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 
 /** Copies the configs of a link's groups. One thread at a time; calls block. */
@@ -46,9 +48,7 @@ record GroupConfigFollower(TargetCluster target, MirrorSource source) {
                     target.image().rows(GroupConfigs.TABLE),
                     followed,
                     this::isUnused,
-                    new GroupConfigSync.Target(
-                            target.broker().admin().authorizer().mode() != AuthorizationMode.AUTHORIZATION_MODE_OFF,
-                            name -> hasOwnTopic(link, name)));
+                    protectedFrom(link));
             sync.problems().entrySet().stream()
                     .limit(LinkCoordinator.PROBLEMS_MAX)
                     .forEach(problem -> report.addProblems(problem(problem.getKey(), problem.getValue())));
@@ -67,12 +67,15 @@ record GroupConfigFollower(TargetCluster target, MirrorSource source) {
         }
     }
 
-    private boolean hasOwnTopic(MirrorLink link, String name) {
+    private GroupConfigSync.Target protectedFrom(MirrorLink link) {
         ClusterImage image = target.image();
-        TopicImage topic = image.topic(name);
-        return topic != null
-                && MirrorLinks.topicsOf(image, link.getSpec().getName()).stream()
-                        .noneMatch(copy -> copy.topicId().equals(topic.topicId()));
+        Map<String, ByteString> copies = new HashMap<>();
+        MirrorLinks.topicsOf(image, link.getSpec().getName())
+                .forEach(topic -> copies.put(topic.name(), GroupConfigs.topicIdOf(image, topic)));
+        return new GroupConfigSync.Target(
+                target.broker().admin().authorizer().mode() != AuthorizationMode.AUTHORIZATION_MODE_OFF,
+                name -> image.topic(name) != null,
+                copies);
     }
 
     private boolean isUnused(String groupId) {

@@ -188,7 +188,13 @@ final class SourceCheck {
         }
         Links.require(
                 Reversal.sizeBoundBytes(image, link, preview) < CommandParts.ENTRY_MAX_BYTES,
-                "the mirror has too many topics to reverse in one metadata entry; use several mirrors with fewer topics each");
+                preview.getLink().getWithheldAccessCount()
+                                > Links.topicsOf(image, link).size()
+                        ? "the old source has changed " + preview.getLink().getWithheldAccessCount()
+                                + " users, quotas and ACLs that never reached this cluster, and the reversed link cannot"
+                                + " store so many; compare both clusters with `tidemark user list` and `tidemark acl list`,"
+                                + " and repeat the changes here"
+                        : "the mirror has too many topics to reverse in one metadata entry; use several mirrors with fewer topics each");
         checkUnderscores(control, topics, preview);
         warnOfFreedNames(control, preview);
         if (failback) {

@@ -1,19 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.image.internal;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.config.Setting;
 import io.tidemark.config.ValueType;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.Table;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.GroupConfigKey.Bounds;
 import io.tidemark.metadata.image.internal.GroupConfigKey.Use;
 import io.tidemark.v1.DeadLetterAuthor;
 import io.tidemark.v1.GroupConfigRecord;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -219,6 +224,26 @@ public final class GroupConfigs {
     /** Whether one of these stands for {@link #UNCONFIRMED_AUTHOR}. */
     public static boolean isUnconfirmed(List<DeadLetterAuthor> authors) {
         return authors.stream().anyMatch(author -> author.getUser().equals(UNCONFIRMED_AUTHOR.getUser()));
+    }
+
+    /** What copied configs store to limit their authors to one topic. It is empty below the feature level for that. */
+    public static ByteString topicIdOf(ClusterImage image, TopicImage topic) {
+        UUID id = topic.topicId();
+        return image.featureLevel() < FeatureLevel.DEAD_LETTER_TOPIC_IDS
+                ? ByteString.EMPTY
+                : ByteString.copyFrom(ByteBuffer.allocate(2 * Long.BYTES)
+                        .putLong(id.getMostSignificantBits())
+                        .putLong(id.getLeastSignificantBits())
+                        .array());
+    }
+
+    /** The authors in force. Those of a copy are unconfirmed once its topic is gone, because anyone may own the next of that name. */
+    public static List<DeadLetterAuthor> authorsOf(ClusterImage image, GroupConfigRecord row) {
+        TopicImage topic = image.topic(row.getConfigsOrDefault(DEAD_LETTER_TOPIC.name(), ""));
+        return row.getDeadLetterTopicId().isEmpty()
+                        || (topic != null && topicIdOf(image, topic).equals(row.getDeadLetterTopicId()))
+                ? row.getDeadLetterAuthorsList()
+                : List.of(UNCONFIRMED_AUTHOR);
     }
 
     /** Why no node accepts a config; null if it is valid. */

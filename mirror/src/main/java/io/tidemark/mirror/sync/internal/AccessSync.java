@@ -376,11 +376,35 @@ public final class AccessSync {
 
     /** The selected users whose password only this cluster has, and that a reversed link would copy. */
     List<String> localOnlyUsers() {
-        NameFilter filter = new NameFilter(access.getUsersList());
-        return image.rows(SecurityTables.USERS).keySet().stream()
-                .filter(user -> source.users() != null && !passwords.containsKey(user))
-                .filter(user -> filter.selects(user) && !administrators.includes(user))
+        return selectedLocalUsers()
+                .map(UserRecord::getName)
+                .filter(user -> !passwords.containsKey(user))
                 .toList();
+    }
+
+    /** This cluster's passwords that a reversed link would select. */
+    Stream<UserRecord> selectedLocalUsers() {
+        Predicate<String> isSelected = isSelected();
+        return image.rows(SecurityTables.USERS).values().stream()
+                .filter(user -> source.users() != null && isSelected.test(user.getName()));
+    }
+
+    /** This cluster's quotas that a reversed link would select. */
+    Stream<Quota> selectedLocalQuotas() {
+        Predicate<String> isSelected = isSelected();
+        return localQuotas.values().stream().filter(quota -> {
+            String user = userOf(QuotaEntity.of(quota));
+            return user.isEmpty() ? access.getDefaultQuotas() : access.getQuotas() && isSelected.test(user);
+        });
+    }
+
+    private Predicate<String> isSelected() {
+        NameFilter filter = new NameFilter(access.getUsersList());
+        return user -> filter.selects(user) && !administrators.includes(user);
+    }
+
+    SourceAccess source() {
+        return source;
     }
 
     /** What the link selects and does not copy, with the reason. */

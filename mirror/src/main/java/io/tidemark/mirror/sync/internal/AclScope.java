@@ -119,17 +119,17 @@ final class AclScope {
                 .build();
     }
 
-    private static boolean overlap(Acl one, Acl other) {
+    static boolean overlap(Acl one, Acl other) {
         return one.getResourceTypeValue() == other.getResourceTypeValue() && (covers(one, other) || covers(other, one));
     }
 
-    private static boolean covers(Acl wide, Acl narrow) {
+    static boolean covers(Acl wide, Acl narrow) {
         return isPattern(wide)
                 ? start(narrow).startsWith(start(wide))
                 : start(narrow).equals(start(wide));
     }
 
-    private static boolean isPattern(Acl acl) {
+    static boolean isPattern(Acl acl) {
         return acl.getPatternType() == ACL_PATTERN_TYPE_PREFIXED
                 || acl.getResourceName().equals(Acls.WILDCARD);
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.sync.internal;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.metadata.image.internal.GroupConfigs;
 import io.tidemark.mirror.sync.LinkFilter;
 import io.tidemark.v1.ChangeGroupConfigs;
@@ -34,9 +35,10 @@ public final class GroupConfigSync {
      * What this cluster protects from the source.
      *
      * @param hasAcls whether it has an authorizer
-     * @param hasOwnTopic whether it has a topic of that name which is not the link's
+     * @param hasTopic whether it has a topic of that name
+     * @param copies the {@link GroupConfigs#topicIdOf ids} of the link's topics, by name
      */
-    public record Target(boolean hasAcls, Predicate<String> hasOwnTopic) {}
+    public record Target(boolean hasAcls, Predicate<String> hasTopic, Map<String, ByteString> copies) {}
 
     /**
      * Decides the changes.
@@ -99,35 +101,42 @@ public final class GroupConfigSync {
                 problems.putIfAbsent(row.getGroupId(), "a config is not copied: " + problem);
             }
         });
-        return copy.addAllDeadLetterAuthors(authorsOf(row, present)).build();
+        addAuthors(copy, row, present);
+        return copy.build();
     }
 
     /** The source can name any user and any topic. Letters that it may not cause wait, because removing their topic would drop them. */
-    private List<DeadLetterAuthor> authorsOf(GroupConfigRecord row, GroupConfigRecord present) {
+    private void addAuthors(GroupConfigRecord.Builder copy, GroupConfigRecord row, GroupConfigRecord present) {
         String topic = row.getConfigsOrDefault(GroupConfigs.DEAD_LETTER_TOPIC.name(), "");
         List<DeadLetterAuthor> authors = row.getDeadLetterAuthorsList();
-        boolean isPermitted = !target.hasAcls() || topic.isEmpty() || isMirrored(topic) || isGranted(topic, authors);
-        if (isPermitted && !GroupConfigs.isUnconfirmed(authors)) {
-            return authors.stream()
-                    .map(author -> author.toBuilder().setProvisional(true).build())
-                    .toList();
+        boolean isUnlimited = !target.hasAcls() || topic.isEmpty() || isGranted(topic, authors);
+        // The source controls the records of a copied topic anyway, so its authors can only restrict the letters.
+        ByteString topicId = isSelected(topic) ? target.copies().get(topic) : null;
+        if ((isUnlimited || topicId != null) && !GroupConfigs.isUnconfirmed(authors)) {
+            authors.forEach(
+                    author -> copy.addDeadLetterAuthors(author.toBuilder().setProvisional(true)));
+            if (!isUnlimited && topicId != null) {
+                copy.setDeadLetterTopicId(topicId);
+            }
         } else if (isConfirmedHere(row, present)) {
-            return present.getDeadLetterAuthorsList();
+            copy.addAllDeadLetterAuthors(present.getDeadLetterAuthorsList());
+        } else {
+            copy.addDeadLetterAuthors(GroupConfigs.UNCONFIRMED_AUTHOR);
+            // A topic that the source has yet to create is no fault of the link.
+            if (!isSelected(topic) || target.hasTopic().test(topic)) {
+                problems.putIfAbsent(
+                        row.getGroupId(),
+                        "its dead letters will wait after a switch, because the source may not write to topic \""
+                                + topic
+                                + "\" of this cluster; copy that topic under the same name, or set "
+                                + GroupConfigs.DEAD_LETTER_TOPIC.name() + " after the switch");
+            }
         }
-        problems.putIfAbsent(
-                row.getGroupId(),
-                "its dead letters will wait after a switch, because the source may not write to topic \"" + topic
-                        + "\" of this cluster; copy that topic under the same name, or set "
-                        + GroupConfigs.DEAD_LETTER_TOPIC.name() + " after the switch");
-        return List.of(GroupConfigs.UNCONFIRMED_AUTHOR);
     }
 
-    /** The source controls the records of such a topic anyway, so its authors can only restrict the letters. */
-    private boolean isMirrored(String topic) {
-        String sourceName = link.getSourcePrefix() + topic;
-        return link.getSpec().getPrefix().isEmpty()
-                && filter.selectsTopic(sourceName)
-                && !target.hasOwnTopic().test(topic);
+    /** Whether the link copies a topic of this name, and keeps the name. */
+    private boolean isSelected(String topic) {
+        return link.getSpec().getPrefix().isEmpty() && filter.selectsTopic(link.getSourcePrefix() + topic);
     }
 
     /** Whether the link carries every author, and may grant them this topic. */
@@ -153,6 +162,7 @@ public final class GroupConfigSync {
     private static boolean differ(GroupConfigRecord wanted, GroupConfigRecord present) {
         boolean hasDeadLetters = wanted.getConfigsMap().keySet().stream().anyMatch(GroupConfigs::concernsDeadLetters);
         return !wanted.getConfigsMap().equals(present.getConfigsMap())
+                || !wanted.getDeadLetterTopicId().equals(present.getDeadLetterTopicId())
                 || (hasDeadLetters && !wanted.getDeadLetterAuthorsList().equals(present.getDeadLetterAuthorsList()));
     }
 

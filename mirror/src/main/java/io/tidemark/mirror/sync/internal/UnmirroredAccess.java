@@ -32,13 +32,16 @@ import java.util.function.Predicate;
  */
 public final class UnmirroredAccess {
     private static final int LISTED_MAX = 100;
-    private static final int WITHHELD_MAX = 5_000;
 
     private final ClusterImage image;
     private final MirrorLink link;
     private final Set<ByteString> carried;
     private final Set<ByteString> promoted;
     private final Map<ByteString, String> changes = new LinkedHashMap<>();
+
+    /** The differences that this cluster may have caused itself. The reversed link overwrites them. */
+    private final Set<ByteString> doubtful = new HashSet<>();
+
     private final Set<String> affectedUsers = new HashSet<>();
     private final List<String> additions = new ArrayList<>();
 
@@ -50,19 +53,36 @@ public final class UnmirroredAccess {
         this.promoted = new HashSet<>(link.getPromotedAccess().getDigestsList());
     }
 
+    /**
+     * Takes what the old source has removed, and this cluster still has as its own. Call it first.
+     *
+     * @param topics the local names of the mirrored topics, by their names on the old source
+     */
+    public void addShared(SharedAccess shared, Map<String, String> topics) {
+        String doubt = shared.isIncomplete() ? "may have " : "";
+        for (UserRecord user : shared.deletedUsers()) {
+            put(Carried.version(user), doubt + describe(user, true), true);
+            affectedUsers.add(user.getName());
+        }
+        shared.removedQuotas().forEach(quota -> put(Carried.version(quota), doubt + describe(quota), true));
+        for (Acl acl : shared.revokedAcls(topics)) {
+            put(Carried.key(acl), doubt + "revoked all or part of " + Acls.describe(acl), true);
+        }
+    }
+
     /** Takes the comparison of users and quotas. A deletion outweighs a new password here. */
     public void addUsers(AccessSync sync) {
         for (UserRecord wanted : sync.changedUsers()) {
             UserRecord local = SecurityTables.user(image, wanted.getName());
             boolean isDeleted = wanted.getVerifiersCount() == 0;
             if (local != null && (isDeleted || mayBeUnchanged(Carried.version(local)))) {
-                changes.put(Carried.version(local), describe(local, isDeleted));
+                put(Carried.version(local), describe(local, isDeleted), isDeleted);
                 affectedUsers.add(local.getName());
             }
         }
         sync.replacedQuotas().stream()
                 .filter(quota -> mayBeUnchanged(Carried.version(quota)))
-                .forEach(quota -> changes.put(Carried.version(quota), describe(quota)));
+                .forEach(quota -> put(Carried.version(quota), describe(quota), false));
         sync.localOnlyUsers().stream()
                 .filter(user -> !affectedUsers.contains(user))
                 .forEach(user -> additions.add("user " + user));
@@ -110,8 +130,17 @@ public final class UnmirroredAccess {
 
     private void add(Acl acl) {
         boolean isLocal = image.rows(SecurityTables.ACLS).containsKey(new SecurityTables.AclKey(acl));
-        changes.put(Carried.key(acl), (isLocal ? "revoked " : "added ") + Acls.describe(acl));
+        ByteString key = Carried.key(acl);
+        put(key, (isLocal ? "revoked " : "added ") + Acls.describe(acl), carried.contains(key));
         affectedUsers.add(Administrators.userOf(acl));
+    }
+
+    /** {@code isCertain} if only the old source can have made the change, whatever this cluster had at its promotion. */
+    private void put(ByteString key, String change, boolean isCertain) {
+        boolean isKnown = isCertain || link.hasPromotedAccess();
+        if (changes.putIfAbsent(key, (isKnown ? "" : "may have ") + change) == null && !isKnown) {
+            doubtful.add(key);
+        }
     }
 
     private boolean mayBeUnchanged(ByteString version) {
@@ -137,6 +166,10 @@ public final class UnmirroredAccess {
     /** Lists the changes in the reversed link, and makes it withhold them if it can. */
     public void addTo(MirrorLink.Builder reversed, int sourceLevel, WithheldAccess earlier) {
         earlier.carriedKeys().stream().filter(key -> !carried.contains(key)).forEach(reversed::addCarried);
+        boolean canWithhold = sourceLevel >= FeatureLevel.KEPT_REVOCATIONS;
+        if (canWithhold && !earlier.revokedAcls().isEmpty()) {
+            reversed.setSharedAccess(SharedAccess.limited(earlier.revokedAcls(), List.of(), false));
+        }
         if (!additions.isEmpty()) {
             reversed.addFullCopies("Only this cluster has these, and the reversed link copies them to the old source: "
                     + Names.brief(additions) + ".");
@@ -144,27 +177,24 @@ public final class UnmirroredAccess {
         if (changes.isEmpty()) {
             return;
         }
-        String author = link.hasPromotedAccess() ? "the old source " : "the old source may have ";
         changes.values().stream()
                 .limit(LISTED_MAX)
-                .forEach(change -> reversed.addFullCopies(AccessNotices.PREFIX + author + change + "."));
+                .forEach(change -> reversed.addFullCopies(AccessNotices.PREFIX + "the old source " + change + "."));
         if (changes.size() > LISTED_MAX) {
             reversed.addFullCopies(AccessNotices.PREFIX + "there are " + (changes.size() - LISTED_MAX) + " more.");
         }
-        if (link.hasPromotedAccess()
-                && sourceLevel >= FeatureLevel.KEPT_REVOCATIONS
-                && changes.size() <= WITHHELD_MAX) {
-            reversed.addAllWithheldAccess(changes.keySet())
-                    .addFullCopies(
-                            "These changes never reached this cluster, so repeat them here. The reversed link does"
-                                    + " not undo them, unless you run `tidemark mirror alter "
-                                    + link.getSpec().getName() + " --overwrite-access` on the old source.");
-        } else {
+        if (canWithhold) {
+            changes.keySet().stream().filter(key -> !doubtful.contains(key)).forEach(reversed::addWithheldAccess);
+        }
+        if (canWithhold && doubtful.isEmpty()) {
             reversed.addFullCopies(
-                    "The reversed link overwrites these on the old source, so repeat here any change that was"
-                            + " made there. It keeps up to " + WITHHELD_MAX
-                            + " changes if both clusters had feature level "
-                            + FeatureLevel.KEPT_REVOCATIONS + " at the switch.");
+                    "These changes never reached this cluster, so repeat them here. The reversed link does"
+                            + " not undo them, unless you run `tidemark mirror alter "
+                            + link.getSpec().getName() + " --overwrite-access` on the old source.");
+        } else {
+            reversed.addFullCopies("The reversed link overwrites " + (canWithhold ? "the uncertain ones" : "these")
+                    + " on the old source, so repeat here any change that was made there. It keeps changes"
+                    + " if both clusters had feature level " + FeatureLevel.KEPT_REVOCATIONS + " at the switch.");
         }
     }
 

@@ -21,6 +21,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -35,6 +36,7 @@ public final class WithheldAccess {
     private final Set<ByteString> withheld;
     private final Map<ByteString, String> open = new LinkedHashMap<>();
     private final Set<ByteString> carried = new LinkedHashSet<>();
+    private final Set<Acl> revoked = new LinkedHashSet<>();
 
     public WithheldAccess(ClusterImage image, MirrorLink link) {
         this.image = image;
@@ -95,9 +97,11 @@ public final class WithheldAccess {
                 open.put(Carried.key(acl), "revoked " + Acls.describe(acl));
                 carried.addAll(List.of(Carried.key(acl), Carried.key(Administrators.userOf(acl))));
                 acls.remove(acl);
+                revoked.addAll(inward.localize(acl));
             }
         }
         AclScope outward = AclScope.renaming(AclScope.opposite(link));
+        impliedLiterals(local).forEach(literal -> acls.addAll(outward.localize(literal)));
         for (Acl denial : local) {
             for (Acl acl : AclScope.grants(denial) ? List.<Acl>of() : outward.localize(denial)) {
                 if (withheld.contains(Carried.key(acl)) && acls.add(acl)) {
@@ -106,6 +110,26 @@ public final class WithheldAccess {
             }
         }
         return List.copyOf(acls);
+    }
+
+    /** The local literal ACLs that the link keeps because of a withheld pattern. They were not revoked with it. */
+    private Stream<Acl> impliedLiterals(Set<Acl> local) {
+        Map<Acl, List<Acl>> patterns = revoked.stream()
+                .filter(acl -> link.getSpec().getSyncAcls() && AclScope.isPattern(acl))
+                .collect(Collectors.groupingBy(WithheldAccess::withoutName));
+        return local.stream()
+                .filter(acl -> !AclScope.isPattern(acl)
+                        && patterns.getOrDefault(withoutName(acl), List.of()).stream()
+                                .anyMatch(pattern -> AclScope.covers(pattern, acl)));
+    }
+
+    private static Acl withoutName(Acl acl) {
+        return acl.toBuilder().clearResourceName().clearPatternType().build();
+    }
+
+    /** The local form of the source's ACLs that are withheld. */
+    Set<Acl> revokedAcls() {
+        return revoked;
     }
 
     /** The keys that are still withheld, once everything that the link copies has been passed through. */

@@ -3,6 +3,7 @@ package io.tidemark.mirror.sync.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.metadata.image.internal.GroupConfigs;
 import io.tidemark.v1.DeadLetterAuthor;
 import io.tidemark.v1.GroupConfigRecord;
@@ -20,7 +21,8 @@ class GroupConfigSyncTest {
     private static final String RESET = "share.auto.offset.reset";
     private static final String TOPIC = "errors.deadletterqueue.topic.name";
     private static final String UNCONFIRMED = GroupConfigs.UNCONFIRMED_AUTHOR.getUser();
-    private static final GroupConfigSync.Target SECURED = new GroupConfigSync.Target(true, "dlq.payments"::equals);
+    private static final GroupConfigSync.Target SECURED = new GroupConfigSync.Target(
+            true, Set.of("dlq.payments", "dlq.jobs")::contains, Map.of("dlq.jobs", ByteString.copyFromUtf8("id")));
     private static final MirrorLink LINK = MirrorLink.newBuilder()
             .setSpec(
                     MirrorSpec.newBuilder().setName("east").addGroups("workers").addTopics("dlq.jobs"))
@@ -75,7 +77,8 @@ class GroupConfigSyncTest {
         assertThat(authors(LINK, "dlq.jobs")).isEmpty();
         assertThat(authors(LINK, "dlq.local")).containsExactly(UNCONFIRMED);
         assertThat(authors(LINK, "dlq.local", "admin")).containsExactly(UNCONFIRMED);
-        assertThat(authors(everything.build(), "dlq.local", "admin")).containsExactly("admin");
+        assertThat(authors(everything.build(), "dlq.jobs", "admin")).containsExactly("admin");
+        assertThat(authors(everything.build(), "dlq.missing", "admin")).containsExactly(UNCONFIRMED);
         assertThat(authors(everything.build(), "dlq.payments", "admin")).containsExactly(UNCONFIRMED);
         assertThat(authors(everything.build(), "dlq.payments")).containsExactly(UNCONFIRMED);
         everything.getSpecBuilder().setPrefix("east.");

@@ -23,12 +23,15 @@ import io.tidemark.security.ScramVerifiers;
 import io.tidemark.security.internal.AccessCopies;
 import io.tidemark.text.internal.AccessNotices;
 import io.tidemark.v1.Acl;
+import io.tidemark.v1.AclPatternType;
 import io.tidemark.v1.MirrorAccess;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.Quota;
 import io.tidemark.v1.UserRecord;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -144,6 +147,132 @@ class UnmirroredAccessTest {
         assertThat(east.users()).contains(user("app", 3));
     }
 
+    @ParameterizedTest
+    @CsvSource({"'',ord,false", "'',ord,true", "'',orders,false", "east.,ord,true", "east.,orders,false"})
+    void aRevokedRuleThatTheStandbyHasAsItsOwnStaysRevoked(String prefix, String name, boolean isSeenByLink) {
+        west.link.getSpecBuilder().clearAccess().setPrefix(prefix).setSyncAcls(true);
+        Acl original = name.equals("orders") ? grant("both") : prefixed("both", name);
+        east.add(original);
+        west.add(prefixed("both", prefix + "ord"));
+        west.follow(east);
+        east.remove(original);
+        if (isSeenByLink) {
+            west.follow(east);
+        }
+
+        for (int failover = 0; failover < 2; failover++) {
+            west.promote();
+            assertThat(west.reverse(east)).anyMatch(line -> line.startsWith(AccessNotices.PREFIX));
+            assertThat(east.follow(west).problems()).hasSize(1);
+            assertThat(east.acls()).containsExactlyInAnyOrder(grant("app"), denial("gone"));
+            east.promote();
+            east.reverse(west);
+            west.follow(east);
+        }
+    }
+
+    @Test
+    void aUserQuotaOrRuleForEveryoneThatBothClustersHadStaysRemoved() {
+        east.set(user("both", 1));
+        west.set(user("both", 2));
+        west.set(quota(7));
+        List.of(east, west).forEach(site -> site.add(grant("*")));
+        west.follow(east);
+        east.set(UserRecord.newBuilder().setName("both").build());
+        east.set(quota(0));
+        east.remove(grant("*"));
+        west.follow(east);
+        west.promote();
+
+        assertThat(notices(west.reverse(east))).contains("deleted user both", "quota of", "revoked");
+        east.follow(west);
+        assertThat(east.users()).extracting(UserRecord::getName).containsExactly("app", "gone");
+        assertThat(east.quotas()).isEmpty();
+        assertThat(east.acls()).containsExactlyInAnyOrder(grant("app"), denial("gone"));
+    }
+
+    @Test
+    void aWithheldWideRuleTakesNoNarrowerOneFromTheOldSource() {
+        west.link.getSpecBuilder().clearAccess().setSyncAcls(true);
+        west.add(prefixed("app", "o"));
+        east.add(prefixed("app", "o"));
+        west.follow(east);
+        east.remove(prefixed("app", "o"));
+        west.promote();
+        west.reverse(east);
+
+        east.follow(west);
+        assertThat(east.acls()).contains(grant("app"));
+    }
+
+    @Test
+    void theStandbysOwnRulesCauseNoNoticeWhileTheSourceRevokesNothingOfThem() {
+        west.link.getSpecBuilder().setSyncAcls(true);
+        List.of(prefixed("operator", "o"), prefixed("app", "o"), prefixed("wider", "ord"))
+                .forEach(west::add);
+        east.add(grant("wider"));
+        west.follow(east);
+        east.add(prefixed("wider", "o"));
+        east.remove(grant("wider"));
+        west.promote();
+
+        assertThat(west.reverse(east)).isEmpty();
+    }
+
+    @Test
+    void thousandsOfRevocationsAreAllWithheld() {
+        List<Acl> many = IntStream.range(0, 5_001)
+                .mapToObj(number -> prefixed("app", "t" + number))
+                .toList();
+        east.apply(new SecurityCommands.AlterAcls(many, List.of()));
+        west.follow(east);
+        east.apply(new SecurityCommands.AlterAcls(List.of(), many));
+        west.promote();
+        west.reverse(east);
+
+        east.follow(west);
+        assertThat(east.acls().size()).isEqualTo(2);
+    }
+
+    @Test
+    void aDeletionIsWithheldEvenWithoutARecordOfThePromotion() {
+        west.follow(east);
+        east.set(UserRecord.newBuilder().setName("gone").build());
+        east.remove(grant("app"));
+        west.reverse(east);
+
+        east.follow(west);
+        assertThat(east.users()).containsExactly(user("app", 1));
+        assertThat(east.acls()).containsExactly(denial("gone"));
+    }
+
+    @Test
+    void aRevocationIsFoundAmongMoreSharedRulesThanTheLinkStores() {
+        west.link.getSpecBuilder().clearAccess().setSyncAcls(true);
+        west.add(prefixed("both", "o"));
+        east.apply(new SecurityCommands.AlterAcls(
+                IntStream.range(0, 3_000)
+                        .mapToObj(number -> prefixed("both", "o" + number))
+                        .toList(),
+                List.of()));
+        west.follow(east);
+        east.add(grant("both"));
+        west.follow(east);
+        west.promote();
+        assertThat(west.link.getSharedAccess().getSerializedSize()).isLessThan(50_000);
+        assertThat(west.reverse(east)).isEmpty();
+
+        east.remove(grant("both"));
+        assertThat(notices(west.reverse(east))).contains("may have revoked", "does not undo");
+    }
+
+    private static Acl prefixed(String user, String prefix) {
+        return grant(user).toBuilder()
+                .setPatternType(AclPatternType.ACL_PATTERN_TYPE_PREFIXED)
+                .setResourceName(prefix)
+                .build();
+    }
+
     private static String notices(List<String> lines) {
         return String.join("\n", lines);
     }
@@ -160,7 +289,7 @@ class UnmirroredAccessTest {
                 0,
                 FeatureLevel.LATEST);
 
-        private record Comparison(AccessSync users, AclSync acls, WithheldAccess withheld) {}
+        private record Comparison(AccessSync users, AclSync acls, WithheldAccess withheld, SharedAccess shared) {}
 
         private Comparison compare(Site source) {
             WithheldAccess withheld = new WithheldAccess(image, link.build());
@@ -185,16 +314,22 @@ class UnmirroredAccessTest {
                         link.getSpec().getPrefix() + "orders",
                         false);
             }
-            return new Comparison(users, acls, withheld);
+            SharedAccess shared =
+                    new SharedAccess(image, link.build(), read, users, acl -> syncAcls && !AclScope.isPattern(acl));
+            return new Comparison(users, acls, withheld, shared);
         }
 
         WithheldAccess follow(Site source) {
             Comparison found = compare(source);
-            found.acls.steps().forEach(step -> step.acls().forEach(step.adds() ? this::add : this::remove));
+            for (AclSync.Step step : found.acls.steps()) {
+                apply(new SecurityCommands.AlterAcls(
+                        step.adds() ? step.acls() : List.of(), step.adds() ? List.of() : step.acls()));
+            }
             apply(new SecurityCommands.AlterClientQuotas(found.users.changedQuotas()));
             found.users.changedUsers().forEach(this::set);
             link.clearCarried().addAllCarried(found.users.after());
             link.clearWithheldAccess().addAllWithheldAccess(found.withheld.remaining());
+            link.setSharedAccess(found.shared.next());
             return found.withheld;
         }
 
@@ -206,12 +341,16 @@ class UnmirroredAccessTest {
         List<String> reverse(Site source) {
             Comparison found = compare(source);
             UnmirroredAccess changes = new UnmirroredAccess(image, link.build());
+            changes.addShared(
+                    found.shared,
+                    Map.of(link.getSourcePrefix() + "orders", link.getSpec().getPrefix() + "orders"));
             changes.addUsers(found.users);
             changes.addAcls(found.acls, group -> true);
             source.link = AclScope.opposite(link.build()).toBuilder()
                     .setReversesVersion(1)
                     .clearPromotedAccess()
                     .clearWithheldAccess()
+                    .clearSharedAccess()
                     .clearFullCopies();
             changes.addTo(source.link, FeatureLevel.LATEST, found.withheld);
             return List.copyOf(source.link.getFullCopiesList());

@@ -9,6 +9,7 @@ import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.TopicAccess;
 import io.tidemark.engine.request.admin.AdminBackend;
 import io.tidemark.engine.runtime.OffsetsTopic;
+import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.command.internal.group.AlterGroupConfigs;
@@ -113,7 +114,11 @@ public final class GroupConfigRequests {
         image.rows(GroupConfigs.TABLE).forEach((groupId, row) -> {
             if ((readsAll && !authorizer.denies(context, Permission.GROUP_DESCRIBE_CONFIGS, groupId))
                     || authorizer.allows(context, Permission.GROUP_DESCRIBE_CONFIGS, groupId)) {
-                response.addGroups(row.toBuilder().clearUser());
+                response.addGroups(row.toBuilder()
+                        .clearUser()
+                        .clearDeadLetterTopicId()
+                        .clearDeadLetterAuthors()
+                        .addAllDeadLetterAuthors(GroupConfigs.authorsOf(image, row)));
             } else if (authorizer.allows(context, Permission.GROUP_DESCRIBE, groupId)) {
                 response.addHiddenGroupIds(groupId);
             } else {
@@ -155,7 +160,12 @@ public final class GroupConfigRequests {
         admit(context, Permission.GROUP_ALTER_CONFIGS, request.getGroupId());
         ControlLimits.check(
                 (long) request.getSetCount() + request.getRemoveCount(), ControlLimits.CONFIGS_MAX, "configs");
-        CompletionStage<CommandAnswer> done = submit(change(context, request, replaces), request, validateOnly);
+        // A caller that may change ACLs could have any rights anyway.
+        boolean isTrustedCopy = request.getDeadLetterAuthorsCount() > 0
+                && authorizer.allows(context, Permission.CLUSTER_ALTER_SECURITY, Authorizer.CLUSTER);
+        ChangeGroupConfigs change = change(context, request, replaces, isTrustedCopy);
+        CompletionStage<CommandAnswer> done =
+                validateOnly || !isTrustedCopy ? submit(change, request, validateOnly) : submitCopy(change, request);
         return validateOnly ? done : authorizer.audit().recording(context, request, done, CommandAnswer::error);
     }
 
@@ -169,12 +179,17 @@ public final class GroupConfigRequests {
         }
     }
 
-    private ChangeGroupConfigs change(RequestContext context, AlterGroupConfigsRequest request, boolean replaces) {
+    private ChangeGroupConfigs change(
+            RequestContext context, AlterGroupConfigsRequest request, boolean replaces, boolean isTrustedCopy) {
+        boolean isExempt = request.getDeadLetterAuthorsCount() == 0
+                ? context.isLocal() || context.principal().isNode()
+                : isTrustedCopy;
+        boolean enforces = authorizer.mode() == AuthorizationMode.AUTHORIZATION_MODE_ENFORCE;
         GroupConfigRecord.Builder set = GroupConfigRecord.newBuilder()
                 .setGroupId(request.getGroupId())
                 .putAllConfigs(new TreeMap<>(request.getSetMap()))
                 .setUser(authorizer.shareOf(context))
-                .addAllDeadLetterAuthors(authors(context, request));
+                .addAllDeadLetterAuthors(authors(context, request, isExempt, enforces));
         return ChangeGroupConfigs.newBuilder()
                 .setSet(set)
                 .addAllRemove(request.getRemoveList().stream()
@@ -184,11 +199,9 @@ public final class GroupConfigRequests {
                 .build();
     }
 
-    /**
-     * A copy lends its caller's rights to nobody, and borrows none. A caller that may change ACLs could have any rights anyway, but the
-     * copy's origin chose its authors and its topic, so they get no topic that this cluster already has.
-     */
-    private List<DeadLetterAuthor> authors(RequestContext context, AlterGroupConfigsRequest request) {
+    /** A copy lends its caller's rights to nobody, and borrows none, unless that caller is exempt. */
+    private static List<DeadLetterAuthor> authors(
+            RequestContext context, AlterGroupConfigsRequest request, boolean isExempt, boolean enforces) {
         List<DeadLetterAuthor> copied = request.getDeadLetterAuthorsList();
         ControlLimits.check(copied.size(), AUTHORS_MAX, "dead-letter authors");
         Set<DeadLetterAuthor> authors = new LinkedHashSet<>();
@@ -200,17 +213,11 @@ public final class GroupConfigRequests {
             }
             authors.add(author.toBuilder().setProvisional(true).build());
         }
-        boolean isExempt = copied.isEmpty()
-                ? context.isLocal() || context.principal().isNode()
-                : authorizer.allows(context, Permission.CLUSTER_ALTER_SECURITY, Authorizer.CLUSTER);
-        if (isExempt && !copied.isEmpty() && namesProtectedTopic(request)) {
-            return List.of(GroupConfigs.UNCONFIRMED_AUTHOR);
-        } else if (!isExempt) {
+        if (!isExempt) {
             DeadLetterAuthor caller = DeadLetterAuthor.newBuilder()
                     .setUser(context.principal().name())
                     .setHost(context.host())
-                    .setProvisional(
-                            !copied.isEmpty() || authorizer.mode() != AuthorizationMode.AUTHORIZATION_MODE_ENFORCE)
+                    .setProvisional(!copied.isEmpty() || !enforces)
                     .build();
             // The last author pays for the letters, and the others are only the caller's claim.
             authors.remove(caller);
@@ -220,13 +227,27 @@ public final class GroupConfigRequests {
         return List.copyOf(authors);
     }
 
-    /** A restore sets the configs before it opens its own topics. */
-    private boolean namesProtectedTopic(AlterGroupConfigsRequest request) {
-        TopicImage topic =
-                backend.metadata().image().topic(request.getSetOrDefault(GroupConfigs.DEAD_LETTER_TOPIC.name(), ""));
-        return authorizer.mode() != AuthorizationMode.AUTHORIZATION_MODE_OFF
-                && topic != null
-                && topic.state() != TopicState.TOPIC_STATE_RESTORING;
+    /** The copy's origin chose its authors and its topic, so they get only a topic that is being restored with them. */
+    private CompletionStage<CommandAnswer> submitCopy(ChangeGroupConfigs change, AlterGroupConfigsRequest request) {
+        String name = request.getSetOrDefault(GroupConfigs.DEAD_LETTER_TOPIC.name(), "");
+        if (name.isEmpty() || authorizer.mode() == AuthorizationMode.AUTHORIZATION_MODE_OFF) {
+            return submit(change, request, false);
+        }
+        // After an empty change, this node knows a topic that the restore has just created through another one.
+        return backend.submit(new ClusterCommand.AlterConfigs(List.of())).thenCompose(caughtUp -> {
+            if (!caughtUp.isOk()) {
+                return CompletableFuture.completedFuture(caughtUp);
+            }
+            ClusterImage image = backend.metadata().image();
+            TopicImage topic = image.topic(name);
+            ChangeGroupConfigs.Builder limited = change.toBuilder();
+            if (topic != null && topic.state() == TopicState.TOPIC_STATE_RESTORING) {
+                limited.getSetBuilder().setDeadLetterTopicId(GroupConfigs.topicIdOf(image, topic));
+            } else {
+                limited.getSetBuilder().clearDeadLetterAuthors().addDeadLetterAuthors(GroupConfigs.UNCONFIRMED_AUTHOR);
+            }
+            return submit(limited.build(), request, false);
+        });
     }
 
     private CompletionStage<CommandAnswer> submit(

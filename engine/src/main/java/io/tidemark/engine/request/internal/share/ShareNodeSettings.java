@@ -37,7 +37,7 @@ public record ShareNodeSettings(
                         : new ShareSettings.DeadLetterTopic(
                                 deadLetterTopic,
                                 configs.flag(GroupConfigs.DEAD_LETTER_COPY_RECORD),
-                                configs.stored().getDeadLetterAuthorsList(),
+                                GroupConfigs.authorsOf(image, configs.stored()),
                                 !configs.stored().getMirror().isEmpty()));
     }
 

@@ -74,7 +74,8 @@ public final class GroupConfigChanges {
                 .setMirror(set.getMirror());
         GroupConfigRecord authored = hasDeadLetters(set.getConfigsMap()) ? set : before;
         if (hasDeadLetters(configs)) {
-            row.addAllDeadLetterAuthors(authored.getDeadLetterAuthorsList());
+            row.addAllDeadLetterAuthors(authored.getDeadLetterAuthorsList())
+                    .setDeadLetterTopicId(authored.getDeadLetterTopicId());
         }
         return row.build();
     }
