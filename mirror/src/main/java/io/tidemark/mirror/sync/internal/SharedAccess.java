@@ -70,7 +70,7 @@ public final class SharedAccess {
         this.users = users;
         this.filter = new NameFilter(link.getSpec().getAccess().getUsersList());
         this.inward = AclScope.renaming(link);
-        this.carried = users == null ? Set.of() : users.after();
+        this.carried = users == null ? new HashSet<>() : users.after();
         this.ownAcls = byUser(image.rows(SecurityTables.ACLS).values().stream()
                 .filter(acl -> returnsWithUser(acl) || returnsAsLiteral(acl))
                 .filter(acl -> !isMirrored.test(acl) && !carried.contains(Carried.key(acl))));
