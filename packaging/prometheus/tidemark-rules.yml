@@ -236,7 +236,7 @@ groups:
           runbook_url: docs/operations/alerts.md#tidemarkjobsexhausted
 
       - alert: TidemarkJobsLostToRetention
-        expr: increase(tidemark_share_unprocessed_records_total{outcome="lost_to_retention"}[1h]) > 0
+        expr: increase(tidemark_share_unprocessed_records_total{outcome="lost_to_retention"}[1h]) > 0 or tidemark_group_lost_jobs > 0
         labels:
           severity: warning
         annotations:

@@ -12,6 +12,8 @@ import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.LagReading;
 import io.tidemark.v1.ShareState;
+import io.tidemark.v1.TopicState;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -62,7 +64,40 @@ public final class GroupSamples {
                 .limit(AGES_MAX)
                 .collect(Collectors.toCollection(LinkedHashSet::new));
         samples.report(reported, leaders.read(unread));
+        groups.stream()
+                .flatMap(samples::lostJobs)
+                .sorted(LARGEST_FIRST)
+                .limit(detailLimit)
+                .forEach(lost -> samples.out.add(
+                        Metric.GROUP_LOST_JOBS,
+                        lost.lagRecords(),
+                        lost.group().groupId(),
+                        lost.topic().name()));
         return samples.out;
+    }
+
+    /** A share group's unfinished offsets below the log start. A leader counts them only when the group next fetches. */
+    private Stream<Subscription> lostJobs(Group group) {
+        Map<UUID, Long> lost = new HashMap<>();
+        group.offsets().forEach((key, committed) -> {
+            ShareState state = committed.share();
+            LagReading range = state == null ? null : ranges.get(new Position(key, -1));
+            if (state != null && range != null && committed.isPosition()) {
+                lost.merge(
+                        key.topicId(),
+                        ShareStates.lag(committed.offset(), state, range.getLogStartOffset()),
+                        Long::sum);
+            }
+        });
+        List<Subscription> found = new ArrayList<>();
+        lost.forEach((topicId, count) -> {
+            TopicImage topic = image.topics().get(topicId);
+            // The jobs of a mirror or a fenced source belong to the other cluster.
+            if (count > 0 && topic != null && topic.state() == TopicState.TOPIC_STATE_WRITABLE) {
+                found.add(new Subscription(group, topic, count));
+            }
+        });
+        return found.stream();
     }
 
     private List<Subscription> largest(List<Group> groups, int limit) {

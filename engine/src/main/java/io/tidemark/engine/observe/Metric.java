@@ -190,6 +190,7 @@ public enum Metric {
             "group",
             "topic"),
     GROUP_MEMBERS(Section.GROUP, "tidemark_group_members", "Members of a group that has a lag series", "group"),
+    GROUP_LOST_JOBS(Section.GROUP, "tidemark_group_lost_jobs", "Deleted jobs of an idle share group", "group", "topic"),
     SHARE_RECORDS_IN_FLIGHT(
             Section.GROUP,
             "tidemark_share_records_in_flight",

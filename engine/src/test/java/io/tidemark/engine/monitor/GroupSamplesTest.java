@@ -14,15 +14,20 @@ import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.LagReading;
 import io.tidemark.v1.ReadLagRequest;
 import io.tidemark.v1.ReadLagResponse;
+import io.tidemark.v1.ShareRange;
+import io.tidemark.v1.ShareRecordState;
+import io.tidemark.v1.ShareState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePMap;
 
@@ -84,6 +89,24 @@ class GroupSamplesTest {
         assertThat(queries).isEqualTo(20_000);
     }
 
+    @Test
+    void theDeletedJobsOfAShareGroupAreReportedWithoutAFetch() throws Exception {
+        ShareState partlyDone = ShareState.newBuilder()
+                .addRanges(ShareRange.newBuilder()
+                        .setFirstOffset(8)
+                        .setEndOffset(12)
+                        .setState(ShareRecordState.SHARE_RECORD_STATE_FINISHED))
+                .build();
+        List<Group> groups = new ArrayList<>(List.of(
+                group("idle", partlyDone, 4, 7), group("current", ShareStates.EMPTY, 10), group("consumers", 0)));
+        // Their lag leaves no room for that of the idle group.
+        IntStream.range(0, 10).forEach(number -> groups.add(group("behind-" + number, 10, 10)));
+
+        assertThat(scrape(image(inSync(1), inSync(2)), groups))
+                .filteredOn(line -> line.startsWith("group_lost_jobs"))
+                .containsExactly("group_lost_jobs{group=\"idle\",topic=\"orders\"} 5.0");
+    }
+
     private List<String> scrape(ClusterImage image, List<Group> groups) throws Exception {
         return series(GroupSamples.of(groups, image, this::respond, 10));
     }
@@ -104,10 +127,15 @@ class GroupSamplesTest {
     }
 
     private static Group group(String id, long... offsets) {
+        return group(id, null, offsets);
+    }
+
+    private static Group group(String id, @Nullable ShareState state, long... offsets) {
         TreePMap<PartitionKey, CommittedOffset> committed = TreePMap.empty();
         for (int partition = 0; partition < offsets.length; partition++) {
-            committed = committed.plus(
-                    new PartitionKey(TOPIC, partition), new CommittedOffset(offsets[partition], -1, "", 0));
+            CommittedOffset offset =
+                    new CommittedOffset(offsets[partition], -1, "", 0, CommittedOffset.NO_EXPIRY_TIME, state);
+            committed = committed.plus(new PartitionKey(TOPIC, partition), offset);
         }
         return new Group(id, null, TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), committed);
     }
