@@ -28,7 +28,7 @@ final class BrokerCheckup {
         BrokerCheckup checkup = new BrokerCheckup();
         for (BrokerDescription broker : cluster.getBrokersList()) {
             if (!broker.getFenced()) {
-                checkup.ask(admin, cluster, broker);
+                checkup.ask(admin, cluster, broker, topics);
             }
         }
         checkup.checkClocks();
@@ -37,7 +37,7 @@ final class BrokerCheckup {
         return checkup.findings;
     }
 
-    private void ask(Admin admin, DescribeClusterResponse cluster, BrokerDescription broker) {
+    private void ask(Admin admin, DescribeClusterResponse cluster, BrokerDescription broker, List<String> topics) {
         long beforeMs = System.currentTimeMillis();
         DescribeReplicasResponse report;
         try {
@@ -58,6 +58,7 @@ final class BrokerCheckup {
         weakWrites.add(report);
         tiers.add(report);
         findings.addAll(DiskCheckup.check(report, cluster));
+        findings.addAll(DiskCheckup.corruptLogs(report, topics));
     }
 
     /** Compares the brokers with each other, not with this machine, whose clock may be the wrong one. */

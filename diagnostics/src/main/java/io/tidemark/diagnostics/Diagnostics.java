@@ -45,7 +45,7 @@ public final class Diagnostics {
                 new ArrayList<>(ClusterHealth.problems(quorum, cluster, describe(quorum, cluster, List.of())));
         findings.addAll(quorum.cutOff(cluster, admin::lacksController));
         findings.addAll(quorum.nonVoters(cluster, this::hasQuorumRole));
-        findings.addAll(DiskCheckup.fullDisks(admin, cluster));
+        findings.addAll(DiskCheckup.problems(admin, cluster));
         return findings;
     }
 

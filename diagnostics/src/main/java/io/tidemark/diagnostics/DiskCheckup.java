@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Checks the space that brokers have left for records. */
+/** Checks the space that brokers have left for records, and the integrity of their logs. */
 final class DiskCheckup {
     private static final double LEFT_LEAST = 0.05;
 
@@ -23,15 +23,31 @@ final class DiskCheckup {
 
     private DiskCheckup() {}
 
-    /** Queries the unfenced brokers, and reports the full disks of those that respond. */
-    static List<Finding> fullDisks(Admin admin, DescribeClusterResponse cluster) {
+    /** Queries the unfenced brokers, and reports the full disks and corrupt logs of those that respond. */
+    static List<Finding> problems(Admin admin, DescribeClusterResponse cluster) {
         List<Finding> findings = new ArrayList<>();
         for (BrokerDescription broker : cluster.getBrokersList()) {
             if (!broker.getFenced()) {
-                report(admin, broker).flatMap(report -> full(report, cluster)).ifPresent(findings::add);
+                report(admin, broker).ifPresent(report -> {
+                    full(report, cluster).ifPresent(findings::add);
+                    findings.addAll(corruptLogs(report, List.of()));
+                });
             }
         }
         return findings;
+    }
+
+    /** @param topics the topics to report on; empty for all */
+    static List<Finding> corruptLogs(DescribeReplicasResponse report, List<String> topics) {
+        return report.getCorruptReplicasList().stream()
+                .filter(replica -> topics.isEmpty() || topics.contains(replica.getTopic()))
+                .map(replica -> new Finding(
+                        FindingCode.PARTITION_CORRUPT,
+                        Resource.partition(replica.getTopic(), replica.getPartition()),
+                        "is corrupt on broker " + report.getBrokerId() + ": " + replica.getProblem(),
+                        "bring its other replicas back; if none has the records, move consumers past them, and restore"
+                                + " the topic from a backup or trim it past them"))
+                .toList();
     }
 
     static Set<Resource> fullBrokers(List<Finding> findings) {

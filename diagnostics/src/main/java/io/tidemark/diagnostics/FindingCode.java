@@ -126,7 +126,9 @@ public enum FindingCode {
     /** A broker's disk or disk quota has no room for a batch of the largest size, so the broker rejects writes. */
     BROKER_DISK_FULL(Severity.ERROR),
     /** A broker cannot delete objects that no topic uses any more, so the store keeps deleted records. */
-    TIER_DELETIONS_FAILING(Severity.WARNING);
+    TIER_DELETIONS_FAILING(Severity.WARNING),
+    /** A replica has corrupt or missing records that its broker has failed to repair. */
+    PARTITION_CORRUPT(Severity.ERROR);
 
     private final Severity severity;
 

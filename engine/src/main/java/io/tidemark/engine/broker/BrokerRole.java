@@ -171,6 +171,7 @@ final class BrokerRole {
                         parts.fatal()),
                 directory.path(),
                 parts.loops());
+        fetchClient.carryRepairsOf(engine.directory());
         health = new BrokerHealth(config, directory.path(), engine.workers(), parts.loops(), parts.store());
         groups = new GroupHost(
                 new GroupHost.Settings(
@@ -186,7 +187,7 @@ final class BrokerRole {
         transactions = new BrokerTransactions(config, parts, engine.directory(), groups, producerIds);
     }
 
-    /** Damage was found in a log that is open: the replica makes room for a whole one. */
+    /** Damage was found in a log that is open: the replica is repaired. */
     void onDamage(StoredLog log, String detail) {
         engine.onDamage(log.topicId(), log.partition(), detail);
     }

@@ -16,6 +16,15 @@ public interface LogStore extends AutoCloseable {
      */
     OpenedLog open(String topic, UUID topicId, int partition, LogConfig config) throws IOException;
 
+    /**
+     * Like {@link #open}, but the log does not end at a corrupt batch whose offsets are known. It keeps the records behind the batch,
+     * fails the reads of it, and reports it to the {@link #onDamage} listener.
+     */
+    default OpenedLog openKeepingCorruption(String topic, UUID topicId, int partition, LogConfig config)
+            throws IOException {
+        return open(topic, topicId, partition, config);
+    }
+
     /** Deletes a closed log whose deletion the metadata proves. It is renamed at once and removed later. */
     void delete(UUID topicId, int partition) throws IOException;
 

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  *     opened
  * @param offline why the partition is offline; null while it is not
  * @param tier null unless the topic is tiered
+ * @param corruption describes the corruption that the replica has failed to repair; null if there is none
  */
 public record PartitionSnapshot(
         String topic,
@@ -24,9 +25,24 @@ public record PartitionSnapshot(
         long sinceWeakWriteMs,
         @Nullable String offline,
         long lastStableOffset,
-        @Nullable TierStatus tier) {
+        @Nullable TierStatus tier,
+        @Nullable String corruption) {
     /** It did not happen. */
     public static final long NEVER = -1;
+
+    /** Of a replica that is not corrupt. */
+    public PartitionSnapshot(
+            String topic,
+            UUID topicId,
+            int partition,
+            ReplicaState state,
+            long sizeBytes,
+            long sinceWeakWriteMs,
+            @Nullable String offline,
+            long lastStableOffset,
+            @Nullable TierStatus tier) {
+        this(topic, topicId, partition, state, sizeBytes, sinceWeakWriteMs, offline, lastStableOffset, tier, null);
+    }
 
     /** Of a partition that is not tiered. */
     public PartitionSnapshot(

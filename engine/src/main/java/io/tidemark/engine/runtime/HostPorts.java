@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.runtime.internal.replica.DamagedReplicas;
 import io.tidemark.engine.runtime.internal.replica.FailureReports;
@@ -93,5 +94,15 @@ record HostPorts(
     void damageFound(PartitionKey key, int leaderEpoch, List<Integer> isr, String reason) {
         damaged.found(key, leaderEpoch, isr);
         failures.damageFound(key, leaderEpoch, reason);
+    }
+
+    /** Whether a replica that failed to start should try again, because its log is being repaired in place. */
+    boolean awaitsRepair(PartitionKey key, Throwable failure, boolean isFirst) {
+        boolean retries =
+                failure instanceof DamagedLogException && damaged.repairs().retriesOpen(key);
+        if (retries && isFirst) {
+            metrics.damageFound();
+        }
+        return retries;
     }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reports the faults of one open log to the partition's host and to the requester. An I/O failure stops the replica.
- * Corruption stops it only if another replica is in sync, or if it blocks a change that the replica waits for. Any
+ * Corruption stops it only if it needs a refetch from another in-sync replica, or if it blocks a change that the replica waits for. Any
  * thread.
  */
 final class LogFaults {
@@ -86,11 +86,11 @@ final class LogFaults {
     }
 
     /**
-     * Rejects once it is known whether another replica can take over; otherwise the reader would retry here forever.
+     * Rejects once it is known whether a repair or another replica can help; otherwise the reader would retry here forever.
      */
     private void refuseDamaged(DamagedLogException found, Reply reply, int leaderEpoch) {
         shard.deliver(key, reply, (host, nowMs) -> {
-            boolean goesOn = host.hasLog(log) && !stops(host, found, nowMs);
+            boolean goesOn = host.hasLog(log) && !stops(host, found, nowMs) && !host.isRepairPending();
             reply.rejected(rejection(goesOn ? ReplicaError.CORRUPT_BATCH : ReplicaError.LOG_OFFLINE, leaderEpoch));
         });
     }

@@ -11,6 +11,7 @@ import io.tidemark.engine.replication.PartitionReplica;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.replication.ReplicationConfig;
 import io.tidemark.engine.runtime.internal.replica.Isolation;
+import io.tidemark.engine.runtime.internal.replica.LogRepairs;
 import io.tidemark.engine.runtime.internal.replica.RemovedReplicas;
 import io.tidemark.engine.runtime.internal.replica.Withdrawal;
 import io.tidemark.engine.runtime.internal.shard.KeyedTasks;
@@ -50,7 +51,7 @@ public final class PartitionDirectory {
     private final Map<PartitionKey, Assigned> assignments = new ConcurrentHashMap<>();
     private final Map<PartitionKey, String> offline = new ConcurrentHashMap<>();
     private final Set<PartitionKey> opened = ConcurrentHashMap.newKeySet();
-    /** Offline only because there was no disk space or file descriptor for their logs. */
+    /** Offline only because there was no disk space or file descriptor for their logs, or until those are repaired. */
     private final Set<PartitionKey> awaitingSpace = ConcurrentHashMap.newKeySet();
 
     private final Shards shards;
@@ -95,7 +96,7 @@ public final class PartitionDirectory {
 
     /** A part of the engine whose type is not public API. For Tidemark's own modules. */
     public <T> T part(Class<T> type) {
-        return type.cast(Objects.requireNonNull(tiers));
+        return type.cast(type == LogRepairs.class ? ports.damaged().repairs() : Objects.requireNonNull(tiers));
     }
 
     void useTiers(TierService service) {
@@ -355,7 +356,7 @@ public final class PartitionDirectory {
             shard.deliver(key, this::bringUpToDate);
         } catch (IOException | RuntimeException failed) {
             boolean isFirst = offline.put(key, FileFaults.describe(failed)) == null;
-            if (Shortage.caused(failed) && !logs.hasFailed(key)) {
+            if ((Shortage.caused(failed) && !logs.hasFailed(key)) || ports.awaitsRepair(key, failed, isFirst)) {
                 awaitSpace(key, topic, isFirst, failed);
                 return;
             }
@@ -371,7 +372,8 @@ public final class PartitionDirectory {
     private void awaitSpace(PartitionKey key, TopicImage topic, boolean isFirst, Throwable shortage) {
         awaitingSpace.add(key);
         if (isFirst) {
-            shardFor(key).markUnopened(key, ReplicaError.DISK_FULL);
+            shardFor(key)
+                    .markUnopened(key, Shortage.caused(shortage) ? ReplicaError.DISK_FULL : ReplicaError.LOG_OFFLINE);
             LOG.warn(
                     "Partition {}-{} is offline until its log can be opened: {}",
                     topic.name(),

@@ -10,6 +10,7 @@ import io.tidemark.engine.runtime.internal.replica.DamagedReplicas;
 import io.tidemark.engine.runtime.internal.replica.FailureReports;
 import io.tidemark.engine.runtime.internal.replica.HighWatermarkHints;
 import io.tidemark.engine.runtime.internal.replica.LogEndReports;
+import io.tidemark.engine.runtime.internal.replica.LogRepairs;
 import io.tidemark.engine.runtime.internal.replica.RemovedReplicas;
 import io.tidemark.engine.runtime.internal.shard.KeyedTasks;
 import io.tidemark.engine.runtime.internal.tier.TierService;
@@ -46,6 +47,7 @@ public final class PartitionEngine {
     private final ReplicaFetchers fetchers;
     private final LogFlusher flusher;
     private final StoredLogs logs;
+    private final DamagedReplicas damaged;
     private final LogStore store;
     private final PartitionDirectory directory;
     private final AssignmentTracker tracker;
@@ -104,6 +106,7 @@ public final class PartitionEngine {
         flusher = new LogFlusher(threads.flushes());
         logs = new StoredLogs(store, topics);
         hints = HighWatermarkHints.load(hintFile);
+        damaged = new DamagedReplicas(brokerId);
         HostPorts ports = new HostPorts(
                 fetchers,
                 new IsrProposer(metadata, parts.identity(), shards),
@@ -117,7 +120,7 @@ public final class PartitionEngine {
                         parts.identity().brokerId(),
                         metadata::image,
                         failed -> metadata.reportFailedReplicas(parts.identity().life(), failed, REPORT_TIMEOUT_MS)),
-                new DamagedReplicas(parts.identity().brokerId()),
+                damaged,
                 new BrokerLease(),
                 metadata::image,
                 parts.metrics());
@@ -130,11 +133,20 @@ public final class PartitionEngine {
                         parts.clock(), new RemovedReplicas(parts.identity().brokerId())),
                 topic -> configOf(topic, topics, settings.replication()));
         directory.useTiers(new TierService(parts.identity(), metadata, topics, parts.clock()));
+        damaged.repairs().attach(new LogRepairs.Broker(brokerId, metadata::image, logs::find, this::onRepairAttempt));
         store.onDamage((log, detail) -> onDamage(log.topicId(), log.partition(), detail));
         store.onRestWanted(log -> directory.rest(new PartitionKey(log.topicId(), log.partition())));
         tracker = new AssignmentTracker(parts.identity().brokerId(), directory, parts.metrics());
         housekeeping = new Housekeeping(threads, directory, hints, topics, metadata::image, parts.clock());
         retentionCheckMs = settings.retentionCheckMs();
+    }
+
+    private void onRepairAttempt(PartitionKey key, boolean isIntact) {
+        if (isIntact) {
+            damaged.onRepaired(key);
+        }
+        shards.shardFor(key)
+                .deliver(key, isIntact ? (host, nowMs) -> host.onRepaired() : PartitionHost::checkKnownDamage);
     }
 
     private CompletionStage<?> reportLogEnds(BrokerLife life, SortedMap<PartitionKey, LogEndReports.LogEnd> ends) {
@@ -184,6 +196,7 @@ public final class PartitionEngine {
 
     /** Recovers every log on disk; blocks. The metadata image must be loaded, since it holds the logs' settings. */
     public List<RecoveredPartition> recover() throws IOException {
+        logs.keepCorruption(damaged.repairs().isEnabled());
         List<RecoveredPartition> found = logs.recoverAll(metadata.image(), blocking);
         // A log that could not be opened is counted when it is assigned.
         found.stream().filter(log -> log.damaged() && log.logEndOffset() >= 0).forEach(log -> metrics.damageFound());
@@ -247,6 +260,7 @@ public final class PartitionEngine {
      */
     public @Nullable List<RecoveredPartition> stop() throws InterruptedException, IOException {
         fetchers.close();
+        damaged.repairs().stop();
         housekeeping.stop();
         shards.stop();
         housekeeping.stopCompaction();

@@ -303,8 +303,8 @@ public final class PartitionHost extends HostEffects {
     }
 
     /**
-     * Handles corruption. If another replica is in sync, this one stops and is repaired later. Otherwise it keeps
-     * serving what it has.
+     * Handles corruption. The replica keeps serving what it has, unless it cannot be repaired in place and another
+     * replica is in sync. It then stops, and refetches its log later.
      *
      * @return whether the replica has stopped
      */
@@ -313,7 +313,7 @@ public final class PartitionHost extends HostEffects {
             return true;
         }
         noteDamage(detail);
-        if (!ports.damaged().isHeldElsewhere(state().committedIsr())) {
+        if (ports.damaged().repairs().keeps(key) || !ports.damaged().isHeldElsewhere(state().committedIsr())) {
             return false;
         }
         stopForRepair(detail, nowMs);
@@ -339,6 +339,14 @@ public final class PartitionHost extends HostEffects {
         if (detail != null) {
             damaged(detail, nowMs);
         }
+    }
+
+    boolean isRepairPending() {
+        return ports.damaged().repairs().isPending(key);
+    }
+
+    void onRepaired() {
+        damageLogged = false;
     }
 
     private void noteDamage(String detail) {
@@ -407,7 +415,8 @@ public final class PartitionHost extends HostEffects {
                 sinceWeakWriteMs,
                 offlineReason,
                 reachableEnd(replica.transactions().lastStableOffset()),
-                tier == null ? null : tier.status(nowMs));
+                tier == null ? null : tier.status(nowMs),
+                ports.damaged().repairs().problemOf(key));
     }
 
     /** Lowers an end to the first batch that a mirror's cut withholds. */

@@ -53,6 +53,8 @@ public final class StoredLogs {
     /** The index of the startup image, for each recovered log whose topic was in it. */
     private final Map<PartitionKey, Long> knownAtIndex = new ConcurrentHashMap<>();
 
+    private volatile boolean keepsCorruption;
+
     /** Nothing opened yet. */
     public StoredLogs(LogStore store, TopicSettings settings) {
         this.store = store;
@@ -110,11 +112,10 @@ public final class StoredLogs {
             knownAtIndex.put(key, image.index());
         }
         try {
-            OpenedLog opened = store.open(
-                    stored.topic(),
-                    stored.topicId(),
-                    stored.partition(),
-                    topic == null ? settings.defaultLogConfig() : settings.logConfig(topic));
+            LogConfig config = topic == null ? settings.defaultLogConfig() : settings.logConfig(topic);
+            OpenedLog opened = keepsCorruption
+                    ? store.openKeepingCorruption(stored.topic(), stored.topicId(), stored.partition(), config)
+                    : store.open(stored.topic(), stored.topicId(), stored.partition(), config);
             opened(key, opened.log());
             if (opened.damaged()) {
                 LOG.warn("The log of {}-{} was corrupt: {}", stored.topic(), stored.partition(), opened.detail());
@@ -152,6 +153,17 @@ public final class StoredLogs {
                 .log();
         opened(key, log);
         return log;
+    }
+
+    /** Sets whether {@link #recoverAll} keeps the records behind corrupt batches, which are then repaired in place. */
+    void keepCorruption(boolean keeps) {
+        keepsCorruption = keeps;
+    }
+
+    /** The partition's log if it is open. */
+    @Nullable
+    PartitionLog find(PartitionKey key) {
+        return open.get(key);
     }
 
     private void opened(PartitionKey key, PartitionLog log) {

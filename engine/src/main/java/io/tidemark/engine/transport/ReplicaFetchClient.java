@@ -4,11 +4,14 @@ package io.tidemark.engine.transport;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.tidemark.engine.runtime.BrokerIdentity;
+import io.tidemark.engine.runtime.PartitionDirectory;
 import io.tidemark.engine.runtime.ReplicaFetchSender;
+import io.tidemark.engine.runtime.internal.replica.LogRepairs;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.security.IpAddresses;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +61,14 @@ public final class ReplicaFetchClient implements ReplicaFetchSender, AutoCloseab
             connection.start(channel);
         }
         return connection;
+    }
+
+    /** Lets the broker repair its corrupt logs in place, with the batches of other replicas. Call before its logs are recovered. */
+    public void carryRepairsOf(PartitionDirectory directory) {
+        directory.part(LogRepairs.class).usePeers((broker, key, range) -> {
+            ManagedChannel channel = channelTo(broker.brokerId(), broker.endpoint());
+            return channel == null ? Optional.empty() : ReplicaCopies.ask(channel, key, range);
+        });
     }
 
     /** A name can outlive its address. With TLS, another node at that address fails the handshake. */

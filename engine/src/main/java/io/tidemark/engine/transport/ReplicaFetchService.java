@@ -5,6 +5,8 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.tidemark.engine.request.DataPath;
 import io.tidemark.engine.request.ReplicaRequests;
+import io.tidemark.v1.ReadCopyRequest;
+import io.tidemark.v1.ReadCopyResponse;
 import io.tidemark.v1.ReplicaFetchRequest;
 import io.tidemark.v1.ReplicaFetchResponse;
 import io.tidemark.v1.ReplicaServiceGrpc;
@@ -12,6 +14,7 @@ import io.tidemark.v1.ReplicaServiceGrpc;
 /** The gRPC adapter of follower fetches. */
 public final class ReplicaFetchService extends ReplicaServiceGrpc.ReplicaServiceImplBase {
     private final ReplicaRequests requests;
+    private final DataPath path;
 
     /**
      * Serves every caller, without authorization and with budgets of its own.
@@ -26,6 +29,7 @@ public final class ReplicaFetchService extends ReplicaServiceGrpc.ReplicaService
     /** With the budgets of a node. */
     public ReplicaFetchService(DataPath path) {
         this.requests = new ReplicaRequests(path);
+        this.path = path;
     }
 
     @Override
@@ -33,5 +37,10 @@ public final class ReplicaFetchService extends ReplicaServiceGrpc.ReplicaService
         return new ReplicaFetchStream(
                         CallContext.current(), requests, (ServerCallStreamObserver<ReplicaFetchResponse>) observer)
                 .start();
+    }
+
+    @Override
+    public void readCopy(ReadCopyRequest request, StreamObserver<ReadCopyResponse> observer) {
+        UnaryCalls.later(request, observer, (context, same) -> ReplicaCopies.answer(path, context, same));
     }
 }

@@ -46,7 +46,7 @@ final class RpcPermissions {
         declare(TransferServiceGrpc.SERVICE_NAME, Permission.TOPIC_IMPORT, "Import");
         declare(LagServiceGrpc.SERVICE_NAME, Permission.CLUSTER_ACTION, "ReadLag");
         declare(TransactionPeerServiceGrpc.SERVICE_NAME, Permission.CLUSTER_ACTION, "Exchange");
-        declare(ReplicaServiceGrpc.SERVICE_NAME, Permission.CLUSTER_ACTION, "ReplicaFetch");
+        declare(ReplicaServiceGrpc.SERVICE_NAME, Permission.CLUSTER_ACTION, "ReplicaFetch", "ReadCopy");
 
         declare(NodeServiceGrpc.SERVICE_NAME, Permission.CLUSTER_DESCRIBE, "DescribeNodeSecurity");
 

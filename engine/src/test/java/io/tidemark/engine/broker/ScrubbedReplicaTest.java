@@ -4,13 +4,18 @@ package io.tidemark.engine.broker;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.engine.Polling;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.chronicle.ChronicleLogStore;
 import io.tidemark.engine.runtime.ProducerFold;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.v1.AdminServiceGrpc;
+import io.tidemark.v1.CorruptReplica;
 import io.tidemark.v1.CreateTopicRequest;
+import io.tidemark.v1.DescribeReplicasRequest;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.FetchedPartition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -25,13 +30,14 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The disk of a follower changes what was whole: its scrubber finds it, and the leader makes it good. */
+/** The disk of a replica changes what was whole: the corruption is found, and the other replicas repair it. */
 class ScrubbedReplicaTest {
     private static final int LEASE_MS = 5_000;
     private static final int RECORDS = 12;
@@ -136,6 +142,71 @@ class ScrubbedReplicaTest {
         throw new AssertionError("no sealed segment of " + id + " holds the record");
     }
 
+    private boolean holds(int id, String value) throws IOException {
+        for (Path segment : segments(id)) {
+            if (Files.readString(segment, StandardCharsets.ISO_8859_1).contains(value)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void restartInTurn() throws Exception {
+        for (int id = 1; id <= 3; id++) {
+            brokers.kill(id);
+            brokers.quorum().fence(id);
+            stores.put(id, ChronicleLogStore.open(topics(id), ProducerFold::new));
+            brokers.start(id, storeOf(id));
+            brokers.awaitReady();
+            ClusterClient.await("all are in sync", () -> partition().isr().size() == 3);
+        }
+    }
+
+    private FetchedPartition fetch(int offset) {
+        return client.fetch(partition().leader(), "orders", offset, 0);
+    }
+
+    private void awaitRecord(int offset) {
+        ClusterClient.await(
+                "record " + offset + " is read",
+                () -> fetch(offset).getRecords(0).getValue().toStringUtf8().equals(value(offset)));
+    }
+
+    private List<CorruptReplica> corruptOnLeader() {
+        return AdminServiceGrpc.newBlockingStub(client.channel(partition().leader()))
+                .withDeadlineAfter(5, TimeUnit.SECONDS)
+                .describeReplicas(DescribeReplicasRequest.getDefaultInstance())
+                .getCorruptReplicasList();
+    }
+
+    @Test
+    @Tag("ci")
+    void corruptionOnEveryReplicaLosesOnlyTheBatchThatIsIntactOnNone() throws Exception {
+        writeSegments();
+        ClusterClient.await("all are in sync", () -> partition().isr().size() == 3);
+        int lost = 9;
+        for (int id = 1; id <= 3; id++) {
+            damage(id, value(2 * id));
+            damage(id, value(lost));
+        }
+        // Otherwise the leader would serve the batches from memory.
+        restartInTurn();
+
+        for (int pass = 0; pass < 2; pass++) {
+            IntStream.range(0, RECORDS).filter(offset -> offset != lost).forEach(this::awaitRecord);
+            ClusterClient.await(
+                    "the loss is final", () -> fetch(lost).getError() == ErrorCode.ERROR_CODE_CORRUPT_BATCH);
+            assertThat(corruptOnLeader()).singleElement().asString().contains("[9, 10)");
+            client.produceSomewhere(List.of(1, 2, 3), "orders", "after");
+            if (pass == 0) {
+                restartInTurn();
+            }
+        }
+
+        client.deleteRecords(partition().leader(), "orders", lost + 1);
+        ClusterClient.await("the report ends", () -> corruptOnLeader().isEmpty());
+    }
+
     /** What the disk of a broker that has ended holds. */
     private List<ByteBuffer> batches(int id) throws IOException {
         List<ByteBuffer> batches = new ArrayList<>();
@@ -152,27 +223,18 @@ class ScrubbedReplicaTest {
     }
 
     @Test
-    void aFollowerWhoseDiskChangedASealedSegmentLeavesTheInSyncReplicasAndReturnsWithTheLeadersBytes()
-            throws Exception {
+    void aFollowerWhoseDiskChangedASealedSegmentGetsTheLeadersBytes() throws Exception {
         writeSegments();
         ClusterClient.await("all are in sync", () -> partition().isr().size() == 3);
         int leader = partition().leader();
         int follower = leader == 1 ? 2 : 1;
-        List<List<Integer>> inSync = new CopyOnWriteArrayList<>();
-        brokers.quorum()
-                .client()
-                .addListener((before, after, delta) -> inSync.add(requireNonNull(after.topic("orders"))
-                        .partitions()
-                        .get(0)
-                        .isr()));
         damage(follower, value(2));
 
         storeOf(follower).startScrubbing(SCRUB_BYTES_PER_SECOND, SCRUB_REST_MS, (log, detail) -> {
             damage.add(detail);
             brokers.role(follower).onDamage(log, detail);
         });
-        ClusterClient.await("it leaves", () -> inSync.stream().anyMatch(replicas -> !replicas.contains(follower)));
-        ClusterClient.await("it is back", () -> partition().isr().size() == 3);
+        Polling.await().until(() -> holds(follower, value(2)));
         assertThat(client.produceSomewhere(List.of(1, 2, 3), "orders", "after").getReplicaCount())
                 .isEqualTo(3);
 

@@ -170,6 +170,17 @@ public final class ChronicleLogStore implements LogStore {
 
     @Override
     public OpenedLog open(String topic, UUID topicId, int partition, LogConfig config) throws IOException {
+        return open(topic, topicId, partition, config, false);
+    }
+
+    @Override
+    public OpenedLog openKeepingCorruption(String topic, UUID topicId, int partition, LogConfig config)
+            throws IOException {
+        return open(topic, topicId, partition, config, true);
+    }
+
+    private OpenedLog open(String topic, UUID topicId, int partition, LogConfig config, boolean keeps)
+            throws IOException {
         LogIdentity identity = new LogIdentity(topicId, partition);
         // The log of a renamed topic stays in the directory that it was created in.
         Path path = places.getOrDefault(identity, directory.resolve(LogDirectory.name(topic, identity)));
@@ -180,12 +191,13 @@ public final class ChronicleLogStore implements LogStore {
         try {
             LogPlace place = new LogPlace(identity, topic, new SegmentFiles(path), parts);
             places.put(identity, path);
-            Recovery recovery = recover(place);
+            Recovery recovery = recover(place, keeps);
             recovery.state().rest();
             recovery.state()
                     .onDamage(detail -> damageListener.accept(new StoredLog(topic, topicId, partition), detail));
             ChronicleLog log = new ChronicleLog(place, config, recovery, awake, () -> open.remove(identity));
             opening.log = log;
+            recovery.reportKeptCorruption();
             Recovery.Outcome outcome = recovery.outcome();
             return new OpenedLog(log, outcome.clean(), outcome.damaged(), outcome.detail());
         } finally {
@@ -196,9 +208,9 @@ public final class ChronicleLogStore implements LogStore {
     }
 
     /** @throws DiskFullException if there is no space for the log's files; opening it can be retried */
-    private Recovery recover(LogPlace place) throws IOException {
+    private Recovery recover(LogPlace place, boolean keeps) throws IOException {
         try {
-            return Recovery.run(place);
+            return Recovery.run(place, keeps);
         } catch (DiskFullException | DamagedLogException known) {
             throw known;
         } catch (IOException failed) {

@@ -21,6 +21,7 @@ import io.tidemark.v1.AlterBalancerRequest;
 import io.tidemark.v1.AlterBalancerResponse;
 import io.tidemark.v1.AlterReassignmentsRequest;
 import io.tidemark.v1.AlterReassignmentsResponse;
+import io.tidemark.v1.CorruptReplica;
 import io.tidemark.v1.DescribeBalancerRequest;
 import io.tidemark.v1.DescribeBalancerResponse;
 import io.tidemark.v1.DescribeClusterRequest;
@@ -42,6 +43,8 @@ import java.util.stream.Stream;
 
 /** Operations on brokers, leaders and replica assignments. See {@link AdminRequests}. */
 public final class ClusterRequests {
+    private static final int CORRUPT_REPLICAS_MAX = 100;
+
     private static final int BROKERS_MAX = 1_000;
 
     private final AdminBackend backend;
@@ -84,6 +87,13 @@ public final class ClusterRequests {
                 .setDiskTotalBytes(snapshot.diskTotalBytes())
                 .setDiskHeadroomBytes(DiskHeadroom.bytes(Math.max(0, snapshot.diskTotalBytes())))
                 .addAllTierDeletionFailures(snapshot.tierDeletionFailures());
+        snapshot.partitions().stream()
+                .filter(replica -> replica.corruption() != null)
+                .limit(CORRUPT_REPLICAS_MAX)
+                .forEach(replica -> response.addCorruptReplicas(CorruptReplica.newBuilder()
+                        .setTopic(replica.topic())
+                        .setPartition(replica.partition())
+                        .setProblem(String.valueOf(replica.corruption()))));
         snapshot.partitions().stream()
                 .filter(replica ->
                         request.getTopicsCount() == 0 || request.getTopicsList().contains(replica.topic()))

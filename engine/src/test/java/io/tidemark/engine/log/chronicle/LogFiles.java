@@ -78,6 +78,12 @@ public final class LogFiles {
         log = opened.log();
     }
 
+    /** Opens again after {@link #crash}, as a starting broker does. */
+    void recoverKeepingCorruption() throws IOException {
+        opened = store().openKeepingCorruption("orders", IDENTITY.topicId(), IDENTITY.partition(), config);
+        log = opened.log();
+    }
+
     public PartitionLog log() {
         return Objects.requireNonNull(log);
     }

@@ -35,7 +35,7 @@ final class SteppedLog {
         StoreParts parts =
                 new StoreParts(space, reserve, volume, background::add, Runnable::run, () -> 1000, BatchCount::new);
         LogPlace place = new LogPlace(LogFiles.IDENTITY, "orders", new SegmentFiles(root.resolve(NAME)), parts);
-        Recovery recovery = Recovery.run(place);
+        Recovery recovery = Recovery.run(place, false);
         outcome = recovery.outcome();
         log = new ChronicleLog(place, CONFIG, recovery, new OpenLogLimit(8), () -> {});
     }

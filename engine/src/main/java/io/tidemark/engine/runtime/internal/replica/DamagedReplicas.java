@@ -26,11 +26,23 @@ public final class DamagedReplicas {
     /** The corruption of each open log, also of one that stays in service because it is the only copy. */
     private final Map<PartitionKey, String> known = new ConcurrentHashMap<>();
 
+    private final LogRepairs repairs = new LogRepairs();
+
     /** The leader epoch in which corruption was found, and whether another replica was in sync then. */
     private record Found(int leaderEpoch, boolean isHeldElsewhere) {}
 
     public DamagedReplicas(int brokerId) {
         this.brokerId = brokerId;
+    }
+
+    /** The repairs in place, which are tried before a replica is stopped. */
+    public LogRepairs repairs() {
+        return repairs;
+    }
+
+    /** The open log is intact again. */
+    public void onRepaired(PartitionKey key) {
+        known.remove(key);
     }
 
     /** Whether another broker is in the ISR. */
@@ -61,17 +73,19 @@ public final class DamagedReplicas {
     /** The log was closed, so its next open drops the corrupt part. */
     public void onClosed(PartitionKey key) {
         known.remove(key);
+        repairs.forget(key);
     }
 
     /** Forgets a partition that has left this broker. */
     public void forget(PartitionKey key) {
-        known.remove(key);
+        onClosed(key);
         damaged.remove(key);
         attempts.remove(key);
     }
 
-    /** Removes and returns the replicas that may be repaired now. */
+    /** Repeats the repairs in place that are due. Removes and returns the replicas that may be reopened now. */
     public List<PartitionKey> takeRepairable(ClusterImage image) {
+        repairs.tick();
         attempts.keySet().removeIf(key -> isInSync(image.partition(key)));
         List<PartitionKey> repairable = new ArrayList<>();
         damaged.forEach((key, found) -> {

@@ -50,6 +50,7 @@ public final class LogScrub {
         if (logged.add(segment)) {
             LOGGER.error("{}: segment {} is corrupt: {}", state.name(), segment.number(), fault);
         }
+        segment.suspect();
         state.foundDamage("segment " + segment.number() + ": " + fault);
     }
 

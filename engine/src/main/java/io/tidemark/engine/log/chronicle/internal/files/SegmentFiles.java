@@ -117,6 +117,14 @@ public record SegmentFiles(Path directory) {
         }
     }
 
+    /** The segment files that recovery has quarantined. */
+    public List<Path> quarantined() throws IOException {
+        return withSuffix("").stream()
+                .filter(path -> path.getFileName().toString().contains(".damaged"))
+                .sorted()
+                .toList();
+    }
+
     /** Deletes unfinished files, and the checkpoints and snapshots of missing segments, whose numbers may be reused. */
     public void deleteOrphans() throws IOException {
         for (Path path : withSuffix("")) {

@@ -14,6 +14,7 @@ import io.tidemark.engine.log.RetentionPolicy;
 import io.tidemark.engine.log.TimestampedOffset;
 import io.tidemark.engine.log.chronicle.internal.cleanup.LogCleaner;
 import io.tidemark.engine.log.chronicle.internal.cleanup.LogScrub;
+import io.tidemark.engine.log.chronicle.internal.cleanup.SegmentRepair;
 import io.tidemark.engine.log.chronicle.internal.files.BlockSize;
 import io.tidemark.engine.log.chronicle.internal.files.Pace;
 import io.tidemark.engine.log.chronicle.internal.producer.BaseSnapshots;
@@ -29,6 +30,7 @@ import io.tidemark.engine.log.chronicle.internal.write.Housekeeping;
 import io.tidemark.engine.log.chronicle.internal.write.LogAppender;
 import io.tidemark.engine.log.chronicle.internal.write.LogFlush;
 import io.tidemark.engine.log.internal.DigestTable;
+import io.tidemark.engine.log.internal.LogRepair;
 import io.tidemark.record.ArrivalStamp;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -41,7 +43,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The log of one partition on Chronicle Queue, one excerpt per batch, one cycle per segment. */
-public final class ChronicleLog implements PartitionLog {
+public final class ChronicleLog implements PartitionLog, LogRepair.Owner {
     private static final Logger LOGGER = LoggerFactory.getLogger(ChronicleLog.class);
 
     private final LogState state;
@@ -50,6 +52,7 @@ public final class ChronicleLog implements PartitionLog {
     private final LogFlush flush;
     private final Housekeeping housekeeping;
     private final LogScrub scrub;
+    private final LogRepair repair;
     private final LogCleaner cleaner;
     private final ProducerReplay folds;
     private final LogDigests digests;
@@ -71,6 +74,7 @@ public final class ChronicleLog implements PartitionLog {
         this.place = place;
         this.state = state;
         this.scrub = new LogScrub(state);
+        this.repair = new SegmentRepair(place, state, this);
         BaseSnapshots bases = new BaseSnapshots(place);
         this.folds = new ProducerReplay(place, bases);
         this.digests = bases.digests();
@@ -424,6 +428,11 @@ public final class ChronicleLog implements PartitionLog {
     public StoredLog stored() {
         return new StoredLog(
                 place.topic(), place.identity().topicId(), place.identity().partition());
+    }
+
+    @Override
+    public LogRepair repair() {
+        return repair;
     }
 
     /** Verifies the segments. Runs on the scrubber thread. */

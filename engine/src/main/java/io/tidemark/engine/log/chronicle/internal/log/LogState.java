@@ -52,6 +52,7 @@ public final class LogState {
     private volatile boolean faultsRemain;
 
     private volatile boolean damageIsNoted;
+    private long damageReports;
     private volatile Consumer<String> damageListener = detail -> {};
 
     public LogState(LogPlace place, MarkFile markFile, NewLog newLog, ScannedLog scanned) {
@@ -64,7 +65,7 @@ public final class LogState {
         this.flushedEndOffset = scanned.flushedEndOffset();
         this.cleanedEndOffset = scanned.cleanedEndOffset();
         this.cleaningEndOffset = scanned.cleaningEndOffset();
-        this.damaged = scanned.damaged();
+        this.damaged = scanned.damaged() || scanned.hasCorruptRanges();
         this.faultsRemain = !scanned.faults().isEmpty();
     }
 
@@ -137,6 +138,7 @@ public final class LogState {
         boolean isFirst;
         synchronized (this) {
             isFirst = !damageStays;
+            damageReports++;
             damageStays = true;
             damaged = true;
         }
@@ -153,6 +155,24 @@ public final class LogState {
         }
         if (isFirst && !closed) {
             damageListener.accept(detail);
+        }
+    }
+
+    /** How often {@link #foundDamage} was called. */
+    public synchronized long damageReports() {
+        return damageReports;
+    }
+
+    /**
+     * Takes back {@link #foundDamage} after the log was verified.
+     *
+     * @param reports {@link #damageReports} before that. After a later report, the mark keeps its flag until the next record.
+     */
+    public synchronized void repaired(long reports) throws IOException {
+        damageStays = false;
+        damageIsNoted = false;
+        if (damaged && reports == damageReports && !faultsRemain && !closed) {
+            actedOnDamage();
         }
     }
 

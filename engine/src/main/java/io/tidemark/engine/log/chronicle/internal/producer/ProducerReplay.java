@@ -127,6 +127,7 @@ public final class ProducerReplay {
             return;
         }
         SegmentCursor cursor = SegmentCursor.at(span, 0, 0);
+        cursor.passGivenUp();
         try {
             MappedReads.run(() -> {
                 while (cursor.next() && cursor.batchEndOffset() <= upperOffset) {

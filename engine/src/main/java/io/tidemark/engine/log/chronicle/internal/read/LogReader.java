@@ -76,6 +76,10 @@ public final class LogReader {
             return slice;
         }
         if (wholeEndOffset <= offset) {
+            LogView view = views.get();
+            if (!view.spans().isEmpty()) {
+                view.spans().get(view.floor(offset)).segment().suspect();
+            }
             throw new DamagedLogException("the batch at offset " + offset + " has a checksum mismatch");
         }
         return read(offset, maxBytes, wholeEndOffset);
@@ -112,6 +116,7 @@ public final class LogReader {
     private @Nullable TimestampedOffset find(LogView view, SegmentSpan span, int entry, long timestampMs)
             throws IOException {
         SegmentCursor cursor = SegmentCursor.at(span, entry, overlapBytes);
+        cursor.needsOnlyFrom(view.logStartOffset());
         try {
             while (cursor.next()) {
                 // Check the header first: most batches are older and need not be copied.
@@ -141,6 +146,7 @@ public final class LogReader {
                 continue;
             }
             SegmentCursor cursor = SegmentCursor.at(span, span.segment().index().floor(from), overlapBytes);
+            cursor.needsOnlyFrom(from);
             try {
                 while (cursor.next()) {
                     if (cursor.batchEndOffset() > from) {

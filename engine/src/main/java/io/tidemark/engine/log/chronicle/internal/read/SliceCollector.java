@@ -33,6 +33,7 @@ final class SliceCollector {
                 SegmentSpan span = view.spans().get(i);
                 if (span.reachesAbove(offset)) {
                     cursor.begin(span, span.segment().index().floor(offset), overlapBytes);
+                    cursor.needsOnlyFrom(offset);
                     while (!full && isAtNext()) {
                         offer(offset, maxBytes, limitOffset);
                     }

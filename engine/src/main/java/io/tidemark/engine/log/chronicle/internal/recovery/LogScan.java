@@ -2,6 +2,7 @@
 package io.tidemark.engine.log.chronicle.internal.recovery;
 
 import io.tidemark.engine.log.BootId;
+import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.log.EpochList;
 import io.tidemark.engine.log.chronicle.internal.files.LogIdentity;
 import io.tidemark.engine.log.chronicle.internal.files.LogMark;
@@ -12,6 +13,7 @@ import io.tidemark.engine.log.chronicle.internal.files.TailMarker;
 import io.tidemark.engine.log.chronicle.internal.segment.LogView;
 import io.tidemark.engine.log.chronicle.internal.segment.Manifest;
 import io.tidemark.engine.log.chronicle.internal.segment.Segment;
+import io.tidemark.engine.log.chronicle.internal.segment.SegmentCheck;
 import io.tidemark.engine.log.chronicle.internal.segment.SegmentCheckpoint;
 import io.tidemark.engine.log.chronicle.internal.segment.SegmentScan;
 import io.tidemark.engine.log.chronicle.internal.segment.SegmentSpan;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Rebuilds a log from its files: scans the segments in order, replays truncation markers, and excludes and reports
- * anything inconsistent. Changes nothing on disk.
+ * anything inconsistent. {@link #scan} changes nothing on disk.
  */
 public final class LogScan {
     private static final long NOT_KNOWN = -1;
@@ -56,6 +58,7 @@ public final class LogScan {
     private boolean tailIsCompleted;
     private @Nullable SegmentScan tail;
     private int lastNumber;
+    private boolean keepsCorruption;
 
     /**
      * Scans a log. If a power failure took the mark or the manifest of one that was never fsynced, it is scanned with those that it
@@ -79,6 +82,35 @@ public final class LogScan {
                         mark == null && mayBeTorn ? FIRST_MARK : mark,
                         trusting && mark != null && !mark.damaged())
                 .run();
+    }
+
+    /**
+     * Scans a corrupt log again, and keeps the records behind corruption whose offsets are known, from the next intact record or
+     * from a checkpoint. Every file is verified, after {@link LostSegments} has filled the gaps.
+     *
+     * @return null if there is no such corruption, or the log cannot be rebuilt around it
+     */
+    static @Nullable ScannedLog scanKeeping(SegmentFiles files, LogIdentity identity, Manifest manifest, LogMark mark)
+            throws IOException {
+        LogScan scan = new LogScan(files, identity, manifest, mark, true);
+        scan.keepsCorruption = true;
+        scan.faults.addAll(LostSegments.fill(files, identity, manifest));
+        try {
+            ScannedLog scanned = scan.scanAll();
+            if (scanned.hasCorruptRanges()) {
+                return scanned;
+            }
+            scanned.retire();
+            return null;
+        } catch (IOException failed) {
+            for (SegmentSpan span : scan.spans) {
+                span.segment().retire();
+            }
+            if (failed instanceof DamagedLogException) {
+                return null;
+            }
+            throw failed;
+        }
     }
 
     private LogScan(
@@ -158,8 +190,16 @@ public final class LogScan {
         lastNumber = Math.max(lastNumber, number);
         Segment known = checkpoints == null ? null : checkpoints.load(number, file);
         SegmentScan scan = new SegmentScan(number, file, identity, known);
-        scan.run();
+        if (keepsCorruption) {
+            Manifest.Entry entry = manifest == null ? null : manifest.entries().get(number);
+            scan.runPastCorruption(entry == null ? logEndOffset : entry.baseOffset(), untornOffset(), Long.MAX_VALUE);
+        } else {
+            scan.run();
+        }
         Segment segment = scan.segment();
+        if (keepsCorruption && segment != null) {
+            SegmentCheck.locate(segment);
+        }
         file.release();
         if (segment == null) {
             takeEmpty(number, file.path(), scan.hasRecordsBeyond());
@@ -169,6 +209,17 @@ public final class LogScan {
         if (place(segment, file.path())) {
             tail = scan;
         }
+    }
+
+    /** Up to here a fault is corruption, and no write that a power failure has torn, now or before the last recovery. */
+    private long untornOffset() {
+        return mark != null && isSameLife(mark) && (mark.damaged() || !mark.rollNext())
+                ? Long.MAX_VALUE
+                : promisedOffset;
+    }
+
+    private static boolean isSameLife(LogMark mark) {
+        return mark.bootId() != BootId.UNKNOWN && mark.bootId() == BootId.current();
     }
 
     /**
@@ -340,8 +391,11 @@ public final class LogScan {
         if (mark == null || manifest == null) {
             return !faults.isEmpty();
         }
-        boolean sameLife = mark.bootId() != BootId.UNKNOWN && mark.bootId() == BootId.current();
+        if (keepsCorruption) {
+            // A log that is as it was closed has all that it had while it was in service.
+            return !asClosed || !faults.isEmpty();
+        }
         boolean shortened = logEndOffset < promisedOffset;
-        return mark.damaged() || shortened || (sameLife && !asClosed && !faults.isEmpty());
+        return mark.damaged() || shortened || (isSameLife(mark) && !asClosed && !faults.isEmpty());
     }
 }

@@ -44,7 +44,12 @@ public record Recovery(
      */
     public record Outcome(boolean clean, boolean damaged, String detail) {}
 
-    public static Recovery run(LogPlace place) throws IOException {
+    /**
+     * Recovers a log, or creates it.
+     *
+     * @param keeps whether the log keeps corrupt records that have intact ones behind them, instead of ending at the first
+     */
+    public static Recovery run(LogPlace place, boolean keeps) throws IOException {
         Path directory = place.files().directory();
         boolean isNew = Files.notExists(directory);
         if (isNew) {
@@ -55,7 +60,7 @@ public record Recovery(
         NewLog newLog = defers ? NewLog.begin(place.files()) : NewLog.find(place.files());
         MarkFile markFile = MarkFile.open(place.files().mark());
         try {
-            return defers ? create(place, markFile, newLog) : run(place, markFile, newLog);
+            return defers ? create(place, markFile, newLog) : run(place, markFile, newLog, keeps);
         } catch (IOException | RuntimeException e) {
             markFile.close();
             throw e;
@@ -72,12 +77,12 @@ public record Recovery(
         return new Recovery(state, empty.lastNumber(), manifest.entries(), List.of(), new Outcome(true, false, ""));
     }
 
-    private static Recovery run(LogPlace place, MarkFile markFile, NewLog newLog) throws IOException {
+    private static Recovery run(LogPlace place, MarkFile markFile, NewLog newLog, boolean keeps) throws IOException {
         SegmentFiles files = place.files();
         LogMark mark = markFile.newest();
         Manifest manifest = Manifest.load(files.manifest(), place.identity());
         files.setForeignAside();
-        ScannedLog scanned = LogScan.scan(files, place.identity(), manifest, mark, newLog, true);
+        ScannedLog scanned = scan(place, manifest, mark, newLog, keeps);
         if (scanned.damaged()) {
             // Readers from before the repair may have pinned intact batches behind the corrupt one.
             scanned.view().spans().forEach(span -> span.segment().keepTail());
@@ -96,7 +101,7 @@ public record Recovery(
         }
         boolean resumes = manifestHolds && resumes(mark, scanned);
         boolean isTailTrusted = clean || (resumes && scanned.betweenAppends());
-        state.rollNext(!isTailTrusted || isRollOwed(mark, scanned));
+        state.rollNext(!isTailTrusted || scanned.hasCorruptRanges() || isRollOwed(mark, scanned));
         markOpen(state, markFile, resumes);
         if (manifest == null) {
             // Before the manifest, so that an open which a shortage interrupts does it again.
@@ -121,6 +126,34 @@ public record Recovery(
                 manifest.entries(),
                 scanned.leftovers().superseded(),
                 outcome);
+    }
+
+    private static ScannedLog scan(
+            LogPlace place, @Nullable Manifest manifest, @Nullable LogMark mark, NewLog newLog, boolean keeps)
+            throws IOException {
+        ScannedLog prefix = LogScan.scan(place.files(), place.identity(), manifest, mark, newLog, true);
+        if (!keeps || !prefix.damaged() || manifest == null || mark == null) {
+            return prefix;
+        }
+        ScannedLog kept = null;
+        boolean usesPrefix = false;
+        try {
+            kept = LogScan.scanKeeping(place.files(), place.identity(), manifest, mark);
+            usesPrefix = kept == null;
+        } finally {
+            if (!usesPrefix) {
+                prefix.retire();
+            }
+        }
+        return kept == null ? prefix : kept;
+    }
+
+    /** Reports the corruption that the log has kept, as if a read had met it. Call once the log has its listener. */
+    public void reportKeptCorruption() {
+        state.view().spans().stream()
+                .flatMap(span -> span.corruptRanges().stream())
+                .findFirst()
+                .ifPresent(range -> state.foundDamage(range.describe()));
     }
 
     /** The mark keeps its flag until it is next written, but any later segment is the one that the flag asked for. */
@@ -188,6 +221,9 @@ public record Recovery(
     private static String detail(ScannedLog scanned) {
         if (!scanned.damaged()) {
             return "";
+        }
+        if (scanned.faults().isEmpty() && scanned.hasCorruptRanges()) {
+            return "it keeps the records behind its corrupt ones";
         }
         return scanned.faults().isEmpty()
                 ? "corruption was detected before the log was last closed"

@@ -50,6 +50,11 @@ public record ScannedLog(
                 new Leftovers(List.of(), List.of(), List.of(), List.of()));
     }
 
+    /** Whether the log continues behind corrupt records. */
+    public boolean hasCorruptRanges() {
+        return view.spans().stream().anyMatch(span -> !span.corruptRanges().isEmpty());
+    }
+
     /** Closes the segment files. */
     public void retire() throws IOException {
         for (SegmentSpan span : view.spans()) {

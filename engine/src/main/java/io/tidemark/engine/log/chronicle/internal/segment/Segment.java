@@ -3,6 +3,7 @@ package io.tidemark.engine.log.chronicle.internal.segment;
 
 import io.tidemark.engine.log.EpochList;
 import io.tidemark.engine.log.EpochStart;
+import io.tidemark.engine.log.chronicle.internal.files.DocumentHeader;
 import io.tidemark.engine.log.chronicle.internal.files.Envelope;
 import io.tidemark.engine.log.chronicle.internal.files.LogIdentity;
 import io.tidemark.engine.log.chronicle.internal.files.SegmentFile;
@@ -41,6 +42,8 @@ public final class Segment {
     private volatile long forcedPosition;
     private volatile boolean retired;
     private volatile boolean keepsTail;
+    private volatile List<CorruptRange> corruptRanges = List.of();
+    private volatile boolean isSuspect;
 
     public Segment(
             LogIdentity identity,
@@ -101,14 +104,59 @@ public final class Segment {
         epochs.assign(RecordBatch.leaderEpoch(batch), RecordBatch.baseOffset(batch));
         maxTimestampMs = Math.max(maxTimestampMs, maxMs);
         batchBytes += batch.remaining();
-        countRecord(position + Envelope.BYTES + batch.remaining(), appendMs);
-        endOffset = RecordBatch.endOffset(batch);
+        synchronized (this) {
+            countRecord(position + Envelope.BYTES + batch.remaining(), appendMs);
+            endOffset = RecordBatch.endOffset(batch);
+        }
     }
 
     /** Adds the beginning of a leader epoch that is on file. */
     public void addEpoch(int leaderEpoch, long recordEnd, long appendMs) {
         epochs.assign(leaderEpoch, endOffset);
         countRecord(recordEnd, appendMs);
+    }
+
+    /** Adds records that are on file but corrupt, so that the segment continues behind them. */
+    void addCorrupt(CorruptRange range, int leaderEpoch) {
+        if (range.toOffset() > range.fromOffset()) {
+            index.add(range.fromOffset(), range.fromPosition() + DocumentHeader.BYTES, -1);
+            epochs.assign(leaderEpoch, range.fromOffset());
+            batchBytes +=
+                    Math.max(0, range.toPosition() - range.fromPosition() - DocumentHeader.BYTES - Envelope.BYTES);
+        }
+        countRecord(range.toPosition(), lastAppendMs);
+        endOffset = range.toOffset();
+    }
+
+    /** The corruption that has been located, in file order. */
+    public List<CorruptRange> corruptRanges() {
+        return corruptRanges;
+    }
+
+    /** Ranges that were given up stay so. */
+    synchronized void setCorruptRanges(List<CorruptRange> ranges) {
+        List<CorruptRange> known = corruptRanges;
+        corruptRanges = ranges.stream()
+                .map(range -> known.contains(range.givenUp()) ? range.givenUp() : range)
+                .toList();
+    }
+
+    public synchronized void giveUpCorruptRanges() {
+        corruptRanges = corruptRanges.stream().map(CorruptRange::givenUp).toList();
+    }
+
+    /** Records that an operation has met corruption here which has not been located. */
+    public void suspect() {
+        isSuspect = true;
+    }
+
+    /** Returns and clears what {@link #suspect} has recorded. */
+    public boolean takeSuspicion() {
+        boolean was = isSuspect;
+        if (was) {
+            isSuspect = false;
+        }
+        return was;
     }
 
     /** Counts the marker the segment begins with. */
@@ -173,6 +221,13 @@ public final class Segment {
 
     public long endPosition() {
         return endPosition;
+    }
+
+    /** The end of the same record, as an offset and as a position. */
+    record End(long offset, long position) {}
+
+    synchronized End end() {
+        return new End(endOffset, endPosition);
     }
 
     public long recordCount() {

@@ -44,4 +44,18 @@ public final class SegmentCheck {
             file.retire();
         }
     }
+
+    /** Scans the segment's file, and replaces its {@link Segment#corruptRanges}. */
+    public static void locate(Segment segment) throws IOException {
+        Segment.End end = segment.end();
+        SegmentFile file = new SegmentFile(segment.file().path());
+        try {
+            SegmentScan scan = new SegmentScan(segment.number(), file, segment.identity(), null);
+            scan.runPastCorruption(segment.baseOffset(), end.offset(), end.position());
+            scan.endAt(segment.baseOffset(), end.offset(), end.position());
+            segment.setCorruptRanges(scan.corruptRanges());
+        } finally {
+            file.retire();
+        }
+    }
 }

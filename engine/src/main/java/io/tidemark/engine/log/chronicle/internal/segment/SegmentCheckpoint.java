@@ -66,9 +66,8 @@ public final class SegmentCheckpoint {
 
     /** The segment up to where its checkpoint reaches; null without a trustworthy one. */
     public @Nullable Segment load(int number, SegmentFile file) throws IOException {
-        Path path = files.checkpoint(number, file.generation());
-        ByteBuffer in = Files.exists(path) ? CheckedFile.load(path) : null;
-        if (in == null || in.remaining() < FIXED_BYTES / 2 || in.getInt() != MAGIC || !isOurs(in, number)) {
+        ByteBuffer in = open(number, file.generation());
+        if (in == null) {
             return null;
         }
         SegmentSnapshot head = readHead(in);
@@ -80,6 +79,20 @@ public final class SegmentCheckpoint {
             segment.index().addEntry(in.getLong(), in.getLong(), in.getLong());
         }
         return segment;
+    }
+
+    /** Where the records that a checkpoint covers end; 0 without one. */
+    public long endPosition(int number, int generation) throws IOException {
+        ByteBuffer in = open(number, generation);
+        return in == null ? 0 : readHead(in).endPosition();
+    }
+
+    private @Nullable ByteBuffer open(int number, int generation) throws IOException {
+        Path path = files.checkpoint(number, generation);
+        ByteBuffer in = Files.exists(path) ? CheckedFile.load(path) : null;
+        return in != null && in.remaining() >= FIXED_BYTES / 2 && in.getInt() == MAGIC && isOurs(in, number)
+                ? in
+                : null;
     }
 
     private boolean isOurs(ByteBuffer in, int number) {

@@ -33,6 +33,8 @@ public final class SegmentCursor {
     private long batchPosition;
     private int batchBytes;
     private boolean endsInGap;
+    private long neededOffset;
+    private boolean passesGivenUp;
 
     /** Creates an unpositioned cursor. */
     public SegmentCursor() {}
@@ -53,6 +55,7 @@ public final class SegmentCursor {
     public void begin(SegmentSpan to, int entry, int overlapBytes) throws IOException {
         SegmentIndex index = to.segment().index();
         this.span = to;
+        this.neededOffset = 0;
         this.endOffset = to.endOffset();
         this.overlapBytes = overlapBytes;
         this.nextOffset = index.offset(entry);
@@ -61,15 +64,46 @@ public final class SegmentCursor {
         this.window = hold(DocumentHeader.BYTES);
     }
 
+    /** Until the next {@link #begin}, skips the known corruption that ends at or below an offset. */
+    public void needsOnlyFrom(long offset) {
+        neededOffset = offset;
+    }
+
+    /** Does not fail at corruption that no replica can repair. A batch with an intact envelope is then returned unverified. */
+    public void passGivenUp() {
+        passesGivenUp = true;
+    }
+
     /** Moves to the next batch; false at the end of the span. */
     public boolean next() throws IOException {
         while (nextOffset < endOffset) {
+            if (!segment().corruptRanges().isEmpty() && skipsCorruption()) {
+                continue;
+            }
             int header = header();
             long position = headerPosition + DocumentHeader.BYTES;
             headerPosition = DocumentHeader.next(headerPosition, header);
             MappedWindow now = window();
             if (!DocumentHeader.isMeta(header) && Envelope.kind(now.bytes(), now.indexOf(position)) == Envelope.BATCH) {
                 return accept(position, DocumentHeader.lengthBytes(header) - Envelope.BYTES);
+            }
+        }
+        return false;
+    }
+
+    private boolean skipsCorruption() throws DamagedLogException {
+        for (CorruptRange range : segment().corruptRanges()) {
+            if (range.covers(headerPosition)) {
+                boolean isPassed = passesGivenUp && range.isGivenUp();
+                if (isPassed && range.isFramed()) {
+                    return false;
+                }
+                if (!isPassed && range.toOffset() > Math.max(neededOffset, range.fromOffset())) {
+                    throw new DamagedLogException(segment().file().path() + ": " + range.describe());
+                }
+                headerPosition = range.toPosition();
+                nextOffset = range.toOffset();
+                return true;
             }
         }
         return false;
@@ -147,6 +181,7 @@ public final class SegmentCursor {
 
     /** Creates a corruption exception that names the segment file. */
     public DamagedLogException damaged(String what) {
+        segment().suspect();
         return new DamagedLogException(segment().file().path() + ": " + what);
     }
 

@@ -14,6 +14,8 @@ import io.tidemark.record.Crc;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +36,8 @@ public final class SegmentScan {
     private String fault = "";
     private long position;
     private boolean isBlankBeyond;
+    private long stopPosition = Long.MAX_VALUE;
+    private final List<CorruptRange> corruptRanges = new ArrayList<>();
 
     /** @param known the segment's checkpoint */
     public SegmentScan(int number, SegmentFile file, LogIdentity identity, @Nullable Segment known) throws IOException {
@@ -67,7 +71,7 @@ public final class SegmentScan {
     /** Scans up to the end of the intact records. */
     public void run() throws IOException {
         int header = in.header(position);
-        while (DocumentHeader.isCommitted(header) && take(header)) {
+        while (position < stopPosition && DocumentHeader.isCommitted(header) && take(header)) {
             position = DocumentHeader.next(position, header);
             header = in.header(position);
         }
@@ -78,6 +82,104 @@ public final class SegmentScan {
             // The process died while writing this record, so it was never acknowledged.
             fault = "";
         }
+    }
+
+    /**
+     * Like {@link #run}, but continues behind corrupt records wherever an intact one follows. It ends as {@code run} would at the others.
+     *
+     * @param baseOffset where the segment begins, in case its first record is corrupt; negative if that is unknown
+     * @param upperOffset corruption that reaches above it ends the scan, because it may be a torn write
+     * @param endPosition no record at or behind it is read
+     */
+    public void runPastCorruption(long baseOffset, long upperOffset, long endPosition) throws IOException {
+        stopPosition = endPosition;
+        run();
+        while (intactEnd() < stopPosition && resume(baseOffset, upperOffset)) {
+            fault = "";
+            run();
+        }
+    }
+
+    /** Counts what the scan has not reached as corrupt, given where the segment is known to end. */
+    void endAt(long baseOffset, long endOffset, long endPosition) throws IOException {
+        if (intactEnd() < endPosition) {
+            corruptRanges.add(rangeUpTo(DocumentHeader.align(endPosition), offsetOr(baseOffset), endOffset));
+        }
+    }
+
+    /** What {@link #runPastCorruption} has passed. */
+    public List<CorruptRange> corruptRanges() {
+        return corruptRanges;
+    }
+
+    private long intactEnd() {
+        return segment == null ? 0 : DocumentHeader.align(segment.endPosition());
+    }
+
+    private long offsetOr(long baseOffset) {
+        return segment == null ? baseOffset : segment.endOffset();
+    }
+
+    private boolean resume(long baseOffset, long upperOffset) throws IOException {
+        boolean isFramed = isRecord(position, in.header(position));
+        long fromOffset = isFramed && segment == null ? previousEndAt(position) : offsetOr(baseOffset);
+        // The body of a framed record is not searched, since a producer chose its bytes.
+        long from = isFramed ? DocumentHeader.next(position, in.header(position)) : intactEnd();
+        long next = nextRecord(from, Math.min(stopPosition, searchEnd()));
+        if (next < 0 || fromOffset < 0 || previousEndAt(next) < fromOffset || previousEndAt(next) > upperOffset) {
+            return false;
+        }
+        CorruptRange range = rangeUpTo(next, fromOffset, previousEndAt(next));
+        int at = envelopeAt(next);
+        byte kind = Envelope.kind(in.bytes(), at);
+        if (range.fromPosition() >= next || (kind == Envelope.TRUNCATE && segment != null)) {
+            return false;
+        }
+        if (kind != Envelope.TRUNCATE) {
+            // If the lost batches' epoch is unknown, the later one is assumed: no replica's batch of an abandoned epoch
+            // then fits.
+            int leaderEpoch = kind == Envelope.BATCH ? Envelope.leaderEpoch(in.bytes(), at) : -1;
+            if (segment == null) {
+                segment = new Segment(identity, number, file, fromOffset, null, Envelope.appendMs(in.bytes(), at));
+            }
+            Segment continued = segment;
+            continued.addCorrupt(range, range.isFramed() ? leaderEpochAt(range.fromPosition()) : leaderEpoch);
+        }
+        corruptRanges.add(range);
+        position = next;
+        return true;
+    }
+
+    /** A corrupt length can have led the scan anywhere, so the range then begins behind the last intact record. */
+    private CorruptRange rangeUpTo(long toPosition, long fromOffset, long toOffset) throws IOException {
+        long from = position < toPosition ? position : intactEnd();
+        int header = in.header(from);
+        boolean isFramed = DocumentHeader.isCommitted(header)
+                && !DocumentHeader.isMeta(header)
+                && DocumentHeader.next(from, header) == toPosition
+                && isRecord(from, header)
+                && endsAt(from, toOffset);
+        return new CorruptRange(from, toPosition, fromOffset, toOffset, isFramed, false);
+    }
+
+    private boolean endsAt(long headerPosition, long endOffset) throws IOException {
+        int at = in.load(headerPosition + DocumentHeader.BYTES, Envelope.BYTES + RecordBatch.HEADER_BYTES);
+        return Envelope.kind(in.bytes(), at) == Envelope.BATCH
+                && RecordBatch.endOffset(in.bytes().slice(at + Envelope.BYTES, RecordBatch.HEADER_BYTES)) == endOffset;
+    }
+
+    private int envelopeAt(long headerPosition) throws IOException {
+        return in.load(headerPosition + DocumentHeader.BYTES, Envelope.BYTES);
+    }
+
+    private long previousEndAt(long headerPosition) throws IOException {
+        int at = envelopeAt(headerPosition);
+        return Envelope.previousEndOffset(in.bytes(), at);
+    }
+
+    private int leaderEpochAt(long headerPosition) throws IOException {
+        int at = envelopeAt(headerPosition);
+        return Envelope.leaderEpoch(in.bytes(), at);
     }
 
     /** The segment; null when no record of this log is in the file. */
@@ -183,16 +285,21 @@ public final class SegmentScan {
         long end = searchEnd();
         long first = in.skipZeros(position + INT_BYTES, end);
         isBlankBeyond = first >= end;
+        return nextRecord(first, end) >= 0;
+    }
+
+    /** The position of the first record with an intact envelope in a range; -1 if there is none. */
+    private long nextRecord(long first, long end) throws IOException {
         for (long at = first; at < end && in.holds(at, Envelope.BYTES); at = in.skipZeros(at + INT_BYTES, end)) {
             int header = in.header(at);
             if (header != 0
                     && DocumentHeader.isCommitted(header)
                     && !DocumentHeader.isMeta(header)
                     && isRecord(at, header)) {
-                return true;
+                return at;
             }
         }
-        return false;
+        return -1;
     }
 
     /**

@@ -51,6 +51,13 @@ public record SegmentSpan(Segment segment, long boundOffset, long deadBytes) {
         return Math.max(0, (long) (part * batchBytes) - deadBytes);
     }
 
+    /** The located corruption, without that of a truncated tail. */
+    public List<CorruptRange> corruptRanges() {
+        return segment.corruptRanges().stream()
+                .filter(range -> isWhole() || range.fromOffset() < boundOffset)
+                .toList();
+    }
+
     /** Whether a batch of the span ends above an offset. */
     public boolean reachesAbove(long offset) {
         long end = endOffset();

@@ -50,6 +50,7 @@ public record TruncatedSpans(List<SegmentSpan> kept, List<Segment> gone, long en
             return new Above(offset, 0);
         }
         SegmentCursor cursor = SegmentCursor.at(span, span.segment().index().floor(offset), 0);
+        cursor.needsOnlyFrom(Long.MAX_VALUE);
         try {
             long firstBaseOffset = offset;
             long bytes = 0;
