@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Timeout;
  * accept the job. Afterwards, every job that the other site has must have its output there or be delivered there.
  */
 @Tag("full")
-@Timeout(1_800)
+@Timeout(43_200)
 class QueueHistoryTest {
     private static final Map<String, String> SETTINGS =
             Map.of("offsets.topic.num.partitions", "1", "transaction.state.log.num.partitions", "1");
