@@ -7,12 +7,16 @@ import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Units;
+import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.v1.AlterBalancerRequest;
 import io.tidemark.v1.BalancerBroker;
 import io.tidemark.v1.BalancerWait;
+import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.DescribeBalancerResponse;
+import io.tidemark.v1.DescribeReplicasResponse;
 import io.tidemark.v1.QuorumVoter;
+import io.tidemark.v1.ReplicaDescription;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -125,7 +129,7 @@ final class BrokerDecommission implements Callable<Integer> {
         while (true) {
             DescribeBalancerResponse status = admin.describeBalancer();
             // A broker that has not seen the request may show a state from before it.
-            String left = status.getMetadataIndex() < index ? "waiting for current metadata" : left(status);
+            String left = status.getMetadataIndex() < index ? "waiting for current metadata" : left(admin, status);
             if (left.isEmpty()) {
                 return finish(admin, status);
             }
@@ -141,7 +145,7 @@ final class BrokerDecommission implements Callable<Integer> {
     }
 
     /** What remains to be done; empty if nothing does. */
-    private String left(DescribeBalancerResponse status) {
+    private String left(Admin admin, DescribeBalancerResponse status) {
         List<String> left = new ArrayList<>();
         for (BalancerBroker broker : named(status)) {
             if (!broker.getDecommissioned()) {
@@ -150,8 +154,12 @@ final class BrokerDecommission implements Callable<Integer> {
             }
             if (broker.getReplicas() > 0) {
                 left.add("broker " + broker.getBrokerId() + " has " + broker.getReplicas() + " replica(s)");
-            } else if (unregister && !broker.getDown()) {
-                left.add("broker " + broker.getBrokerId() + " is empty and still running");
+            } else if (!broker.getDown()) {
+                String unconfirmed = unconfirmedLogs(admin, broker.getBrokerId());
+                if (!unconfirmed.isEmpty() || unregister) {
+                    left.add("broker " + broker.getBrokerId()
+                            + (unconfirmed.isEmpty() ? " is empty and still running" : unconfirmed));
+                }
             }
         }
         if (!left.isEmpty()) {
@@ -161,6 +169,34 @@ final class BrokerDecommission implements Callable<Integer> {
                     .forEach(left::add);
         }
         return String.join("; ", left);
+    }
+
+    /** The successors of tiered replicas have not copied what is uploaded, so the broker may have the last copy of lost objects. */
+    private static String unconfirmedLogs(Admin admin, int brokerId) {
+        for (BrokerDescription broker : admin.describeCluster().getBrokersList()) {
+            if (broker.getBrokerId() != brokerId) {
+                continue;
+            }
+            DescribeReplicasResponse report;
+            try {
+                report = admin.describeReplicas(broker, List.of());
+            } catch (TidemarkException e) {
+                boolean hasTier = admin.describeTopics(List.of()).stream().anyMatch(topic -> topic.getTiersCount() > 0);
+                return hasTier ? " has not reported its tiered logs: " + e.getMessage() : "";
+            }
+            // Its metadata may not show the last moves yet.
+            long count = report.getRemovedTierReplicasCount()
+                    + report.getReplicasList().stream()
+                            .filter(ReplicaDescription::hasTier)
+                            .count();
+            String cause = report.getRemovedTierReplicasList().stream()
+                    .filter(log -> !log.getError().isEmpty())
+                    .map(log -> " (" + log.getTopic() + "-" + log.getPartition() + ": " + log.getError() + ")")
+                    .findFirst()
+                    .orElse("");
+            return count == 0 ? "" : " is checking that the tier has the records of " + count + " log(s)" + cause;
+        }
+        return "";
     }
 
     private List<BalancerBroker> named(DescribeBalancerResponse status) {

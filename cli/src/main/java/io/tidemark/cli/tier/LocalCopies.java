@@ -5,7 +5,9 @@ import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.v1.BrokerDescription;
+import io.tidemark.v1.DescribeReplicasResponse;
 import io.tidemark.v1.PartitionRecord;
+import io.tidemark.v1.RemovedTierReplica;
 import io.tidemark.v1.ReplicaDescription;
 import io.tidemark.v1.TopicDescription;
 import java.util.ArrayList;
@@ -24,8 +26,16 @@ final class LocalCopies {
         LocalCopies found = new LocalCopies();
         for (BrokerDescription broker : admin.describeCluster().getBrokersList()) {
             try {
-                for (ReplicaDescription replica :
-                        admin.describeReplicas(broker, topics).getReplicasList()) {
+                DescribeReplicasResponse report = admin.describeReplicas(broker, topics);
+                for (RemovedTierReplica removed : report.getRemovedTierReplicasList()) {
+                    found.copies.add(new Copy(
+                            removed.getTopic(),
+                            removed.getPartition(),
+                            broker.getBrokerId(),
+                            removed.getStartOffset(),
+                            removed.getEndOffset()));
+                }
+                for (ReplicaDescription replica : report.getReplicasList()) {
                     if (replica.hasTier() && replica.getOffline().isEmpty()) {
                         found.copies.add(new Copy(
                                 replica.getTopic(),

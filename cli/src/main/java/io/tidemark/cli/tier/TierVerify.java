@@ -17,6 +17,7 @@ import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.internal.TierClient;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.engine.tier.internal.HeldRoot;
+import io.tidemark.engine.tier.internal.LossAdvice;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierKey;
 import io.tidemark.engine.tier.internal.TierStore;
@@ -100,15 +101,12 @@ final class TierVerify implements Callable<Integer> {
             String topic,
             int partition,
             @Json.Inline PartitionCheck.Problem problem,
-            @Nullable Local local,
+            LossAdvice.@Nullable Disk local,
             List<Integer> unreportedBrokers) {
-        /** The end of the offsets that no disk is known to have. */
-        long lostEndOffset() {
-            return local == null ? problem.endOffset() : local.startOffset();
+        String advice() {
+            return LossAdvice.of(problem.startOffset(), problem.endOffset(), local, unreportedBrokers);
         }
     }
-
-    record Local(int broker, long startOffset, long endOffset) {}
 
     private record Task(TopicDescription topic, int partition, Future<PartitionCheck.Result> result) {}
 
@@ -237,8 +235,8 @@ final class TierVerify implements Callable<Integer> {
 
     private static Problem locate(Task task, PartitionCheck.Problem problem, LocalCopies copies) {
         String topic = task.topic().getName();
-        Local local = copies.fullest(topic, task.partition(), problem.startOffset(), problem.endOffset())
-                .map(copy -> new Local(
+        LossAdvice.Disk local = copies.fullest(topic, task.partition(), problem.startOffset(), problem.endOffset())
+                .map(copy -> new LossAdvice.Disk(
                         copy.broker(),
                         Math.max(problem.startOffset(), copy.startOffset()),
                         Math.min(problem.endOffset(), copy.endOffset())))
@@ -278,7 +276,7 @@ final class TierVerify implements Callable<Integer> {
                 .forEach(each -> terminal.line(Printable.inline(each.topic() + "-" + each.partition() + ", offsets "
                         + each.problem().startOffset() + " to "
                         + (each.problem().endOffset() - 1) + ": "
-                        + each.problem().message() + whereabouts(each))));
+                        + each.problem().message() + "; " + each.advice())));
         report.held()
                 .forEach(each ->
                         terminal.line(Printable.inline(each.topic() + "-" + each.partition() + ": " + each.message())));
@@ -294,32 +292,5 @@ final class TierVerify implements Callable<Integer> {
         }
         terminal.line(
                 "These offsets cannot be read from the store. Check that no lifecycle rule deletes objects here.");
-        if (report.problems().stream().anyMatch(each -> each.local() != null)) {
-            terminal.line(
-                    "Brokers keep the offsets that are on disk until the leader has uploaded them again. To start that"
-                            + " now, let the named broker become the leader, or restart it if it leads. Do not trim or"
-                            + " reassign the partition meanwhile, because that disk may have the only copy.");
-        }
-        if (report.problems().stream()
-                .anyMatch(each -> each.lostEndOffset() > each.problem().startOffset())) {
-            terminal.line("For the offsets that are on no disk, put the objects back, or restore a backup under another"
-                    + " name.");
-        }
-    }
-
-    private static String whereabouts(Problem each) {
-        Local local = each.local();
-        long startOffset = each.problem().startOffset();
-        String lost = each.lostEndOffset() == startOffset
-                ? ""
-                : "; offsets " + startOffset + " to " + (each.lostEndOffset() - 1) + " are on no disk"
-                        + (each.unreportedBrokers().isEmpty()
-                                ? ""
-                                : ", unless broker(s) " + each.unreportedBrokers()
-                                        + " have them (copy their log directories before they start)");
-        return local == null
-                ? lost
-                : lost + "; broker " + local.broker() + " still has offsets " + local.startOffset() + " to "
-                        + (local.endOffset() - 1) + " on disk";
     }
 }

@@ -457,7 +457,8 @@ final class BrokerRole {
                 Math.min(disk.getUsableSpace(), limitBytes),
                 totalBytes,
                 snapshots(),
-                TierPort.of(engine.directory()).deletionFailures());
+                TierPort.of(engine.directory()).deletionFailures(),
+                TierPort.of(engine.directory()).removedReplicas());
     }
 
     /** Runs the controlled shutdown, and returns when the broker may stop. */

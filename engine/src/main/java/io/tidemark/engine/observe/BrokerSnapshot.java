@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.observe;
 
+import io.tidemark.v1.RemovedTierReplica;
 import io.tidemark.v1.TierDeletionFailure;
 import java.util.List;
 
@@ -12,15 +13,17 @@ import java.util.List;
  * @param diskTotalBytes size of that disk
  * @param partitions its partitions
  * @param tierDeletionFailures the topics whose unused objects it has failed to delete
+ * @param removedTierReplicas its reassigned replicas whose uploaded records the store has not confirmed
  */
 public record BrokerSnapshot(
         long wallMs,
         long diskUsableBytes,
         long diskTotalBytes,
         List<PartitionSnapshot> partitions,
-        List<TierDeletionFailure> tierDeletionFailures) {
+        List<TierDeletionFailure> tierDeletionFailures,
+        List<RemovedTierReplica> removedTierReplicas) {
     /** For a broker without a store. */
     public BrokerSnapshot(long wallMs, long diskUsableBytes, long diskTotalBytes, List<PartitionSnapshot> partitions) {
-        this(wallMs, diskUsableBytes, diskTotalBytes, partitions, List.of());
+        this(wallMs, diskUsableBytes, diskTotalBytes, partitions, List.of(), List.of());
     }
 }

@@ -54,20 +54,25 @@ final class OpenTransactionCheck {
                 && new FetchReply.Diverging(FetchReply.Diverging.UNKNOWN, log.logEndOffset()).equals(reply.diverging());
     }
 
-    /** Returns whether the leader has the same transactions open. If not, it truncates the log to fetch them again. */
-    boolean compare(List<ProducerStates.Snapshot> producers, PartitionAssignment assignment, Effects out) {
-        isRequired = false;
+    /** Whether the leader has the same transactions open. */
+    boolean agreesWith(List<ProducerStates.Snapshot> producers) {
         Map<Long, Long> openAtLeader = producers.stream()
                 .filter(producer -> producer.transaction().isOpen())
                 .collect(Collectors.toMap(ProducerStates.Snapshot::producerId, producer -> producer.transaction()
                         .openOffset()));
-        List<OpenTransaction> open = log.transactions().open();
-        if (open.stream().allMatch(each -> openAtLeader.getOrDefault(each.producerId(), -1L) == each.firstOffset())) {
+        return log.transactions().open().stream()
+                .allMatch(each -> openAtLeader.getOrDefault(each.producerId(), -1L) == each.firstOffset());
+    }
+
+    /** Returns {@link #agreesWith}. If the leader does not, it truncates the log to fetch the transactions again. */
+    boolean compare(List<ProducerStates.Snapshot> producers, PartitionAssignment assignment, Effects out) {
+        isRequired = false;
+        if (agreesWith(producers)) {
             return true;
         }
         // A truncation can reopen other transactions whose records are compacted.
         // An empty log has no epoch to compare with the leader's, so it must not keep its start offset.
-        long first = open.get(0).firstOffset();
+        long first = log.transactions().open().get(0).firstOffset();
         long cut = assignment.isCompacted() || first <= log.logStartOffset() ? 0 : first;
         out.emit(new Effect.Announce("copies the log again from offset " + cut + ": the leader of epoch "
                 + assignment.leaderEpoch() + " does not know a transaction that is open here"));

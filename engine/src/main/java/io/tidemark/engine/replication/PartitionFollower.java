@@ -110,11 +110,13 @@ final class PartitionFollower {
         } else if (reply.error() != null) {
             retryLater(nowMs);
         } else if (openTransactions.isAnsweredBy(reply)) {
-            if (openTransactions.compare(reply.producers(), assignment, out)) {
+            if (!openTransactions.agreesWith(reply.producers()) && !mayReset(reply)) {
+                retryLater(nowMs);
+            } else if (openTransactions.compare(reply.producers(), assignment, out)) {
                 sendFetch(out);
             }
         } else if (reply.diverging() != null) {
-            onDiverging(reply, reply.diverging(), out);
+            onDiverging(reply, reply.diverging(), nowMs, out);
         } else {
             onBatches(reply, nowMs, out);
         }
@@ -206,14 +208,14 @@ final class PartitionFollower {
      * Truncates to the divergence point. If this log lacks the leader's epoch, it truncates to the end of its own
      * largest lower epoch and fetches again (KIP-279).
      */
-    private void onDiverging(FetchReply reply, FetchReply.Diverging diverging, Effects out) {
+    private void onDiverging(FetchReply reply, FetchReply.Diverging diverging, long nowMs, Effects out) {
         if (diverging.leaderEpoch() == FetchReply.Diverging.UNKNOWN) {
             if (verification.keepsRecordsBelow(diverging.endOffset())) {
                 verification.end();
                 sendFetch(out);
             } else {
                 requireNoLoss(diverging.endOffset());
-                restartLogAt(diverging.endOffset(), reply, out);
+                restartLogAt(diverging.endOffset(), reply, nowMs, out);
             }
             return;
         }
@@ -251,13 +253,22 @@ final class PartitionFollower {
      * Resets the log to the offset of the response's producer state. The records below it are obsolete and may differ from the
      * leader's.
      */
-    private void restartLogAt(long named, FetchReply reply, Effects out) {
+    private void restartLogAt(long named, FetchReply reply, long nowMs, Effects out) {
+        if (!mayReset(reply)) {
+            retryLater(nowMs);
+            return;
+        }
         long offset = verification.restartOffset(named, reply.logStartOffset());
         verification.end();
         out.emit(new Effect.Announce("resets its log to offset " + offset + ", previous log end " + log.logEndOffset()
                 + ", leader's log start " + reply.logStartOffset() + ", leader epoch "
                 + assignment.leaderEpoch()));
         log.restart(offset, offset == named ? reply.producers() : null, out);
+    }
+
+    /** For a response that has the first offset on the leader's disk. */
+    private boolean mayReset(FetchReply reply) {
+        return log.tier().mayReset(reply.logStartOffset(), assignment, config.brokerId());
     }
 
     /**
@@ -278,7 +289,7 @@ final class PartitionFollower {
         boolean isEmptyAboveLeader =
                 log.lastEpoch().isEmpty() && log.logEndOffset() > reply.logEndOffset() && mayLoseCommitted();
         if (isBehindLogStart || isEmptyAboveLeader) {
-            restartLogAt(reply.logStartOffset(), reply, out);
+            restartLogAt(reply.logStartOffset(), reply, nowMs, out);
             return;
         }
         if (!alarmed) {
@@ -405,6 +416,7 @@ final class PartitionFollower {
             return;
         }
         verification.end();
+        log.tier().cancelReset();
         failures = 0;
         leaderHighWatermark = reply.highWatermark();
         leaderLogStart = reply.logStartOffset();

@@ -317,6 +317,8 @@ public final class PartitionReplica {
                 leader.onTick(nowMs, out);
             } else if (follower != null) {
                 follower.onTick(nowMs, out);
+            } else {
+                takeRoleWhenSettled(nowMs, out);
             }
         });
     }

@@ -18,6 +18,8 @@ final class ReplicaTier {
     private @Nullable TierBounds bounds;
     private long wantedStartOffset;
     private long requestedStartOffset;
+    private TierInputs.@Nullable Reset awaitedReset;
+    private long permittedEndOffset;
 
     ReplicaTier(ReplicaLog log) {
         this.log = log;
@@ -115,27 +117,51 @@ final class ReplicaTier {
                 && !epochs().beginsAbove(leaderEpoch);
     }
 
-    /** Before a replica takes a role, starts to reset a log that does not continue the tier. Returns whether it did. */
+    /** Before a replica takes a role, resets a log that does not continue the tier. Returns whether the role has to wait for that. */
     boolean resetsLog(PartitionAssignment assignment, int brokerId, Effects out) {
         TierBounds tier = bounds;
-        if (tier == null || assignment.leader() < 0) {
-            return false;
-        }
-        if (mayRefill(tier, assignment, brokerId)) {
-            out.emit(new Effect.StopFetching());
-            out.emit(new Effect.Announce("copies the log again from offset " + tier.startOffset() + ": tiering is off,"
-                    + " and its disk begins at offset " + log.logStartOffset()));
-            log.restart(tier.startOffset(), null, out);
-            return true;
-        }
-        if (!mustReset(tier, assignment, assignment.leader() == brokerId)) {
+        boolean refills = tier != null && mayRefill(tier, assignment, brokerId);
+        if (tier == null
+                || assignment.leader() < 0
+                || !(refills || mustReset(tier, assignment, assignment.leader() == brokerId))) {
+            cancelReset();
             return false;
         }
         out.emit(new Effect.StopFetching());
-        out.emit(new Effect.Announce("resets its log to the end of the tier at offset " + tier.endOffset()
-                + ", previous log end " + log.logEndOffset() + ", leader epoch " + assignment.leaderEpoch()));
-        log.restart(tier.endOffset(), null, out);
+        if (!mayReset(tier.endOffset(), assignment, brokerId)) {
+            return true;
+        }
+        out.emit(new Effect.Announce(
+                refills
+                        ? "copies the log again from offset " + tier.startOffset() + ": tiering is off, and its disk"
+                                + " begins at offset " + log.logStartOffset()
+                        : "resets its log to the end of the tier at offset " + tier.endOffset() + ", previous log end "
+                                + log.logEndOffset() + ", leader epoch " + assignment.leaderEpoch()));
+        log.restart(refills ? tier.startOffset() : tier.endOffset(), null, out);
         return true;
+    }
+
+    /**
+     * Whether the log may be discarded now. If not, the store is asked for its records, and the caller tries again later.
+     *
+     * @param leaderStartOffset the leader's disk has the records from here on
+     */
+    boolean mayReset(long leaderStartOffset, PartitionAssignment assignment, int brokerId) {
+        long endOffset = Math.min(log.logEndOffset(), leaderStartOffset);
+        if (bounds == null
+                || endOffset <= Math.max(log.logStartOffset(), bounds.firstOffset(leaderStartOffset))
+                || endOffset <= permittedEndOffset) {
+            cancelReset();
+            return true;
+        }
+        awaitedReset = new TierInputs.Reset(
+                endOffset, assignment.leader() == brokerId || !assignment.meetsMinimum(assignment.isr()));
+        return false;
+    }
+
+    void cancelReset() {
+        awaitedReset = null;
+        permittedEndOffset = 0;
     }
 
     /** While the ISR meets its minimum, a replica outside it is not eligible to lead, and nobody counts on its log. */
@@ -215,6 +241,16 @@ final class ReplicaTier {
             if (!log.isTruncating()) {
                 log.trim(offset, out);
             }
+        }
+
+        @Override
+        public @Nullable Reset awaitedReset() {
+            return awaitedReset;
+        }
+
+        @Override
+        public void onResetPermitted(long endOffset) {
+            permittedEndOffset = endOffset;
         }
 
         @Override

@@ -21,11 +21,17 @@ import org.jspecify.annotations.Nullable;
 final class HostTier {
     private static final long CHECK_MS = 500;
 
+    /** How long writes may wait for the store to confirm a log that has to be reset. */
+    private static final long URGENT_RESET_MS = 5_000;
+
+    private static final long NEVER = Long.MAX_VALUE;
+
     private final PartitionHost host;
     private final TierService service;
     private final TierInputs core;
     private final TierReads reads;
     private final LocalDeletion deletion;
+    private final Runnable replaceLog;
     private TierRecord row;
     private TopicImage topic;
     private @Nullable TierLeader leader;
@@ -34,15 +40,18 @@ final class HostTier {
     private @Nullable TierExit exit;
 
     private long nextCheckMs = Long.MIN_VALUE;
+    private long urgentSinceMs = NEVER;
+    private boolean isReplacingLog;
 
-    private HostTier(PartitionHost host, TierService service, TierRecord row, TopicImage topic) {
+    private HostTier(PartitionHost host, TierService service, TierRecord row, TopicImage topic, Runnable replaceLog) {
+        this.replaceLog = replaceLog;
         this.host = host;
         this.service = service;
         this.core = TierInputs.of(host.replica);
         this.row = row;
         this.topic = topic;
         this.reads = new TierReads(host, service, core, row);
-        this.deletion = new LocalDeletion(host, service, this::onVerified);
+        this.deletion = new LocalDeletion(LocalCopy.of(host), service, host.shard::wallMs, this::onVerified);
         host.log.reads().useTier(reads);
     }
 
@@ -50,13 +59,22 @@ final class HostTier {
      * Applies a row, before the assignment of the same image.
      *
      * @param row null if the topic is not tiered
+     * @param replaceLog quarantines the log, and opens the replica again with an empty one
      */
     static void update(
-            PartitionHost host, TierService service, @Nullable TierRecord row, TopicImage topic, long nowMs) {
+            PartitionHost host,
+            TierService service,
+            @Nullable TierRecord row,
+            TopicImage topic,
+            Runnable replaceLog,
+            long nowMs) {
         HostTier tier = host.tier;
         if (row != null) {
-            tier = tier == null ? new HostTier(host, service, row, topic) : tier;
+            tier = tier == null ? new HostTier(host, service, row, topic, replaceLog) : tier;
             tier.updateExit(row);
+            if (tier.leader != null && !row.getSuspectKey().equals(tier.row.getSuspectKey())) {
+                tier.leader.audit().onLoss(row.getSuspectKey());
+            }
             tier.row = row;
             tier.topic = topic;
             tier.reads.onRow(row);
@@ -99,7 +117,7 @@ final class HostTier {
     void tick(long nowMs) {
         service.tick();
         reads.tick(nowMs);
-        if (nowMs >= nextCheckMs && host.offlineReason() == null) {
+        if (nowMs >= nextCheckMs && host.offlineReason() == null && !isReplacingLog) {
             nextCheckMs = nowMs + CHECK_MS;
             check(nowMs);
         }
@@ -108,7 +126,17 @@ final class HostTier {
     private void check(long nowMs) {
         ReplicaState state = host.state();
         TierPolicy policy = service.policy(topic, Housekeeping.mayExpire(topic, host.key));
-        retainLocally(state, policy, nowMs);
+        TierInputs.Reset reset = core.awaitedReset();
+        urgentSinceMs = reset != null && reset.isUrgent() ? Math.min(urgentSinceMs, nowMs) : NEVER;
+        if (reset == null) {
+            deletion.restartRelease();
+            retainLocally(state, policy, nowMs);
+        } else {
+            release(reset, nowMs);
+        }
+        if (state.role() != ReplicaState.Role.LEADER) {
+            deletion.repair().check(row, topic, nowMs);
+        }
         boolean uploads = state.role() == ReplicaState.Role.LEADER && !row.getMounted();
         if (leader != null && !(uploads && leader.isCurrent())) {
             resign();
@@ -122,6 +150,16 @@ final class HostTier {
         }
     }
 
+    private void release(TierInputs.Reset reset, long nowMs) {
+        LocalDeletion.Verdict verdict = deletion.release(row, topic, reset.endOffset(), true, nowMs);
+        if (verdict == LocalDeletion.Verdict.DELETE) {
+            core.onResetPermitted(reset.endOffset());
+        } else if (verdict == LocalDeletion.Verdict.QUARANTINE || urgentSinceMs <= nowMs - URGENT_RESET_MS) {
+            isReplacingLog = true;
+            replaceLog.run();
+        }
+    }
+
     private void retainLocally(ReplicaState state, TierPolicy policy, long nowMs) {
         TierContent content = row.getContent();
         long startOffset = row.getClosed() ? 0 : content.getStartOffset();
@@ -129,10 +167,7 @@ final class HostTier {
         long wanted = row.getClosed() || exit != null
                 ? 0
                 : policy.localStart(host.log(), service.space(), host.shard.wallMs(), uploaded);
-        // One intact copy is enough to repair an object, and a disk that is filling up cannot wait for a download.
-        boolean readsBlocks = state.role() == ReplicaState.Role.LEADER && service.space() == TierPolicy.Space.PLENTY;
-        long offset =
-                deletion.permit(content, Math.max(startOffset, core.localStartOffset()), wanted, readsBlocks, nowMs);
+        long offset = deletion.permit(content, Math.max(startOffset, core.localStartOffset()), wanted, nowMs);
         if (Math.max(offset, startOffset) > core.localStartOffset()) {
             host.accept((r, now, out) -> core.onLocalRetention(offset, out), nowMs);
         }
@@ -143,6 +178,13 @@ final class HostTier {
         if (leader != null && result.loss() != null) {
             leader.audit().onLoss(result.loss().key());
         }
+    }
+
+    /** A reader has met a lost object. Returns whether a follower has the offset, and so uploads it again. */
+    boolean onUnreadable(String key, long offset, long nowMs) {
+        deletion.repair().report(key, row, topic, nowMs);
+        return deletion.repair().isEnabled()
+                && core.followerStarts().values().stream().anyMatch(start -> start >= 0 && start <= offset);
     }
 
     /**

@@ -61,7 +61,7 @@ public final class PartitionDirectory {
     private final Clock clock;
     private final long startedMs;
     private final Function<TopicImage, ReplicationConfig> configs;
-    private final RemovedReplicas removed;
+    private final RemovedLogs removed;
     private volatile @Nullable TierService tiers;
 
     /** The clock and the removed replicas that await deletion. */
@@ -80,7 +80,7 @@ public final class PartitionDirectory {
         this.tasks = tasks;
         this.clock = lifetime.clock;
         this.startedMs = clock.wallMs();
-        this.removed = lifetime.removed;
+        this.removed = new RemovedLogs(lifetime, assignments, ports, logs, tasks, configs);
         this.configs = configs;
     }
 
@@ -101,6 +101,7 @@ public final class PartitionDirectory {
 
     void useTiers(TierService service) {
         tiers = service;
+        removed.useTiers(service);
     }
 
     /** Tiered partitions give up their uploaded segments when the disk fills. */
@@ -168,42 +169,18 @@ public final class PartitionDirectory {
         Assigned last = assignments.remove(key);
         if (last != null) {
             leave(key, log -> logs.close(key, log));
-            removed.onRemoved(key, leaderEpoch, last.assignment().leaderEpoch(), clock.monotonicMs());
+            removed.onRemoved(key, leaderEpoch, last.assignment().leaderEpoch());
         }
     }
 
     /** Schedules the deletion of logs from earlier incarnations whose partitions are now assigned to other brokers. */
     void noteUnclaimed(ClusterImage image) {
-        logs.noteUnclaimed(image, removed, clock.monotonicMs());
+        removed.noteUnclaimed(image);
     }
 
     /** Deletes the files of replicas that were taken away, where the image still says so and shows another copy. */
     void deleteRemoved(ClusterImage image) {
-        long nowMs = clock.monotonicMs();
-        for (PartitionKey key : removed.takeDoubtful(image, nowMs)) {
-            tasks.run(key, () -> {
-                if (!assignments.containsKey(key)) {
-                    logs.quarantineRemoved(image, key);
-                    ports.highWatermarks().forget(key);
-                }
-            });
-        }
-        for (PartitionKey key : removed.takeDue(image, nowMs)) {
-            tasks.run(key, () -> deleteRemoved(key));
-        }
-    }
-
-    private void deleteRemoved(PartitionKey key) {
-        if (assignments.containsKey(key)) {
-            return;
-        }
-        try {
-            logs.delete(key, null);
-            ports.highWatermarks().forget(key);
-            LOG.info("Deleted the log of {}: the partition is no longer assigned to this broker", key);
-        } catch (IOException failed) {
-            LOG.error("Failed to delete the log of {}: {}", key, failed.getMessage());
-        }
+        removed.deleteDue(image);
     }
 
     /** Removes the log of a deleted topic's partition, if there is one, even if it is no longer assigned here. */
@@ -215,7 +192,7 @@ public final class PartitionDirectory {
                 ports.highWatermarks().forget(key);
             });
         } else if (logs.has(key)) {
-            tasks.run(key, () -> deleteRemoved(key));
+            tasks.run(key, () -> removed.delete(key));
         }
     }
 
@@ -441,7 +418,7 @@ public final class PartitionDirectory {
         host.accept((r, now, out) -> r.onDurability(flushed, now, out), nowMs);
         TierService service = tiers;
         if (service != null) {
-            HostTier.update(host, service, assigned.tier(), assigned.topic(), nowMs);
+            HostTier.update(host, service, assigned.tier(), assigned.topic(), () -> replaceLog(host.key()), nowMs);
         }
         host.accept((r, now, out) -> r.onAssignment(assigned.assignment(), now, out), nowMs);
         host.checkKnownDamage(nowMs);
@@ -450,6 +427,18 @@ public final class PartitionDirectory {
             // The election waits for this report; housekeeping only repeats it.
             host.reportLogEnd();
         }
+    }
+
+    /** Quarantines a tiered log instead of its reset, and opens an empty one. */
+    private void replaceLog(PartitionKey key) {
+        close(key, log -> {
+            Assigned assigned = assignments.get(key);
+            if (assigned != null) {
+                logs.quarantineUnconfirmed(ports.image().get(), key);
+                ports.highWatermarks().forget(key);
+                open(key, assigned.topic());
+            }
+        });
     }
 
     /** Closes the log of a partition that has left this broker, and forgets its repair state. */

@@ -249,13 +249,23 @@ public final class StoredLogs {
 
     /** Quarantines the log of a reassigned replica whose successors may have lost its records. */
     void quarantineRemoved(ClusterImage image, PartitionKey key) {
+        quarantine(
+                image, key, "was reassigned, but an unclean election may have lost its records on the other brokers");
+    }
+
+    /** Quarantines a log that would have been reset or deleted. */
+    void quarantineUnconfirmed(ClusterImage image, PartitionKey key) {
+        quarantine(
+                image,
+                key,
+                "has uploaded records that the tier's store has not confirmed (run 'tidemark tier verify')");
+    }
+
+    private void quarantine(ClusterImage image, PartitionKey key, String reason) {
         String topic = Objects.requireNonNull(image.topics().get(key.topicId())).name();
         failed.remove(key);
         postponed.remove(key);
-        quarantine(
-                key,
-                new StoredLog(topic, key.topicId(), key.partition()),
-                "was reassigned, but an unclean election may have lost its records on the other brokers");
+        quarantine(key, new StoredLog(topic, key.topicId(), key.partition()), reason);
     }
 
     /** @param log the open log; null to look it up here */

@@ -11,6 +11,7 @@ import io.tidemark.engine.runtime.internal.tier.TierJob;
 import io.tidemark.engine.runtime.internal.tier.TierService;
 import io.tidemark.engine.runtime.internal.tier.UploadJob;
 import io.tidemark.engine.tier.internal.HeldRoot;
+import io.tidemark.engine.tier.internal.LossAdvice;
 import io.tidemark.engine.tier.internal.NewerRoots;
 import io.tidemark.engine.tier.internal.RepairPlan;
 import io.tidemark.engine.tier.internal.TierAudit;
@@ -314,7 +315,12 @@ final class TierLeader {
         if (audit.isDue(host.state().replicas(), nowMs)) {
             if (!content.getRootKey().isEmpty() && core.localStartOffset() < content.getEndOffset()) {
                 RepairPlan plan = new RepairPlan(content, prefix, core.localStartOffset(), audit.suspectKey());
-                TierJob repair = new RepairJob(row, plan, describe(topic), policy.objectBytes(), TierSource.of(host));
+                TierJob repair = new RepairJob(
+                        row,
+                        plan,
+                        describe(topic),
+                        policy.objectBytes(),
+                        LocalCopy.of(host).source());
                 return new Running(repair, row, Kind.REPAIR);
             }
             endAudit(nowMs);
@@ -327,17 +333,19 @@ final class TierLeader {
         }
         TierPolicy.Upload due = upload == null ? new TierPolicy.Upload(0, 0) : upload;
         return new Running(
-                new UploadJob(row, prefix, describe(topic), policy, due, TierSource.of(host)), row, Kind.UPLOAD);
+                new UploadJob(
+                        row,
+                        prefix,
+                        describe(topic),
+                        policy,
+                        due,
+                        LocalCopy.of(host).source()),
+                row,
+                Kind.UPLOAD);
     }
 
     private TierRoot describe(TopicImage topic) {
-        return TierRoot.newBuilder()
-                .setClusterId(host.ports.image().get().clusterId())
-                .setTopic(topic.name())
-                .setPartitionCount(topic.partitions().size())
-                .putAllConfigs(topic.configs())
-                .setWrittenMs(host.shard.wallMs())
-                .build();
+        return TierSource.describe(host.ports.image().get(), topic, host.shard.wallMs());
     }
 
     /** The disk begins above the tier's end, and the store has no root that closes the gap. */
@@ -359,7 +367,7 @@ final class TierLeader {
     }
 
     private String advice(TierRecord row) {
-        return TierAudit.advice(row.getContent(), core.localStartOffset(), core.followerStarts());
+        return LossAdvice.ofLeader(row.getContent(), core.localStartOffset(), core.followerStarts());
     }
 
     private void advance(Running job) {

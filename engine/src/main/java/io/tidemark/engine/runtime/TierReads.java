@@ -136,7 +136,7 @@ final class TierReads {
                     return false;
                 }
             } catch (TierException failed) {
-                fail(fetch.reply, fetch.read, failed, nowMs);
+                fail(fetch.reply, fetch.read, failed, offset, nowMs);
             }
         }
         return true;
@@ -188,7 +188,8 @@ final class TierReads {
         }
     }
 
-    private void fail(Reply reply, TierRead read, TierException failed, long nowMs) {
+    /** @param offset -1 for a look-up by time */
+    private void fail(Reply reply, TierRead read, TierException failed, long offset, long nowMs) {
         if (error(nowMs).isEmpty()) {
             LOG.warn("{}: failed to read from the tier: {}", host.label(), failed.getMessage());
         }
@@ -198,7 +199,8 @@ final class TierReads {
         HostTier tier = host.tier;
         boolean isFinal = failed.kind() == TierException.Kind.CORRUPT
                 || (failed.kind() == TierException.Kind.MISSING && tier != null && !tier.isUnconfirmed());
-        reject(reply, isFinal ? ReplicaError.CORRUPT_BATCH : ReplicaError.OFFSET_NOT_AVAILABLE);
+        boolean isRepaired = isFinal && tier != null && tier.onUnreadable(failed.key(), offset, nowMs);
+        reject(reply, isFinal && !isRepaired ? ReplicaError.CORRUPT_BATCH : ReplicaError.OFFSET_NOT_AVAILABLE);
     }
 
     private void reject(Reply reply, ReplicaError reason) {
@@ -236,7 +238,7 @@ final class TierReads {
         }
         TierRead read = readOf(reply, TierRead.NO_WAIT);
         Consumer<TierException> fail =
-                failed -> host.shard.handBack(() -> fail(reply, read, failed, host.shard.monotonicMs()));
+                failed -> host.shard.handBack(() -> fail(reply, read, failed, -1, host.shard.monotonicMs()));
         try {
             if (hasGap) {
                 throw notListed(content.getEndOffset());

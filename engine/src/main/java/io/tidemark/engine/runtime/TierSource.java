@@ -9,26 +9,31 @@ import io.tidemark.engine.replication.MarkerIndex;
 import io.tidemark.engine.runtime.internal.tier.BlockSlice;
 import io.tidemark.engine.runtime.internal.tier.UploadJob;
 import io.tidemark.engine.tier.internal.ObjectWriter;
+import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.MirrorCuts;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.record.BatchSubset;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.StampedBatch;
+import io.tidemark.v1.TierRoot;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads a leader's decided batches for an upload, with the outcomes of their transactions. Any thread. */
+/** Reads a replica's decided batches for an upload, with the outcomes of their transactions. Any thread. */
 record TierSource(
         PartitionLog log, List<EpochHistory.Start> epochs, MarkerIndex markers, MirrorCuts.Visibility visibility)
         implements UploadJob.Source {
-    /** On the shard. */
-    static TierSource of(PartitionHost host) {
-        return new TierSource(
-                host.log(),
-                host.replica.epochs().starts(),
-                host.replica.transactions().markers(),
-                host.storedCut().visibility());
+    /** A root without its content and extents. */
+    static TierRoot describe(ClusterImage image, TopicImage topic, long wallMs) {
+        return TierRoot.newBuilder()
+                .setClusterId(image.clusterId())
+                .setTopic(topic.name())
+                .setPartitionCount(topic.partitions().size())
+                .putAllConfigs(topic.configs())
+                .setWrittenMs(wallMs)
+                .build();
     }
 
     @Override

@@ -161,6 +161,9 @@ public final class FeatureLevel {
     /** Leaders merge small tiered objects, so a root may release objects whose records it keeps. */
     public static final int MERGED_OBJECTS = 12;
 
+    /** Any broker can report a lost object of the tier, and replace it from its disk. */
+    public static final int REPAIRS_BY_REPLICAS = 12;
+
     /** The highest level that this software supports. */
     public static final int LATEST = 12;
 

@@ -203,7 +203,7 @@ public final class Mutants {
                 "G45",
                 engine("internal.replica.RemovedReplicas", "mayDelete", yes()),
                 engine("internal.replica.RemovedReplicas", "forget", nothing()),
-                engine("PartitionDirectory", "deleteRemoved", calls("containsKey", false)));
+                engine("RemovedLogs", "delete", calls("containsKey", false)));
         add(
                 "g38-clean-whatever-was-closed",
                 "G38",

@@ -36,6 +36,13 @@ class TierMutantsTest {
                         UNVERIFIED),
                 killedBy(OPERATOR + "changesOfTieringAndLostObjectsCostNoRecord", UNVERIFIED),
                 killedBy(
+                        OPERATOR + "resetsAndReassignmentsCostNoLastCopy",
+                        site(CORE, "mayReset", new Change.Returns(true))),
+                killedBy(
+                        OPERATOR + "resetsAndReassignmentsCostNoLastCopy",
+                        site("engine.runtime.RemovedLogs", "isUnneeded", new Change.Returns(true)),
+                        site("engine.runtime.RemovedLogs", "checkTier", new Change.Returns(null))),
+                killedBy(
                         OPERATOR + "changesOfTieringAndLostObjectsCostNoRecord",
                         site("metadata.control.internal.tier.TierRules", "mayHaveShortReplica", NO)),
                 killedBy(

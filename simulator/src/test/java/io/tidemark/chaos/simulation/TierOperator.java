@@ -17,6 +17,7 @@ import io.tidemark.v1.TierContent;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -47,7 +48,9 @@ final class TierOperator {
         MOVE_LEADER,
         RESTART,
         TRIM,
-        LOSE_OBJECTS
+        LOSE_OBJECTS,
+        LOSE_OBJECTS_OF_STOPPED_BROKER,
+        LOSE_OBJECTS_AND_REASSIGN
     }
 
     TierOperator(long seed) {
@@ -57,7 +60,16 @@ final class TierOperator {
 
     void run(int steps) {
         for (int i = 0; i < steps; i++) {
-            take(prng.pick(List.of(Step.values())));
+            take(prng.pick(List.copyOf(EnumSet.range(Step.WRITE, Step.LOSE_OBJECTS))));
+        }
+    }
+
+    /** Follows random steps with a loss that leaves the last copy on a disk that is about to discard it. */
+    void runWithLastCopies(int rounds) {
+        for (int i = 0; i < rounds; i++) {
+            run(2);
+            ensureTiered();
+            take(prng.pick(List.of(Step.LOSE_OBJECTS_OF_STOPPED_BROKER, Step.LOSE_OBJECTS_AND_REASSIGN)));
         }
     }
 
@@ -72,6 +84,8 @@ final class TierOperator {
             case RESTART -> restart(List.of(prng.pick(orders.metadata().replicas())));
             case TRIM -> trim();
             case LOSE_OBJECTS -> loseObjects();
+            case LOSE_OBJECTS_OF_STOPPED_BROKER -> loseObjectsOfStoppedBroker();
+            case LOSE_OBJECTS_AND_REASSIGN -> loseObjectsAndReassign();
         }
         cluster.pass(3_000);
         orders.awaitLeader();
@@ -167,16 +181,52 @@ final class TierOperator {
         if (!isTiered() || cluster.store.keys().contains(HeldRoot.key(prefix()))) {
             return;
         }
-        cluster.tier.stopChecking();
         long onEveryDisk = orders.metadata().replicas().stream()
                 .mapToLong(id -> orders.disk(id).logStartOffset())
                 .max()
                 .orElseThrow();
+        loseObjects(onEveryDisk, Long.MAX_VALUE);
+        if (onEveryDisk <= orders.content().getStartOffset() && prng.chance(0.5)) {
+            cluster.store.delete(orders.content().getRootKey());
+        }
+        shortenLocalRetention();
+    }
+
+    private void loseObjectsOfStoppedBroker() {
+        write();
+        // Broker 3 submits the operator's commands.
+        int stopped = prng.pick(orders.metadata().replicas().stream()
+                .filter(id -> id != 3 && id != orders.metadata().leader())
+                .toList());
+        long fromOffset = orders.disk(stopped).logStartOffset();
+        long toOffset = endOffset();
+        cluster.stage.machines().get(stopped).crash(false, 25_000);
+        write();
+        shortenLocalRetention();
+        loseObjects(fromOffset, toOffset);
+        cluster.await("the broker rejoins", () -> orders.metadata().isr().size() == 3);
+    }
+
+    private void loseObjectsAndReassign() {
+        write();
+        List<Integer> replicas = orders.metadata().replicas();
+        List<Integer> spare = new ArrayList<>(List.of(0, 1, 2, 3));
+        spare.removeAll(replicas);
+        loseObjects(orders.disk(prng.pick(replicas)).logStartOffset(), Long.MAX_VALUE);
+        orders.moveTo(spare.get(0));
+        cluster.await("the replicas are deleted", 150_000, () -> replicas.stream()
+                .allMatch(id -> cluster.stage.machines().get(id).disk().list().isEmpty()));
+        orders.moveTo(spare.get(0), replicas.get(0), replicas.get(1));
+    }
+
+    /** Loses most of the data objects within a range. */
+    private void loseObjects(long fromOffset, long toOffset) {
+        cluster.tier.stopChecking();
         TierContent content = orders.content();
         TierTree tree = new TierTree(cluster.store);
         try {
             tree.forEachObject(tree.extents(content), content.getStartOffset(), object -> {
-                if (object.getBaseOffset() >= onEveryDisk && prng.chance(0.7)) {
+                if (object.getBaseOffset() >= fromOffset && object.getEndOffset() <= toOffset && prng.chance(0.7)) {
                     cluster.store.delete(object.getKey());
                 }
                 return true;
@@ -184,10 +234,6 @@ final class TierOperator {
         } catch (TierException unreadable) {
             throw new AssertionError("after " + history, unreadable);
         }
-        if (onEveryDisk <= content.getStartOffset() && prng.chance(0.5)) {
-            cluster.store.delete(content.getRootKey());
-        }
-        shortenLocalRetention();
     }
 
     private String prefix() {

@@ -17,6 +17,12 @@ class TierOperatorTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
+    void resetsAndReassignmentsCostNoLastCopy(long seed) {
+        new TierOperator(seed).runWithLastCopies(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
     void oldDisksCostNoLaterUpload(long seed) throws TierException {
         TierOperator old = new TierOperator(seed);
         TierOperator lost = new TierOperator(seed);

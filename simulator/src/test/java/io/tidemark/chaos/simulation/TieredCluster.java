@@ -115,7 +115,11 @@ final class TieredCluster {
     }
 
     void await(String what, BooleanSupplier condition) {
-        for (long limitMs = stage.world().nowMs() + 40_000; !condition.getAsBoolean(); pass(10)) {
+        await(what, 40_000, condition);
+    }
+
+    void await(String what, long timeoutMs, BooleanSupplier condition) {
+        for (long limitMs = stage.world().nowMs() + timeoutMs; !condition.getAsBoolean(); pass(10)) {
             assertThat(stage.world().nowMs())
                     .as(() -> "the time until " + what + ", with "
                             + image().rows(Tiers.TABLE).values())

@@ -86,7 +86,8 @@ public final class ClusterRequests {
                 .setDiskUsableBytes(snapshot.diskUsableBytes())
                 .setDiskTotalBytes(snapshot.diskTotalBytes())
                 .setDiskHeadroomBytes(DiskHeadroom.bytes(Math.max(0, snapshot.diskTotalBytes())))
-                .addAllTierDeletionFailures(snapshot.tierDeletionFailures());
+                .addAllTierDeletionFailures(snapshot.tierDeletionFailures())
+                .addAllRemovedTierReplicas(snapshot.removedTierReplicas());
         snapshot.partitions().stream()
                 .filter(replica -> replica.corruption() != null)
                 .limit(CORRUPT_REPLICAS_MAX)

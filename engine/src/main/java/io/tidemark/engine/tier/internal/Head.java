@@ -20,6 +20,21 @@ public record Head(TierStore store, String prefix) {
         return bytes == null ? null : TierFormat.root(key(), bytes).getContent();
     }
 
+    /** Whether the head names a commit after that version of the row. */
+    public boolean isAbove(long version) throws TierException {
+        TierContent published;
+        try {
+            published = read();
+        } catch (TierException failed) {
+            if (failed.kind() != TierException.Kind.CORRUPT) {
+                throw failed;
+            }
+            return false;
+        }
+        TierKey root = published == null ? null : TierKey.parse(published.getRootKey());
+        return root != null && root.prefix().equals(prefix) && root.version() > version;
+    }
+
     /**
      * What suggests that the head is not that of the row; empty if nothing does. Its writer may have died after a commit, or have been
      * refused, and a deposed leader may have overwritten it.

@@ -59,7 +59,7 @@ public final class TierEpochs {
     }
 
     /** The end of the part of a root that a log continues. The log cannot contradict what lies below its local start. */
-    static long agreedEnd(TierContent root, EpochHistory local, long localStartOffset, long logEndOffset) {
+    public static long agreedEnd(TierContent root, EpochHistory local, long localStartOffset, long logEndOffset) {
         EpochHistory uploaded = of(root);
         long endOffset = Math.min(root.getEndOffset(), logEndOffset);
         while (endOffset > localStartOffset) {

@@ -39,6 +39,7 @@ public final class SimDisk implements LogStore {
 
     private final boolean defersEpochs;
     private boolean full;
+    private int strays;
     private boolean failing;
     private boolean failsToClose;
     private boolean slow;
@@ -107,6 +108,12 @@ public final class SimDisk implements LogStore {
         store.setAside(topicId, partition);
         logs.remove(new PartitionKey(topicId, partition));
         world.reached("stray log set aside");
+        strays++;
+    }
+
+    /** The number of quarantined logs. */
+    public int strays() {
+        return strays;
     }
 
     @Override

@@ -18,6 +18,21 @@ public interface TierInputs {
     /** Local retention asks to delete the records below an offset from the disk. Only those in the tier go. */
     void onLocalRetention(long offset, Effects out);
 
+    /** The reset of the log that waits for the store; null for none. */
+    @Nullable
+    Reset awaitedReset();
+
+    /** Lets that reset proceed when it is next attempted: the store has the local records below the offset. */
+    void onResetPermitted(long endOffset);
+
+    /**
+     * A reset that would discard uploaded records.
+     *
+     * @param endOffset only the store has another copy of the local records below it
+     * @param isUrgent whether the partition takes no writes until it is done
+     */
+    record Reset(long endOffset, boolean isUrgent) {}
+
     /** The first offset on the disk. */
     long localStartOffset();
 

@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
 
 /**
  * Replicas that a reassignment took away from this broker: their files are deleted after a delay, and only if the image
@@ -39,15 +41,30 @@ public final class RemovedReplicas {
 
     /** Takes out the removals that are due; those that the image does not confirm are only forgotten. */
     public List<PartitionKey> takeDue(ClusterImage image, long nowMs) {
-        return take(image, nowMs, false);
+        return takeDue(image, nowMs, key -> true);
+    }
+
+    /** As the other method, but leaves the removals whose logs are still needed. */
+    public List<PartitionKey> takeDue(ClusterImage image, long nowMs, Predicate<PartitionKey> isUnneeded) {
+        return take(image, nowMs, false, isUnneeded);
+    }
+
+    public boolean has(PartitionKey key) {
+        return removals.containsKey(key);
+    }
+
+    /** Visits each removal with the time since it was made. */
+    public void forEach(long nowMs, ObjLongConsumer<PartitionKey> visitor) {
+        removals.forEach((key, removal) -> visitor.accept(key, nowMs - removal.sinceMs));
     }
 
     /** As {@link #takeDue}, for the logs that must be kept, because an unclean election may have lost their records elsewhere. */
     public List<PartitionKey> takeDoubtful(ClusterImage image, long nowMs) {
-        return take(image, nowMs, true);
+        return take(image, nowMs, true, key -> true);
     }
 
-    private List<PartitionKey> take(ClusterImage image, long nowMs, boolean doubtful) {
+    private List<PartitionKey> take(
+            ClusterImage image, long nowMs, boolean doubtful, Predicate<PartitionKey> isUnneeded) {
         List<PartitionKey> due = new ArrayList<>();
         removals.entrySet().removeIf(entry -> {
             Removal removal = entry.getValue();
@@ -59,7 +76,10 @@ public final class RemovedReplicas {
                 return true;
             }
             boolean isDoubtful = partition.lastUncleanLeaderEpoch() > removal.heldInEpoch;
-            return !partition.isr().isEmpty() && isDoubtful == doubtful && due.add(entry.getKey());
+            return !partition.isr().isEmpty()
+                    && isDoubtful == doubtful
+                    && isUnneeded.test(entry.getKey())
+                    && due.add(entry.getKey());
         });
         return due;
     }

@@ -3,6 +3,7 @@ package io.tidemark.engine.runtime.internal.tier;
 
 import io.tidemark.engine.runtime.PartitionDirectory;
 import io.tidemark.engine.tier.internal.TierStore;
+import io.tidemark.v1.RemovedTierReplica;
 import io.tidemark.v1.TierDeletionFailure;
 import java.util.List;
 
@@ -29,6 +30,11 @@ public interface TierPort {
 
     /** The first 100 topics whose last sweep or purge on this broker has left unused objects. */
     List<TierDeletionFailure> deletionFailures();
+
+    /** The first 1,000 reassigned replicas whose logs may have the only copy of uploaded records. */
+    default List<RemovedTierReplica> removedReplicas() {
+        return List.of();
+    }
 
     /** The bytes of the {@code tier_read} budget that are in use. */
     long readBytes();

@@ -15,10 +15,12 @@ import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.v1.RemovedTierReplica;
 import io.tidemark.v1.TierDeletionFailure;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What the tiered partitions of a broker share. Trims work without a store. Thread-safe. */
@@ -34,6 +36,7 @@ public final class TierService implements TierPort {
     private volatile @Nullable HeartbeatWriter heartbeatWriter;
     private volatile String reason = "this broker has no remote.log.storage.url";
     private volatile TierPolicy.Space space = TierPolicy.Space.PLENTY;
+    private volatile Supplier<List<RemovedTierReplica>> removed = List::of;
 
     public TierService(BrokerIdentity identity, MetadataClient metadata, TopicSettings settings, Clock clock) {
         this.identity = identity;
@@ -81,6 +84,15 @@ public final class TierService implements TierPort {
     public List<TierDeletionFailure> deletionFailures() {
         AttachedTier tier = attached;
         return tier == null ? List.of() : tier.failures.byTopic(metadata.image());
+    }
+
+    public void useRemovedReplicas(Supplier<List<RemovedTierReplica>> source) {
+        removed = source;
+    }
+
+    @Override
+    public List<RemovedTierReplica> removedReplicas() {
+        return removed.get();
     }
 
     @Override

@@ -31,6 +31,7 @@ import java.util.stream.IntStream;
 /** Decides what brokers report about the tier. Only a committed row allows a replica to delete its local records. */
 public final class TierCommits {
     private static final Pattern TIER_ID = Pattern.compile("[A-Za-z0-9-]{1,64}");
+    private static final int KEY_CHARS_MAX = 256;
 
     private TierCommits() {}
 
@@ -95,12 +96,16 @@ public final class TierCommits {
         if (topic == null || partition == null) {
             return ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION;
         }
-        if (isDeposed(partition, brokerId, change)) {
+        boolean isRepair = change.getRepair() && cluster.before().featureLevel() >= FeatureLevel.REPAIRS_BY_REPLICAS;
+        if (isDeposed(partition, isRepair ? partition.leader() : brokerId, change)) {
             return ErrorCode.ERROR_CODE_FENCED_LEADER_EPOCH;
         }
         TierRecord row = Tiers.row(cluster.rows(Tiers.TABLE), key);
         if (!(Tiers.isEnabled(topic) || Tiers.isLeaving(row)) || row.getMounted() || change.getStartOffset() < 0) {
             return ErrorCode.ERROR_CODE_INVALID_REQUEST;
+        }
+        if (isRepair) {
+            return repair(cluster, row, change);
         }
         // A voter that does not know the field must decide the same.
         if ((change.getLeave() || change.getSettlesStart())
@@ -114,6 +119,27 @@ public final class TierCommits {
             return ErrorCode.ERROR_CODE_INVALID_REQUEST;
         }
         cluster.put(Tiers.TABLE, change.hasContent() ? replaced(row, change) : trimmed(row, change));
+        return ErrorCode.ERROR_CODE_UNSPECIFIED;
+    }
+
+    /** A broker that does not lead may name other objects for the row's records, but may neither add nor drop any. */
+    private static ErrorCode repair(ClusterDraft cluster, TierRecord row, TierChange change) {
+        if (row.getClosed() || (change.hasContent() && isOutdated(row, change))) {
+            return ErrorCode.ERROR_CODE_INVALID_UPDATE_VERSION;
+        }
+        TierRecord next = change.hasContent()
+                ? replaced(row, change)
+                : row.toBuilder().setSuspectKey(change.getSuspectKey()).build();
+        boolean keepsBounds =
+                next.getContent().getStartOffset() == row.getContent().getStartOffset()
+                        && next.getContent().getEndOffset() == row.getContent().getEndOffset();
+        if (!keepsBounds
+                || change.getRecoveredVersion() != 0
+                || change.getSuspectKey().length() > KEY_CHARS_MAX
+                || (change.hasContent() && !continues(row, change))) {
+            return ErrorCode.ERROR_CODE_INVALID_REQUEST;
+        }
+        cluster.put(Tiers.TABLE, next);
         return ErrorCode.ERROR_CODE_UNSPECIFIED;
     }
 
