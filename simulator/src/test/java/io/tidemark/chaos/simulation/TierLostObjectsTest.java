@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.chaos.simulation.TieredCluster.Partition;
 import io.tidemark.engine.tier.internal.TierException;
-import io.tidemark.engine.tier.internal.TierPolicy;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.internal.tier.TierCommands;
@@ -259,7 +258,7 @@ class TierLostObjectsTest {
     void aDiskThatIsShortOfSpaceReplacesACorruptObject() throws TierException {
         cluster.store.get(dataObjects().get(1))[100] ^= 1;
 
-        List.of(0, 1, 2).forEach(id -> cluster.broker(id).tier().setSpace(TierPolicy.Space.SHORT));
+        List.of(0, 1, 2).forEach(id -> cluster.stage.machines().get(id).disk().setShortOfSpace(true));
         cluster.await("the disks give records up", () -> orders.disk(0).logStartOffset() > 16);
 
         assertThat(orders.read(0, 60)).isEqualTo(written);

@@ -309,8 +309,12 @@ public final class ChronicleLogStore implements LogStore {
     public void setAside(UUID topicId, int partition) throws IOException {
         Path path = placeOfClosed(new LogIdentity(topicId, partition));
         if (path != null) {
-            String name = LogDirectory.strayName(path.getFileName().toString());
-            Files.move(path, path.resolveSibling(name), StandardCopyOption.ATOMIC_MOVE);
+            Path stray = path;
+            for (int copy = 1; Files.exists(stray); copy++) {
+                stray = path.resolveSibling(
+                        LogDirectory.strayName(path.getFileName().toString(), copy));
+            }
+            Files.move(path, stray, StandardCopyOption.ATOMIC_MOVE);
             DurableFiles.forceDirectory(directory);
         }
     }

@@ -39,6 +39,7 @@ public final class SimDisk implements LogStore {
 
     private final boolean defersEpochs;
     private boolean full;
+    private boolean shortOfSpace;
     private int strays;
     private boolean failing;
     private boolean failsToClose;
@@ -114,6 +115,15 @@ public final class SimDisk implements LogStore {
     /** The number of quarantined logs. */
     public int strays() {
         return strays;
+    }
+
+    public void setShortOfSpace(boolean now) {
+        shortOfSpace = now;
+    }
+
+    @Override
+    public boolean isShortOfSpace() {
+        return shortOfSpace || isNearlyFull();
     }
 
     @Override

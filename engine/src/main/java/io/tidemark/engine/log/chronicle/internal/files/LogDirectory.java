@@ -41,13 +41,18 @@ public final class LogDirectory {
         return name + STRAY;
     }
 
+    /** As the other method, for a partition that may have been quarantined before. The copies count from 1. */
+    public static String strayName(String name, int copy) {
+        return strayName(copy == 1 ? name : name + "." + copy);
+    }
+
     public static boolean isDeleted(String name) {
         return name.endsWith(DELETED);
     }
 
     /** Like {@link #parse}, but also accepts a quarantined directory. */
     public static @Nullable StoredLog parseAlsoAside(String name) {
-        return parse(name.endsWith(STRAY) ? name.substring(0, name.length() - STRAY.length()) : name);
+        return parse(name.replaceFirst("(\\.\\d+)?\\" + STRAY + "$", ""));
     }
 
     /** The log a directory holds; null for any other directory. */
