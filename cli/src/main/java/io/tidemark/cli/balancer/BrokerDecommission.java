@@ -16,10 +16,13 @@ import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.DescribeBalancerResponse;
 import io.tidemark.v1.DescribeReplicasResponse;
 import io.tidemark.v1.QuorumVoter;
+import io.tidemark.v1.RemovedTierReplica;
 import io.tidemark.v1.ReplicaDescription;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -44,6 +47,7 @@ final class BrokerDecommission implements Callable<Integer> {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final Session session;
+    private final Set<Integer> warnedBrokerIds = new HashSet<>();
 
     @Parameters(paramLabel = "ID", arity = "1..*", description = "Broker ids.")
     private List<Integer> brokerIds = new ArrayList<>();
@@ -172,7 +176,7 @@ final class BrokerDecommission implements Callable<Integer> {
     }
 
     /** The successors of tiered replicas have not copied what is uploaded, so the broker may have the last copy of lost objects. */
-    private static String unconfirmedLogs(Admin admin, int brokerId) {
+    private String unconfirmedLogs(Admin admin, int brokerId) {
         for (BrokerDescription broker : admin.describeCluster().getBrokersList()) {
             if (broker.getBrokerId() != brokerId) {
                 continue;
@@ -184,8 +188,18 @@ final class BrokerDecommission implements Callable<Integer> {
                 boolean hasTier = admin.describeTopics(List.of()).stream().anyMatch(topic -> topic.getTiersCount() > 0);
                 return hasTier ? " has not reported its tiered logs: " + e.getMessage() : "";
             }
+            // An outage is no sign of a loss, and must not keep a broker in the cluster.
+            long unreachable = report.getRemovedTierReplicasList().stream()
+                    .filter(RemovedTierReplica::getStoreUnavailable)
+                    .count();
+            if (unreachable > 0 && warnedBrokerIds.add(brokerId)) {
+                session.terminal()
+                        .warn("broker " + brokerId + " cannot reach the tier's store to check that it has the"
+                                + " records of its logs; keep its disk until 'tidemark tier verify' passes");
+            }
             // Its metadata may not show the last moves yet.
             long count = report.getRemovedTierReplicasCount()
+                    - unreachable
                     + report.getReplicasList().stream()
                             .filter(ReplicaDescription::hasTier)
                             .count();

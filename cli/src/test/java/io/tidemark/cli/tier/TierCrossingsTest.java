@@ -65,6 +65,33 @@ class TierCrossingsTest {
     }
 
     @Test
+    void aDecommissionEndsOnlyAfterTheBrokerHasReplacedLostObjects() throws IOException {
+        try (Site site = new Site(store, EmbeddedCluster.builder().nodes(1).brokers(1))) {
+            site.run(0, "broker decommission 1 --wait --timeout 90");
+            site.run(
+                    0,
+                    "topic create kept --partitions 1 --replication-factor 1"
+                            + Site.TIERED.replace("retention.bytes=65536", "retention.bytes=-2"));
+            site.run(0, "broker decommission 1 --cancel");
+            site.write("kept", "a", 20);
+            Site.eventually(
+                    () -> assertThat(site.tier("kept", 0).get("endOffset").getAsLong())
+                            .isPositive());
+            List<String> written = site.read("kept");
+            // Unlike a missing object, this is found only by reading it.
+            Path object = site.objects(store, "kept").get(0);
+            byte[] bytes = Files.readAllBytes(object);
+            bytes[1_000] ^= 1;
+            Files.write(object, bytes);
+
+            site.run(0, "broker decommission 2 --wait --timeout 90");
+
+            site.run(0, "tier verify kept");
+            assertThat(site.read("kept")).isEqualTo(written);
+        }
+    }
+
+    @Test
     void aSlowStoreDoesNotHoldUpTheOtherPartitionsOfAShareConsumer() {
         try (Site site = new Site(
                 store, EmbeddedCluster.builder().nodes(1).set("remote.log.manager.fetch.max.bytes.per.second", "1"))) {

@@ -61,6 +61,7 @@ final class LocalDeletion {
     private long dueMs = Long.MIN_VALUE;
     private int failures;
     private boolean isBusy;
+    private boolean isStoreUnavailable;
     private String error = "";
 
     /** What becomes of a whole log. */
@@ -87,6 +88,11 @@ final class LocalDeletion {
     /** Why the disk keeps records that it would delete; empty if it does not. */
     String error() {
         return error;
+    }
+
+    /** Whether the last check could not reach the store. */
+    boolean isStoreUnavailable() {
+        return isStoreUnavailable;
     }
 
     /** The offset below which records may leave the disk now. If there are none, it starts to check those that local retention wants. */
@@ -192,6 +198,7 @@ final class LocalDeletion {
     }
 
     private void onResult(TierContent content, StoredCopy.Result result, long nowMs) {
+        isStoreUnavailable = false;
         StoredCopy.Loss loss = result.loss();
         if (loss == null) {
             readEndOffset = result.endOffset();
@@ -215,6 +222,7 @@ final class LocalDeletion {
     }
 
     private void onUnavailable(TierContent content, long fromOffset, Exception cause, long nowMs) {
+        isStoreUnavailable = true;
         onFailure(
                 content,
                 "this broker keeps the offsets from " + fromOffset + " on its disk until the store confirms them: "

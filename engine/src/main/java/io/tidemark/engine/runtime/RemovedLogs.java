@@ -203,7 +203,10 @@ final class RemovedLogs {
             LocalDeletion.Verdict verdict =
                     checks.release(row, topic, row.getContent().getEndOffset(), !isLastPass, nowMs);
             checks.repair().check(row, topic, nowMs);
-            description = description.toBuilder().setError(checks.error()).build();
+            description = description.toBuilder()
+                    .setError(checks.error())
+                    .setStoreUnavailable(checks.isStoreUnavailable())
+                    .build();
             isConfirmed = verdict == LocalDeletion.Verdict.DELETE;
             mayDelete = isConfirmed && isLastPass;
             if (verdict == LocalDeletion.Verdict.QUARANTINE) {
