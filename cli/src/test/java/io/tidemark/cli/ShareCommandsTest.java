@@ -179,9 +179,7 @@ class ShareCommandsTest {
         List<String> words = new ArrayList<>(List.of("sh", "-c", script, "sh"));
         words.addAll(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
-                "-Dlogback.configurationFile=tidemark-client-logback.xml",
+                "@src/main/distribution/conf/jvm-client.options",
                 "-cp",
                 System.getProperty("java.class.path"),
                 Main.class.getName()));
