@@ -20,10 +20,8 @@ final class ForkedCommits {
     /** The offset to store for a commit outside a transaction. */
     static CommittedOffset lowered(PartitionKey key, CommittedOffset sent, Group group, GroupTopics topics) {
         List<LogFork> promotions = topics.promotions().get(key.topicId());
-        if (sent.leaderEpoch() == LogForks.UNCHECKED_EPOCH) {
-            return unchecked(key, sent, group.offsets().get(key), promotions == null ? List.of() : promotions);
-        } else if (promotions == null || sent.leaderEpoch() < 0 || sent.share() != null) {
-            return sent;
+        if (promotions == null || sent.leaderEpoch() < 0 || sent.share() != null) {
+            return loweredIfMarked(key, sent, group, topics);
         }
         CommittedOffset stored = group.offsets().get(key);
         long fork = LogForks.sharedEnd(promotions, key.partition(), sent.leaderEpoch());
@@ -32,9 +30,16 @@ final class ForkedCommits {
                 : sent;
     }
 
-    /** Such a commit never takes its group past the last fork. The listener decides when its client's commits count again. */
-    private static CommittedOffset unchecked(
-            PartitionKey key, CommittedOffset sent, @Nullable CommittedOffset stored, List<LogFork> promotions) {
+    /**
+     * The offset to store for a commit that may have a {@link LogForks#isMark mark}. A marked one never takes its group past the last
+     * fork, and an unread one does not advance it beyond that either.
+     */
+    static CommittedOffset loweredIfMarked(PartitionKey key, CommittedOffset sent, Group group, GroupTopics topics) {
+        if (!LogForks.isMark(sent.leaderEpoch())) {
+            return sent;
+        }
+        CommittedOffset stored = group.offsets().get(key);
+        List<LogFork> promotions = topics.promotions().getOrDefault(key.topicId(), List.of());
         int lastEpoch =
                 promotions.isEmpty() ? 0 : promotions.get(promotions.size() - 1).getLeaderEpoch() - 1;
         long fork = LogForks.sharedEnd(promotions, key.partition(), lastEpoch);
@@ -47,6 +52,8 @@ final class ForkedCommits {
             leaderEpoch = lastEpoch;
         } else if (stored == null || stored.offset() <= fork) {
             offset = Math.min(offset, fork);
+        } else if (sent.leaderEpoch() == LogForks.UNREAD_EPOCH) {
+            offset = Math.min(offset, stored.offset());
         }
         return new CommittedOffset(
                 offset, leaderEpoch, sent.metadata(), sent.commitTimestampMs(), sent.expireTimestampMs());

@@ -272,7 +272,7 @@ public final class GroupCoordinator {
         } else if (request instanceof GroupRequest.Commit commit) {
             return commits.commit(draft, commit, topics, firstLeaderEpoch, leaderEpoch);
         } else if (request instanceof GroupRequest.CommitInTransaction commit) {
-            return TransactionalOffsets.add(draft, commit, writes.decided(), sessions, wallMs);
+            return TransactionalOffsets.add(draft, commit, writes.decided(), sessions, topics, wallMs);
         } else if (request instanceof GroupRequest.EndTransaction marker) {
             return TransactionalOffsets.end(draft, marker, writes.decided(), budget);
         } else if (request instanceof GroupRequest.DeleteOffsets delete) {

@@ -29,7 +29,12 @@ final class TransactionalOffsets {
     private TransactionalOffsets() {}
 
     static GroupReply add(
-            GroupDraft draft, GroupRequest.CommitInTransaction request, Groups groups, Sessions sessions, long wallMs) {
+            GroupDraft draft,
+            GroupRequest.CommitInTransaction request,
+            Groups groups,
+            Sessions sessions,
+            GroupTopics topics,
+            long wallMs) {
         Group group = draft.group();
         Transaction transaction = request.transaction();
         PendingOffsets open = group.pending().get(transaction.producerId());
@@ -45,7 +50,11 @@ final class TransactionalOffsets {
             open = new PendingOffsets(transaction, wallMs, TreePMap.empty());
         }
         Map<PartitionKey, Entry> added = new TreeMap<>();
-        request.offsets().forEach((key, offset) -> added.put(key, new Entry(offset, lastOrder(group, key) + 1)));
+        request.offsets()
+                .forEach((key, offset) -> added.put(
+                        key,
+                        new Entry(
+                                ForkedCommits.loweredIfMarked(key, offset, group, topics), lastOrder(group, key) + 1)));
         if (request.offsets().entrySet().stream().allMatch(each -> isUpdate(group, each.getKey(), each.getValue()))) {
             draft.markAsPendingUpdate();
         }

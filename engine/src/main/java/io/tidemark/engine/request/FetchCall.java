@@ -316,6 +316,7 @@ final class FetchCall {
         enter(Phase.RESPONDING);
         for (PartitionRead read : reads) {
             read.reauthorize(path.authorizer(), context);
+            read.recordPosition(path, context);
         }
         if (request.getDecodeRecords() && foundBytes == 0) {
             decode(0);

@@ -8,12 +8,15 @@ import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.FetchInput;
 import io.tidemark.engine.replication.MarkerIndex;
 import io.tidemark.engine.replication.MarkerRuns;
+import io.tidemark.engine.request.internal.commit.ReaderIds;
 import io.tidemark.engine.runtime.Outcomes;
 import io.tidemark.engine.runtime.Rejection;
+import io.tidemark.engine.runtime.internal.read.ServedOffsets;
 import io.tidemark.engine.runtime.internal.tier.TierRead;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Failovers;
 import io.tidemark.record.ClosedTransaction;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.DivergingEpoch;
@@ -42,6 +45,7 @@ final class PartitionRead {
     private final @Nullable PartitionKey key;
     private final String topicName;
     private final boolean transfer;
+    private final Failovers.@Nullable Failover failover;
     private final boolean readsCommitted;
     private final boolean isRaw;
     private final boolean lends;
@@ -89,6 +93,7 @@ final class PartitionRead {
         // Only the leader has the coordinator, from which Kafka's format of this topic takes a group's members.
         this.nearReplicas = topicName.equals(ReservedNames.OFFSETS_TOPIC) ? List.of() : nearReplicas;
         this.refusal = refusalOf(context, target);
+        this.failover = transfer ? null : topics.failoverOf(target.topic());
         this.ignoresCut = transfer
                 && !wanted.getOwner().isEmpty()
                 && target.topic() != null
@@ -344,6 +349,16 @@ final class PartitionRead {
             highWatermark = -1;
             lastStableOffset = -1;
             logStartOffset = -1;
+        }
+    }
+
+    /** After a failover, a commit without a leader epoch counts only as far as its sender has fetched. */
+    void recordPosition(DataPath path, RequestContext context) {
+        if (failover != null && !isFinal() && highWatermark >= 0) {
+            ServedOffsets served = path.directory().part(ServedOffsets.class);
+            for (long reader : new ReaderIds(context, key(), failover.fork().getLeaderEpoch()).ofFetch()) {
+                served.add(reader, hasBatches() ? endOffset : fetchOffset());
+            }
         }
     }
 

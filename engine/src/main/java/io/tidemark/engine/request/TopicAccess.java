@@ -12,6 +12,7 @@ import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Failovers;
 import io.tidemark.metadata.image.internal.SiteMoves;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.ErrorCode;
@@ -234,5 +235,9 @@ public final class TopicAccess {
                 .filter(broker -> broker.getValue().rack().equals(rack))
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    Failovers.@Nullable Failover failoverOf(@Nullable TopicImage topic) {
+        return Failovers.of(image.get(), topic);
     }
 }

@@ -10,6 +10,7 @@ import io.tidemark.engine.replication.PartitionAssignment;
 import io.tidemark.engine.replication.PartitionReplica;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.replication.ReplicationConfig;
+import io.tidemark.engine.runtime.internal.read.ServedOffsets;
 import io.tidemark.engine.runtime.internal.replica.Isolation;
 import io.tidemark.engine.runtime.internal.replica.LogRepairs;
 import io.tidemark.engine.runtime.internal.replica.RemovedReplicas;
@@ -62,6 +63,7 @@ public final class PartitionDirectory {
     private final long startedMs;
     private final Function<TopicImage, ReplicationConfig> configs;
     private final RemovedLogs removed;
+    private final ServedOffsets served = new ServedOffsets();
     private volatile @Nullable TierService tiers;
 
     /** The clock and the removed replicas that await deletion. */
@@ -96,7 +98,8 @@ public final class PartitionDirectory {
 
     /** A part of the engine whose type is not public API. For Tidemark's own modules. */
     public <T> T part(Class<T> type) {
-        return type.cast(type == LogRepairs.class ? ports.damaged().repairs() : Objects.requireNonNull(tiers));
+        Object part = type == LogRepairs.class ? ports.damaged().repairs() : tiers;
+        return type.cast(type == ServedOffsets.class ? served : Objects.requireNonNull(part));
     }
 
     void useTiers(TierService service) {

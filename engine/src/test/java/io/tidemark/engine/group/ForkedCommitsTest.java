@@ -80,6 +80,14 @@ class ForkedCommitsTest {
     }
 
     @Test
+    void anUnreadCommitAdvancesNoGroupBeyondTheLastFork() {
+        assertThat(commit(610, LogForks.UNREAD_EPOCH, 0)).isEqualTo(600);
+        assertThat(commit(605, -1, 0)).isEqualTo(605);
+        assertThat(commit(610, LogForks.UNREAD_EPOCH, 0)).isEqualTo(605);
+        assertThat(commit(602, LogForks.UNREAD_EPOCH, 0)).isEqualTo(602);
+    }
+
+    @Test
     void aGroupThatBeginsAfterTheForkIsNeverSentBackToIt() {
         assertThat(commit(900, 0, 0)).isEqualTo(900);
         assertThat(commit(901, 0, 0)).isEqualTo(901);

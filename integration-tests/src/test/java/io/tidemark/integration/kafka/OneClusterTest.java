@@ -308,12 +308,14 @@ class OneClusterTest {
                 assertThat(stale.committed(Set.of(lost)).get(lost))
                         .isEqualTo(new OffsetAndMetadata(Math.min(offset, 20)));
             }
+            readFrom(stale, lost, 20);
             stale.commitSync(Map.of(lost, new OffsetAndMetadata(22)));
             assertThat(committed(admin, "stale", lost))
                     .as("after its return to the fork")
                     .isEqualTo(22);
 
             fresh.committed(Set.of(lost));
+            readFrom(fresh, lost, 20);
             fresh.commitSync(Map.of(lost, new OffsetAndMetadata(30)));
             assertThat(committed(admin, "fresh", lost)).isEqualTo(30);
 
@@ -330,6 +332,15 @@ class OneClusterTest {
                     .get();
             assertThat(committed(admin, "reset", lost)).isEqualTo(40);
         }
+    }
+
+    private static void readFrom(KafkaConsumer<byte[], byte[]> consumer, TopicPartition partition, long offset) {
+        consumer.assign(List.of(partition));
+        consumer.seek(partition, offset);
+        eventually(() -> {
+            consumer.poll(Duration.ofMillis(50));
+            assertThat(consumer.position(partition)).isEqualTo(50);
+        });
     }
 
     private static String groupOfFirstBroker() throws IOException {

@@ -106,7 +106,7 @@ final class OffsetChangeApis {
 
     private static int leaderEpoch(OffsetCommitRequestPartition partition) {
         int sent = partition.committedLeaderEpoch();
-        return sent == LogForks.UNCHECKED_EPOCH ? sent : Math.max(-1, sent);
+        return LogForks.isMark(sent) ? sent : Math.max(-1, sent);
     }
 
     private static Errors commitError(Errors error, short version) {

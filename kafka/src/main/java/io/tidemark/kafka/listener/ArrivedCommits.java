@@ -1,44 +1,48 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.kafka.listener;
 
+import io.tidemark.engine.group.CommittedOffset;
+import io.tidemark.engine.request.internal.commit.CommitChecks;
+import io.tidemark.engine.request.internal.commit.CommitSender;
 import io.tidemark.engine.runtime.Clock;
-import io.tidemark.engine.runtime.PartitionDirectory;
 import io.tidemark.kafka.api.KafkaApi;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.kafka.api.KafkaIds;
 import io.tidemark.kafka.api.internal.ClientLibrary;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Failovers;
 import io.tidemark.metadata.image.internal.SiteMoves;
-import io.tidemark.v1.MirrorLink;
 import io.tidemark.wire.internal.LogForks;
-import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the commits without a leader epoch that may name a position in the records that a failover has lost, and marks them for the
- * coordinator with {@link LogForks#UNCHECKED_EPOCH}. {@link Committer} has the rules. Thread-safe.
+ * Marks the commits without a leader epoch that may name a position in the records that a failover has lost. {@link CommitChecks} requires
+ * a fetch up to the position. A client may prefetch while its application still works on the lost records, so at first the connection
+ * must satisfy {@link Committer} too, or the commit gets {@link LogForks#UNCHECKED_EPOCH}. Thread-safe.
  */
 final class ArrivedCommits {
-    /** No running client comes later than this after a failover. */
+    /** For so long after a failover, clients may be working on its lost records. */
     private static final long ARRIVAL_MS = TimeUnit.DAYS.toMillis(1);
 
     private static final int POSITIONS_MAX = 16_384;
 
     private final Supplier<ClusterImage> images;
-    private final PartitionDirectory directory;
+    private final CommitChecks checks;
     private final Clock clock;
 
     /** The offset of the last fetch of each Java consumer, which fetches and commits on different connections. Oldest first. */
@@ -55,9 +59,9 @@ final class ArrivedCommits {
         }
     }
 
-    ArrivedCommits(Supplier<ClusterImage> images, PartitionDirectory directory, Clock clock) {
+    ArrivedCommits(Supplier<ClusterImage> images, CommitChecks checks, Clock clock) {
         this.images = images;
-        this.directory = directory;
+        this.checks = checks;
         this.clock = clock;
     }
 
@@ -73,7 +77,7 @@ final class ArrivedCommits {
                         };
                     case OFFSET_FETCH ->
                         (call, request) -> {
-                            Committer.of(call).onOffsetsRead();
+                            onOffsetsRead(call, (OffsetFetchRequestData) request);
                             return api.handler().handle(call, request);
                         };
                     case METADATA, FIND_COORDINATOR, DESCRIBE_GROUPS, CONSUMER_GROUP_DESCRIBE ->
@@ -86,9 +90,21 @@ final class ArrivedCommits {
         return new KafkaApi(api.key(), api.minVersion(), api.maxVersion(), handler);
     }
 
+    private void onOffsetsRead(KafkaCall call, OffsetFetchRequestData request) {
+        Committer.of(call).onOffsetsRead();
+        // A consumer asks for one group.
+        if (!isOfAdmin(call) && request.groups().size() <= 1) {
+            checks.onOffsetsRead(
+                    call.context(),
+                    request.groups().isEmpty()
+                            ? request.groupId()
+                            : request.groups().get(0).groupId());
+        }
+    }
+
     private void onFetch(KafkaCall call, FetchRequestData request) {
         ClusterImage image = images.get();
-        if (!ClientLibrary.of(call).isJava() || !hasFailedOver(image)) {
+        if (!ClientLibrary.of(call).isJava()) {
             return;
         }
         for (var wanted : request.topics()) {
@@ -123,95 +139,67 @@ final class ArrivedCommits {
     private CompletableFuture<? extends ApiMessage> commit(
             KafkaApi api, KafkaCall call, OffsetCommitRequestData request) {
         ClusterImage image = images.get();
-        Committer committer = Committer.of(call);
-        List<CompletableFuture<?>> checks = new ArrayList<>();
+        IdentityHashMap<OffsetCommitRequestPartition, PartitionKey> keys = new IdentityHashMap<>();
+        SortedMap<PartitionKey, CommittedOffset> offsets = new TreeMap<>();
+        boolean isReset = request.memberId().isEmpty() && isOfAdmin(call);
         for (var committed : request.topics()) {
-            TopicImage topic = isReset(call) ? null : failedOver(image, image.topic(committed.name()));
+            TopicImage topic = isReset ? null : image.topic(committed.name());
+            if (topic == null || Failovers.of(image, topic) == null) {
+                continue;
+            }
             for (OffsetCommitRequestPartition partition : committed.partitions()) {
-                if (topic != null
-                        && partition.committedLeaderEpoch() < 0
-                        && hasPartition(topic, partition.partitionIndex())) {
-                    check(call, new PartitionKey(topic.topicId(), partition.partitionIndex()), partition, checks);
+                if (partition.committedLeaderEpoch() < 0 && hasPartition(topic, partition.partitionIndex())) {
+                    PartitionKey key = new PartitionKey(topic.topicId(), partition.partitionIndex());
+                    keys.put(partition, key);
+                    offsets.put(key, new CommittedOffset(partition.committedOffset(), -1, "", 0));
+                    if (failedOver(image, topic) != null && !readsHere(call, key, partition.committedOffset())) {
+                        partition.setCommittedLeaderEpoch(LogForks.UNCHECKED_EPOCH);
+                    }
                 }
             }
         }
-        committer.onCommit();
-        return checks.isEmpty()
-                ? api.handler().handle(call, request)
-                : CompletableFuture.allOf(checks.toArray(CompletableFuture<?>[]::new))
-                        .thenComposeAsync(checked -> api.handler().handle(call, request), call.executor());
+        Committer.of(call).onCommit();
+        if (offsets.isEmpty()) {
+            return api.handler().handle(call, request);
+        }
+        return checks.mark(new CommitSender(call.context(), request.groupId(), request.memberId(), false), offsets)
+                .thenComposeAsync(
+                        marked -> {
+                            keys.forEach((partition, key) -> copyMark(marked.get(key), partition));
+                            return api.handler().handle(call, request);
+                        },
+                        call.executor());
+    }
+
+    private static void copyMark(@Nullable CommittedOffset checked, OffsetCommitRequestPartition partition) {
+        if (checked != null && LogForks.isMark(checked.leaderEpoch())) {
+            partition.setCommittedLeaderEpoch(checked.leaderEpoch());
+        }
     }
 
     /** An admin client's commit is a decision, not a position. Java's consumer uses its coordinator's connection for no lookup. */
-    private static boolean isReset(KafkaCall call) {
+    private static boolean isOfAdmin(KafkaCall call) {
         return AdminClients.isUnnamed(call)
                 || AdminClients.follows(call)
                 || SiteMoves.isPinned(call.context().clientId())
                 || (ClientLibrary.of(call).isJava() && Committer.of(call).hasLookedUp);
     }
 
-    private void check(
-            KafkaCall call,
-            PartitionKey key,
-            OffsetCommitRequestPartition partition,
-            List<CompletableFuture<?>> checks) {
+    private boolean readsHere(KafkaCall call, PartitionKey key, long offset) {
         Committer committer = Committer.of(call);
-        long offset = partition.committedOffset();
-        if (committer.isChecked(key)) {
-            return;
-        }
-        partition.setCommittedLeaderEpoch(LogForks.UNCHECKED_EPOCH);
-        if (committer.readsHere(key, offset, clock.monotonicMs()) || fetchesAt(Reader.of(call, key), offset)) {
-            // An application that has rejoined its group may still commit a position from before, until it gets a
-            // record.
-            checks.add(logEnd(key)
-                    .thenAcceptAsync(
-                            endOffset -> {
-                                if (offset <= endOffset) {
-                                    partition.setCommittedLeaderEpoch(-1);
-                                    committer.onChecked(key);
-                                }
-                            },
-                            call.executor()));
-        }
-    }
-
-    /** The highest value if this broker cannot tell. */
-    private CompletableFuture<Long> logEnd(PartitionKey key) {
-        CompletableFuture<Long> end = new CompletableFuture<>();
-        boolean isAsked = directory
-                .shardFor(key)
-                .submit(
-                        key,
-                        rejection -> end.complete(Long.MAX_VALUE),
-                        (host, nowMs) -> end.complete(host.state().logEndOffset()));
-        return isAsked ? end : CompletableFuture.completedFuture(Long.MAX_VALUE);
-    }
-
-    private boolean hasFailedOver(ClusterImage image) {
-        for (MirrorLink link : image.rows(MirrorLinks.TABLE).values()) {
-            if (hasFailedOver(link)) {
-                return true;
-            }
+        if (committer.isChecked(key)
+                || committer.readsHere(key, offset, clock.monotonicMs())
+                || fetchesAt(Reader.of(call, key), offset)) {
+            committer.onChecked(key);
+            return true;
         }
         return false;
     }
 
-    /** A switchover loses no record. */
-    private boolean hasFailedOver(MirrorLink link) {
-        return switch (link.getPhase()) {
-            case MIRROR_PHASE_FAILING_OVER,
-                    MIRROR_PHASE_FAILED_OVER,
-                    MIRROR_PHASE_FAILING_BACK,
-                    MIRROR_PHASE_FAILED_BACK -> clock.wallMs() - link.getPromotedMs() < ARRIVAL_MS;
-            default -> false;
-        };
-    }
-
     /** The topic, if a recent failover has promoted it. */
     private @Nullable TopicImage failedOver(ClusterImage image, @Nullable TopicImage topic) {
-        MirrorLink link = topic == null ? null : MirrorLinks.linkOf(image, topic);
-        return link != null && hasFailedOver(link) ? topic : null;
+        Failovers.Failover failover = Failovers.of(image, topic);
+        return failover != null && clock.wallMs() - failover.timeMs() < ARRIVAL_MS ? topic : null;
     }
 
     private static boolean hasPartition(TopicImage topic, int partition) {

@@ -164,6 +164,9 @@ public final class FeatureLevel {
     /** Any broker can report a lost object of the tier, and replace it from its disk. */
     public static final int REPAIRS_BY_REPLICAS = 12;
 
+    /** A promoted topic records whether and when it has failed over, which outlasts its link. */
+    public static final int FAILED_OVER_TOPICS = 12;
+
     /** The highest level that this software supports. */
     public static final int LATEST = 12;
 

@@ -9,7 +9,9 @@ import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Failovers;
 import io.tidemark.v1.LogFork;
+import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionRecord;
 import io.tidemark.v1.PartitionFork;
 import io.tidemark.v1.SourceEpoch;
@@ -75,7 +77,7 @@ public final class ForkHistory {
             begin(cluster, before, after);
         } else if (after.getState() != before.status().getState() && after.getState() == TOPIC_STATE_MIRROR) {
             // The link supplies those of the new source, which may be too old to have recorded its own promotion.
-            after.clearForks();
+            after.clearForks().clearFailedOverMs();
         }
     }
 
@@ -92,6 +94,15 @@ public final class ForkHistory {
                 .setLeaderEpoch((int) epoch)
                 .setSourceTopicId(after.getOrigins(0).getTopicId())
                 .addAllOffsets(Collections.nCopies(topic.partitions().size(), -1L));
+        MirrorLink link = MirrorLinks.linkOf(cluster.before(), topic);
+        MirrorLink changed = link == null
+                ? null
+                : cluster.rows(MirrorLinks.TABLE).get(link.getSpec().getName());
+        if (cluster.before().featureLevel() >= FeatureLevel.FAILED_OVER_TOPICS
+                && changed != null
+                && Failovers.hasFailedOver(changed)) {
+            after.setFailedOverMs(cluster.timeMs());
+        }
     }
 
     private static long highestEpoch(ClusterDraft cluster, TopicImage topic) {

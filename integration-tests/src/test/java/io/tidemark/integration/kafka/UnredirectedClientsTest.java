@@ -1,0 +1,211 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.integration.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.admin.GroupAdmin;
+import io.tidemark.client.consumer.Consumer;
+import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.client.metadata.ClientKeys;
+import io.tidemark.client.metadata.Connections;
+import io.tidemark.client.metadata.Lane;
+import io.tidemark.client.metadata.NodeAddress;
+import io.tidemark.client.producer.Producer;
+import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.integration.Polling;
+import io.tidemark.testkit.EmbeddedCluster;
+import io.tidemark.v1.CommitOffsetsRequest;
+import io.tidemark.v1.FetchOffsetsRequest;
+import io.tidemark.v1.GroupServiceGrpc;
+import io.tidemark.v1.MirrorSpec;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import org.apache.kafka.clients.admin.AdminClient;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Clients that no link redirects. East has several brokers, so that its coordinators and leaders differ. */
+@Timeout(120)
+@Tag("ci")
+class UnredirectedClientsTest {
+    private static EmbeddedCluster east;
+    private static EmbeddedCluster west;
+    private static Admin eastAdmin;
+    private static Admin westAdmin;
+
+    @BeforeAll
+    static void startSites() {
+        Map<String, String> settings = Map.of("offsets.topic.num.partitions", "3");
+        east = EmbeddedCluster.of(3, settings);
+        west = EmbeddedCluster.of(1, settings);
+        eastAdmin = Admin.create(staying(east));
+        westAdmin = Admin.create(staying(west));
+    }
+
+    @AfterAll
+    static void stopSites() {
+        eastAdmin.close();
+        westAdmin.close();
+        try (EmbeddedCluster first = east;
+                EmbeddedCluster second = west) {
+            assertThat(first.faults()).isEmpty();
+            assertThat(second.faults()).isEmpty();
+        }
+    }
+
+    @Test
+    void noKindOfCommitPassesTheForkUnreadEvenAfterTheLinksDeletion() throws Exception {
+        TopicPartition gone = new TopicPartition("gone", 0);
+        failOverAt20AndWrite30();
+        var position = Map.of(gone, new OffsetAndMetadata(30));
+        var own = new io.tidemark.client.TopicPartition("gone", 0);
+        var ownPosition = Map.of(own, new io.tidemark.client.consumer.OffsetAndMetadata(30));
+        Map<String, Long> unread = new TreeMap<>();
+        Map<String, Long> read = new TreeMap<>();
+        try (AdminClient admin = admin(east, "no-redirect");
+                GroupAdmin groups = GroupAdmin.create(east.clientConfig());
+                KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(
+                        Map.of("bootstrap.servers", east.kafkaBootstrap(), "transactional.id", "gone"),
+                        new ByteArraySerializer(),
+                        new ByteArraySerializer())) {
+            producer.initTransactions();
+            for (String group : List.of("plain-a", "plain-b", "plain-c", "transaction-a", "transaction-b")) {
+                try (KafkaConsumer<byte[], byte[]> consumer = consumer(east, group)) {
+                    consumer.committed(Set.of(gone));
+                    for (Map<String, Long> stored : List.of(unread, read)) {
+                        if (group.startsWith("plain")) {
+                            consumer.commitSync(position);
+                        } else {
+                            producer.beginTransaction();
+                            producer.sendOffsetsToTransaction(position, consumer.groupMetadata());
+                            producer.commitTransaction();
+                        }
+                        stored.put(
+                                group,
+                                consumer.committed(Set.of(gone)).get(gone).offset());
+                        readFrom(consumer, gone, 20);
+                    }
+                }
+            }
+            unread.put("grpc", commitOverGrpc(admin, gone));
+            try (Consumer consumer = Consumer.create(east.clientConfig().with("client.id", "worker"))) {
+                consumer.assign(List.of(own));
+                consumer.seek(own, 20);
+                eventually(() -> {
+                    consumer.poll(Duration.ofMillis(50));
+                    assertThat(consumer.position(own)).isEqualTo(50);
+                });
+            }
+            read.put("grpc", commitOverGrpc(admin, gone));
+            groups.alterGroupOffsets("reset-here", ownPosition);
+            read.put("reset", committed(admin, "reset-here", gone));
+        }
+        assertThat(unread).allSatisfy((group, offset) -> assertThat(offset).isEqualTo(20));
+        assertThat(read).allSatisfy((group, offset) -> assertThat(offset).isEqualTo(30));
+    }
+
+    private static void failOverAt20AndWrite30() {
+        westAdmin.createTopic("gone", 1, 1, Map.of());
+        write(west, "gone", 20);
+        eastAdmin
+                .mirrors()
+                .create(MirrorSpec.newBuilder()
+                        .setName("gone")
+                        .setSource(west.bootstrapServers())
+                        .addTopics("gone")
+                        .setSyncIntervalMs(200)
+                        .build());
+        eventually(() -> assertThat(eastAdmin.mirrors().describe("gone").getPartitionsList())
+                .anyMatch(partition -> partition.getEndOffset() == 20));
+        eastAdmin.mirrors().failover("gone");
+        eastAdmin.mirrors().awaitSwitch("gone", Duration.ofSeconds(30));
+        eventually(() -> eastAdmin.mirrors().delete("gone"));
+        write(east, "gone", 30);
+    }
+
+    /** Only the coordinator accepts the requests. */
+    private static long commitOverGrpc(AdminClient admin, TopicPartition partition) throws Exception {
+        var fetch = FetchOffsetsRequest.newBuilder().setGroupId("grpc").build();
+        var commit = CommitOffsetsRequest.newBuilder().setGroupId("grpc");
+        commit.addOffsetsBuilder().setTopic(partition.topic()).setOffset(30);
+        try (Connections connections = Connections.of(east.clientConfig().with("client.id", "worker"))) {
+            for (NodeAddress node : east.clientConfig().get(ClientKeys.BOOTSTRAP_SERVERS)) {
+                var stub = GroupServiceGrpc.newBlockingStub(connections.channel(node, Lane.CONTROL));
+                stub.fetchOffsets(fetch);
+                stub.commitOffsets(commit.build());
+            }
+        }
+        return committed(admin, "grpc", partition);
+    }
+
+    private static void readFrom(KafkaConsumer<byte[], byte[]> consumer, TopicPartition partition, long offset) {
+        consumer.assign(List.of(partition));
+        consumer.seek(partition, offset);
+        eventually(() -> {
+            consumer.poll(Duration.ofMillis(50));
+            assertThat(consumer.position(partition)).isEqualTo(50);
+        });
+    }
+
+    private static void write(EmbeddedCluster cluster, String topic, int count) {
+        try (Producer producer = Producer.create(staying(cluster))) {
+            for (int i = 0; i < count; i++) {
+                producer.send(new ProducerRecord(
+                                topic, OptionalInt.of(0), OptionalLong.empty(), null, new byte[1], List.of()))
+                        .join();
+            }
+        }
+    }
+
+    private static long committed(AdminClient admin, String group, TopicPartition partition) throws Exception {
+        return admin.listConsumerGroupOffsets(group)
+                .partitionsToOffsetAndMetadata()
+                .get()
+                .get(partition)
+                .offset();
+    }
+
+    private static AdminClient admin(EmbeddedCluster cluster, String clientId) {
+        Map<String, Object> settings = new HashMap<>(Map.of("bootstrap.servers", cluster.kafkaBootstrap()));
+        settings.put("default.api.timeout.ms", "30000");
+        if (!clientId.isEmpty()) {
+            settings.put("client.id", clientId);
+        }
+        return AdminClient.create(settings);
+    }
+
+    private static KafkaConsumer<byte[], byte[]> consumer(EmbeddedCluster cluster, String group) {
+        return new KafkaConsumer<>(
+                Map.of("bootstrap.servers", cluster.kafkaBootstrap(), "group.id", group, "enable.auto.commit", "false"),
+                new ByteArrayDeserializer(),
+                new ByteArrayDeserializer());
+    }
+
+    private static ClientConfig staying(EmbeddedCluster cluster) {
+        return cluster.clientConfig().with("follow.redirects", "false");
+    }
+
+    private static void eventually(ThrowingRunnable assertions) {
+        Polling.await()
+                .pollInterval(Duration.ofMillis(50))
+                .ignoreExceptionsInstanceOf(RuntimeException.class)
+                .untilAsserted(assertions);
+    }
+}
