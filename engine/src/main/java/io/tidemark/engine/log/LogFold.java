@@ -36,6 +36,11 @@ public interface LogFold {
         onBatch(batch, ArrivalStamp.timeMs(stamp));
     }
 
+    /** Takes a batch that is {@link ArrivalStamp#IMPORTED}, in place of {@link #onStamped}. */
+    default void onImported(ByteBuffer batch, long stamp) {
+        // The value ignores imports.
+    }
+
     /**
      * The batches whose headers compaction must keep, so that a copy of the log has this value; null if the value says
      * nothing about producers.

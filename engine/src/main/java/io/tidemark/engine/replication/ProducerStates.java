@@ -31,6 +31,7 @@ public final class ProducerStates {
     private final ForgottenProducers forgotten = new ForgottenProducers();
 
     private MarkerIndex markers = MarkerIndex.EMPTY;
+    private @Nullable UntrackedBatches untracked;
     private long position;
     private boolean hasNotTimed;
     private boolean whole = true;
@@ -141,6 +142,7 @@ public final class ProducerStates {
         ProducerStates copy = new ProducerStates();
         copy.windows.putAll(windows);
         forgotten.entries().forEachOrdered(copy.forgotten::restore);
+        copy.restoreUntracked(untracked == null ? List.of() : untracked.snapshots());
         copy.hasNotTimed = hasNotTimed;
         copy.whole = whole;
         copy.open.putAll(open);
@@ -154,7 +156,7 @@ public final class ProducerStates {
     }
 
     /** Whether the batch's producer has written here, but nothing from this offset on. */
-    private boolean isOfIdleSince(ByteBuffer batch, long offset) {
+    boolean isOfIdleSince(ByteBuffer batch, long offset) {
         ProducerWindow window = offset > 0 ? windows.get(RecordBatch.producerId(batch)) : null;
         return window != null && window.endsBy(offset);
     }
@@ -177,10 +179,6 @@ public final class ProducerStates {
     /** Number of producers that have state. */
     int knownCount() {
         return windows.size();
-    }
-
-    void dropForgotten() {
-        forgotten.expireArrivedBy(Long.MAX_VALUE);
     }
 
     boolean hasForgotten() {
@@ -214,6 +212,31 @@ public final class ProducerStates {
     /** As {@link #replay(ByteBuffer)}, with the batch's arrival time in epoch milliseconds; negative if unknown. */
     public void replay(ByteBuffer batch, long arrivalMs) {
         append(batch, ProducerWindow.NOT_TIMED, arrivalMs);
+    }
+
+    /** Takes a batch that is {@link ArrivalStamp#IMPORTED}. It creates no state, but a promoted log recognizes its retry. */
+    public void replayUntracked(ByteBuffer batch, long arrivalMs) {
+        if (isSequenced(batch) && !RecordBatch.isTransactional(batch)) {
+            untracked = untracked == null ? new UntrackedBatches(List.of()) : untracked;
+            untracked.onAppend(batch, arrivalMs);
+        }
+    }
+
+    /** What {@link #replayUntracked} has left that can still be retried at this time, in epoch milliseconds. */
+    public List<Snapshot> untrackedSnapshots(long wallMs) {
+        UntrackedBatches left = untracked(wallMs);
+        return left == null ? List.of() : left.snapshots();
+    }
+
+    /** Puts back what {@link #untrackedSnapshots} returned. */
+    public void restoreUntracked(List<Snapshot> snapshots) {
+        untracked = snapshots.isEmpty() ? null : new UntrackedBatches(snapshots);
+    }
+
+    @Nullable
+    UntrackedBatches untracked(long wallMs) {
+        untracked = untracked != null && untracked.expire(wallMs) ? untracked : null;
+        return untracked;
     }
 
     /** Where the log's transactions end. */
@@ -403,6 +426,7 @@ public final class ProducerStates {
     /** Forgets producers whose last write is {@code expiryMs} ago. For replayed state that is its arrival time. */
     void expire(long nowMs, long wallMs, long expiryMs) {
         forgotten.expireArrivedBy(wallMs - expiryMs);
+        untracked(wallMs);
         if (hasNotTimed) {
             windows.replaceAll((producerId, window) ->
                     window.lastWriteMs == ProducerWindow.NOT_TIMED ? window.timedAt(nowMs, wallMs) : window);

@@ -27,13 +27,13 @@ final class ReplicaLog {
     private final ArrivalClock arrivals = new ArrivalClock();
     private final ReplicaTransactions transactions = new ReplicaTransactions(this);
     private final ReplicaTier tier = new ReplicaTier(this);
-    private final UntrackedBatches untracked = new UntrackedBatches();
     private ProducerStates producers;
     private long logStartOffset;
     private long logEndOffset;
     private long nextOffset;
     private long flushedEndOffset;
     private boolean truncating;
+    private boolean isOfLink;
     /** Whether the truncation in flight may go below the high watermark. */
     private boolean mayLoseCommitted;
     /** Whether the truncation in flight resets the log. */
@@ -159,7 +159,12 @@ final class ReplicaLog {
 
     /** Checks the epoch and sequence of a client's batch. The batches below the fork offset were written in another cluster. */
     SequenceCheck checkSequence(ByteBuffer batch, long forkOffset) {
-        return untracked.check(batch, producers.check(batch, forkOffset), nextOffset, arrivals.wallMs());
+        SequenceCheck tracked = producers.check(batch, forkOffset);
+        // A restore's batches are untracked too, but their producers do not continue here.
+        UntrackedBatches untracked = forkOffset > 0 || isOfLink ? producers.untracked(arrivals.wallMs()) : null;
+        return untracked == null || tracked.isDuplicate()
+                ? tracked
+                : untracked.check(batch, producers, tracked, nextOffset);
     }
 
     ProducerStates producers() {
@@ -211,7 +216,7 @@ final class ReplicaLog {
         ProducerWindow before = isTracked ? producers.append(batch, writeMs, arrivalMs) : null;
         producers.applyLimit(stamp);
         if (!isTracked) {
-            untracked.onAppend(batch, arrivalMs);
+            producers.replayUntracked(batch, arrivalMs);
         }
         inFlight.addLast(
                 new InFlightAppend(baseOffset, endOffset, producerId, before, beginsEpoch, arrivals.lastMs(), markers));
@@ -267,7 +272,7 @@ final class ReplicaLog {
      */
     boolean dropsVoided(PartitionAssignment assignment, Effects out) {
         transactions.onAccess(assignment.access());
-        untracked.onAccess(assignment.access());
+        isOfLink |= assignment.access().owner().startsWith("mirror:");
         WriteAccess.Truncation voided = assignment.access().truncation();
         if (logEndOffset <= voided.offset() || lastEpoch().orElse(checkedLeaderEpoch) >= voided.leaderEpoch()) {
             checkedLeaderEpoch = assignment.leaderEpoch();
@@ -301,7 +306,6 @@ final class ReplicaLog {
                 mayLoseCommitted || newLogEnd >= highWatermark.offset(),
                 "a truncation keeps the records below the high watermark");
         producers = left;
-        untracked.clear();
         transactions.onCut(restarting ? 0 : newLogEnd);
         epochs.truncateFromEnd(newLogEnd);
         logStartOffset = newLogStart;

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.replication;
 
+import io.tidemark.engine.replication.ProducerStates.Snapshot;
 import io.tidemark.record.ArrivalStamp;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
- * The last idempotent batches that a mirror has copied without producer state: all of them below feature level 11, and later those
- * with expired tombstones. It only recognizes their retries. Nothing stores it, so it is no part of the replicated state.
+ * The last idempotent batches that were imported without producer state: all of a mirror's below feature level 11, and later those with
+ * expired tombstones. It only recognizes their retries, and refuses the producers that it had no room for.
  */
 final class UntrackedBatches {
     /** As many as a copied partition may always have state for. */
@@ -15,34 +17,44 @@ final class UntrackedBatches {
     /** Far longer than the delivery timeout of any client. */
     private static final long RETRIED_MS = 3_600_000;
 
-    private ProducerStates states = new ProducerStates();
-    private boolean isMirror;
+    private final ProducerStates states;
 
-    /** A restore's batches are untracked too, but their producer ids may be those of another cluster's producers. */
-    void onAccess(WriteAccess access) {
-        isMirror = access.owner().startsWith("mirror:");
+    UntrackedBatches(List<Snapshot> snapshots) {
+        states = ProducerStates.of(snapshots);
+    }
+
+    List<Snapshot> snapshots() {
+        return states.snapshots();
     }
 
     void onAppend(ByteBuffer batch, long arrivalMs) {
-        if (isMirror && ProducerStates.isSequenced(batch)) {
-            states.replay(batch, arrivalMs);
-            states.applyLimit(
-                    ArrivalStamp.withProducerLimit(ArrivalStamp.of(Math.max(0, arrivalMs), 0), PRODUCERS_MAX));
-            states.dropForgotten();
-        }
+        states.replay(batch, arrivalMs);
+        states.applyLimit(ArrivalStamp.withProducerLimit(ArrivalStamp.of(Math.max(0, arrivalMs), 0), PRODUCERS_MAX));
     }
 
-    void clear() {
-        states = new ProducerStates();
-    }
-
-    /** The result of the producer state, unless the batch repeats one of these below the log end. */
-    SequenceCheck check(ByteBuffer batch, SequenceCheck tracked, long endOffset, long wallMs) {
-        if (tracked.isDuplicate() || states.size() == 0) {
-            return tracked;
-        }
+    /** Returns whether anything is left. */
+    boolean expire(long wallMs) {
         states.expireArrivedBy(wallMs - RETRIED_MS);
-        SequenceCheck untracked = states.check(batch);
-        return untracked.isDuplicate() && untracked.endOffset() <= endOffset ? untracked : tracked;
+        return states.size() > 0;
+    }
+
+    /** The result of the producer state, unless the batch repeats one of these below the log end, or may repeat a forgotten one. */
+    SequenceCheck check(ByteBuffer batch, ProducerStates producers, SequenceCheck tracked, long endOffset) {
+        SequenceCheck untracked = states.check(batch, 0);
+        if (untracked.isDuplicate()) {
+            return untracked.endOffset() <= endOffset ? untracked : tracked;
+        }
+        boolean isForgotten = untracked.error() == ReplicaError.INVALID_PRODUCER_ID_MAPPING;
+        return isForgotten && (producers.isOfUnknown(batch) || producers.isOfIdleSince(batch, forgottenEnd(endOffset)))
+                ? untracked
+                : tracked;
+    }
+
+    /** Every forgotten batch lies below the last one of the oldest producer. A producer with state from there on knows better. */
+    private long forgottenEnd(long endOffset) {
+        return states.known()
+                .findFirst()
+                .map(oldest -> oldest.batches().get(oldest.batches().size() - 1).baseOffset())
+                .orElse(endOffset);
     }
 }

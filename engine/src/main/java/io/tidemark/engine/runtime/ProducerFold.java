@@ -27,6 +27,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Version 2 is written only for a log that has had transactions. It appends each producer's {@link ProducerTransaction}
  * and the {@code MarkerIndex}.
+ *
+ * <p>The producers of recently imported batches follow as a snapshot of their own, if there are any. Earlier releases stop reading
+ * before it.
  */
 public final class ProducerFold implements LogFold {
     private static final Logger LOG = LoggerFactory.getLogger(ProducerFold.class);
@@ -129,6 +132,11 @@ public final class ProducerFold implements LogFold {
     }
 
     @Override
+    public void onImported(ByteBuffer batch, long stamp) {
+        states.replayUntracked(batch, ArrivalStamp.timeMs(stamp));
+    }
+
+    @Override
     public Predicate<ByteBuffer> neededHeaders() {
         return states()::remembers;
     }
@@ -157,6 +165,19 @@ public final class ProducerFold implements LogFold {
 
     @Override
     public ByteBuffer save() {
+        ByteBuffer tracked = saveTracked();
+        List<Snapshot> untracked = states.untrackedSnapshots(wallMs);
+        if (untracked.isEmpty()) {
+            return tracked;
+        }
+        ByteBuffer rest = of(untracked).saveTracked();
+        return ByteBuffer.allocate(tracked.remaining() + rest.remaining())
+                .put(tracked)
+                .put(rest)
+                .flip();
+    }
+
+    private ByteBuffer saveTracked() {
         int count = states().size();
         int transactionBytes = SavedTransactions.sizeBytes(states);
         int timesAt = HEAD_BYTES
@@ -217,6 +238,12 @@ public final class ProducerFold implements LogFold {
         }
         if (transactions != null) {
             SavedTransactions.readIndex(transactions, states);
+        }
+        ByteBuffer rest = transactions == null ? timestamps : transactions;
+        if (rest.hasRemaining()) {
+            ProducerFold untracked = new ProducerFold();
+            untracked.restore(rest.slice());
+            states.restoreUntracked(untracked.states.snapshots());
         }
     }
 

@@ -130,6 +130,24 @@ class CopiedProducersTest {
     }
 
     @Test
+    void aRetryOfABatchWithoutProducerStateIsRefusedOnceTooManyProducersHaveFollowed() {
+        copyBelowLevel11(100);
+
+        assertThat(write(0, 0, "copied").getError()).isEqualTo(ErrorCode.ERROR_CODE_INVALID_PRODUCER_ID_MAPPING);
+        assertThat(write(99, 0, "copied").getBaseOffset()).isEqualTo(99);
+        assertThat(write(5_000, 0, "new").getBaseOffset()).isEqualTo(100);
+    }
+
+    private void copyBelowLevel11(int producers) {
+        featureLevel = FeatureLevel.FOLLOWING_CLIENTS - 1;
+        enter(
+                1,
+                TopicStatus.newBuilder().setState(TopicState.TOPIC_STATE_MIRROR).setOwner(OWNER));
+        copyNewProducers(producers);
+        enter(2, TopicStatus.newBuilder().addForkOffsets(endOffset));
+    }
+
+    @Test
     void theSourcesProducersLeaveRoomForThoseThatStartAfterAFailover() {
         while (endOffset < TOO_MANY) {
             // Single batches fill the last of the room.

@@ -108,6 +108,32 @@ class StoredProducersTest {
         assertThat(producersAfterRestart(directory)).isEmpty();
     }
 
+    @Test
+    void importedBatchesAreRememberedAcrossRestartsForAnHour(@TempDir Path directory) throws IOException {
+        try (ChronicleLogStore store = ChronicleLogStore.open(directory, this::fold);
+                PartitionLog log = open(store)) {
+            for (long producerId = 1; producerId <= 2; producerId++) {
+                // The first is left only in a snapshot, and the second only in the log.
+                roll(log);
+                log.trimTo(log.logEndOffset());
+                BatchBuilder batch = new BatchBuilder(Compression.NONE);
+                batch.producer(producerId, (short) 0, 0);
+                batch.append(nowMs.get(), new byte[1], new byte[1], List.of());
+                long offset = log.logEndOffset();
+                log.append(batch.build(offset, 0), offset, ArrivalStamp.of(nowMs.get(), ArrivalStamp.IMPORTED));
+            }
+        }
+        try (ChronicleLogStore store = ChronicleLogStore.open(directory, this::fold);
+                PartitionLog log = open(store)) {
+            var producers = LogRecovery.producersOf(log, fold());
+            assertThat(producers.snapshots()).isEmpty();
+            assertThat(producers.untrackedSnapshots(nowMs.get()))
+                    .extracting(Snapshot::producerId)
+                    .containsExactly(1L, 2L);
+            assertThat(producers.untrackedSnapshots(nowMs.get() + 3_600_000)).isEmpty();
+        }
+    }
+
     private ProducerFold fold() {
         return new ProducerFold(EXPIRY_MS, nowMs.get());
     }

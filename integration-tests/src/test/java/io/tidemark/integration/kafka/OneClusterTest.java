@@ -26,6 +26,8 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AdminClient;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -275,6 +277,22 @@ class OneClusterTest {
 
         eastAdmin.deleteTopic("later");
         eventually(() -> westAdmin.createTopic("later", 1, 1, Map.of()));
+    }
+
+    @Test
+    void ofTwoSimultaneousCreationsOfOneNameExactlyOneSucceeds() {
+        eastAdmin.createTopic("raced", 1, 1, Map.of());
+        link("raced", "raced");
+        eventually(() -> westAdmin.mirrors().switchover("raced"));
+        for (int round = 0; round < 3; round++) {
+            String name = "both-" + round;
+            List<CompletableFuture<Boolean>> created = Stream.of(eastAdmin, westAdmin)
+                    .map(admin -> CompletableFuture.runAsync(
+                                    () -> admin.createTopic(name, 1, 1, Map.of()), task -> new Thread(task).start())
+                            .handle((done, refusal) -> refusal == null))
+                    .toList();
+            assertThat(created.stream().map(CompletableFuture::join)).containsExactlyInAnyOrder(true, false);
+        }
     }
 
     @Test

@@ -2,6 +2,7 @@
 package io.tidemark.integration.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupAdmin;
@@ -19,6 +20,9 @@ import io.tidemark.v1.CommitOffsetsRequest;
 import io.tidemark.v1.FetchOffsetsRequest;
 import io.tidemark.v1.GroupServiceGrpc;
 import io.tidemark.v1.MirrorSpec;
+import io.tidemark.v1.MirrorSwitch;
+import io.tidemark.v1.MirrorSwitchOptions;
+import io.tidemark.v1.SwitchMirrorRequest;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -28,10 +32,14 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.AdminClient;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.core.ThrowingRunnable;
@@ -119,6 +127,57 @@ class UnredirectedClientsTest {
         }
         assertThat(unread).allSatisfy((group, offset) -> assertThat(offset).isEqualTo(20));
         assertThat(read).allSatisfy((group, offset) -> assertThat(offset).isEqualTo(30));
+    }
+
+    @Test
+    void anApplicationsAdminClientGetsNoOffsetsFromAnOldSourceThatRedirectsNobody() throws Exception {
+        eastAdmin.createTopic("staying", 1, 1, Map.of());
+        for (boolean reverses : List.of(true, false)) {
+            String name = "unredirected-" + reverses;
+            TopicPartition partition = new TopicPartition(name, 0);
+            eastAdmin.createTopic(name, 1, 1, Map.of());
+            westAdmin
+                    .mirrors()
+                    .create(MirrorSpec.newBuilder()
+                            .setName(name)
+                            .setSource(east.bootstrapServers())
+                            .addTopics(name)
+                            .setSyncIntervalMs(200)
+                            .build());
+            eventually(() -> westAdmin
+                    .mirrors()
+                    .submit(SwitchMirrorRequest.newBuilder()
+                            .setName(name)
+                            .setKind(MirrorSwitch.MIRROR_SWITCH_SWITCHOVER)
+                            .setExecute(true)
+                            .setOptions(MirrorSwitchOptions.newBuilder().setNoReverse(!reverses))
+                            .build()));
+            westAdmin.mirrors().awaitSwitch(name, Duration.ofSeconds(30));
+            try (AdminClient streams = admin(east, "streams-admin");
+                    AdminClient moved = admin(west, "streams-admin");
+                    AdminClient tool = admin(east, "")) {
+                var offsets = new ListConsumerGroupOffsetsSpec().topicPartitions(List.of(partition));
+                assertRefused(
+                        end(streams, partition),
+                        streams.listConsumerGroupOffsets(Map.of("auditors", offsets))
+                                .all());
+                assertThat(end(streams, new TopicPartition("staying", 0)).get()).isZero();
+                assertThat(end(moved, partition).get()).isZero();
+                assertThat(end(tool, partition).get()).isZero();
+            }
+        }
+    }
+
+    private static void assertRefused(KafkaFuture<?>... results) {
+        for (int i = 0; i < results.length; i++) {
+            assertThatThrownBy(results[i]::get, "request %d", i).hasCauseInstanceOf(PolicyViolationException.class);
+        }
+    }
+
+    private static KafkaFuture<Long> end(AdminClient admin, TopicPartition partition) {
+        return admin.listOffsets(Map.of(partition, OffsetSpec.latest()))
+                .partitionResult(partition)
+                .thenApply(found -> found.offset());
     }
 
     private static void failOverAt20AndWrite30() {

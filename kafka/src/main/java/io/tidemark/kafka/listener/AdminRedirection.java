@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps admin clients from reading or changing the old source's copy of a moved topic or group. One that {@link AdminClients#follows}
  * is made to refresh its brokers, which {@link Redirection} replaces, and to repeat the request. Every other client gets a permanent
- * error for the moved entries. Thread-safe.
+ * error for the moved entries. Without a redirect, only the offsets are withheld, and only from a client that would follow. Thread-safe.
  */
 final class AdminRedirection {
     private static final Logger LOG = LoggerFactory.getLogger(AdminRedirection.class);
@@ -79,16 +79,31 @@ final class AdminRedirection {
         }
         return new KafkaApi(api.key(), api.minVersion(), api.maxVersion(), (call, body) -> {
             ClusterImage image = images.get();
-            return !SiteMoves.hasAny(image) || SiteMoves.isPinned(call.context().clientId())
-                    ? api.handler().handle(call, body)
-                    : new Request(api, call, body, reader.read(body, call.version(), image), image).serve();
+            boolean redirects = SiteMoves.hasAny(image);
+            if (SiteMoves.isPinned(call.context().clientId()) || !(redirects || needsLiveOffsets(api, call))) {
+                return api.handler().handle(call, body);
+            }
+            Subjects subjects = reader.read(body, call.version(), image);
+            return redirects || subjects.all().anyMatch(subject -> isSuperseded(image, subject))
+                    ? new Request(api, call, body, subjects, image).serve()
+                    : api.handler().handle(call, body);
         });
+    }
+
+    /** An application compares these offsets with those of its consumers, which may have moved without it. */
+    private static boolean needsLiveOffsets(KafkaApi api, KafkaCall call) {
+        return (api.key() == ApiKeys.LIST_OFFSETS || api.key() == ApiKeys.OFFSET_FETCH) && AdminClients.follows(call);
+    }
+
+    private static boolean isSuperseded(ClusterImage image, Subject subject) {
+        TopicImage topic = subject.kind() == Kind.TOPIC ? image.topic(subject.name()) : null;
+        return topic != null && SiteMoves.isSuperseded(image, topic);
     }
 
     /** A group's topics, unless this broker cannot say. */
     private record GroupTopics(List<String> names, boolean isKnown) {}
 
-    /** One request while a redirect is in force. Only for the connection's thread. */
+    /** One request that may concern an outdated copy. Only for the connection's thread. */
     private final class Request {
         private final KafkaApi api;
         private final KafkaCall call;
@@ -192,6 +207,9 @@ final class AdminRedirection {
                 if (found != null) {
                     moved.add(entry);
                     redirect = found;
+                } else if (needsLiveOffsets(api, call)
+                        && entry.subjects().stream().anyMatch(each -> isSuperseded(image, each) && isPermitted(each))) {
+                    moved.add(entry);
                 } else if (entry.subjects().stream().anyMatch(this::isUnknown)) {
                     unknown.add(entry);
                 }
@@ -201,7 +219,7 @@ final class AdminRedirection {
             }
             return moved.isEmpty() && unknown.isEmpty()
                     ? api.handler().handle(call, body)
-                    : refuse(moved, unknown, permanentError(), redirect == null ? "" : report(redirect));
+                    : refuse(moved, unknown, permanentError(), moved.isEmpty() ? "" : report(redirect));
         }
 
         /** Java's admin client repeats any request after a disconnect, and refreshes its brokers. */
@@ -328,10 +346,12 @@ final class AdminRedirection {
         }
 
         /** Many responses have no room for the message, so it is logged too. */
-        private String report(MirrorRedirect redirect) {
-            String message = "mirror " + redirect.getLink() + " has moved this topic or group to cluster "
-                    + redirect.getClusterId()
-                    + "; connect to that cluster, or put no-redirect into client.id to use this one";
+        private String report(@Nullable MirrorRedirect redirect) {
+            String cause = redirect == null
+                    ? "a mirror has moved the writes of this topic to another cluster"
+                    : "mirror " + redirect.getLink() + " has moved this topic or group to cluster "
+                            + redirect.getClusterId();
+            String message = cause + "; connect to that cluster, or put no-redirect into client.id to use this one";
             long nowNanos = System.nanoTime();
             long dueNanos = nextLogNanos.get();
             if (nowNanos - dueNanos >= 0 && nextLogNanos.compareAndSet(dueNanos, nowNanos + LOG_PERIOD_NANOS)) {

@@ -73,6 +73,7 @@ public final class TopicStateCommands {
                     OwnedNames.KEPT,
                     OwnedNames.FENCES,
                     StayingNames.TABLE,
+                    StayingNames.CLAIMS,
                     Lifetimes.LIVE,
                     Lifetimes.DELETED,
                     Lifetimes.LIMITS);

@@ -167,6 +167,9 @@ public final class FeatureLevel {
     /** A promoted topic records whether and when it has failed over, which outlasts its link. */
     public static final int FAILED_OVER_TOPICS = 12;
 
+    /** After a switch, a link claims a name on its old source before its own cluster creates a topic. */
+    public static final int NAME_CLAIMS = 12;
+
     /** The highest level that this software supports. */
     public static final int LATEST = 12;
 

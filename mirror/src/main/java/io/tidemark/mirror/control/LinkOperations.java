@@ -166,6 +166,9 @@ final class LinkOperations {
         if (request.hasNameFence()) {
             fences.accept(request.getNameFence());
             return MirrorDescription.getDefaultInstance();
+        } else if (request.hasNameClaim()) {
+            fences.accept(request.getNameClaim());
+            return MirrorDescription.getDefaultInstance();
         } else if (request.hasRedirect()) {
             return MirrorDescription.newBuilder()
                     .setReport(MirrorReport.newBuilder()

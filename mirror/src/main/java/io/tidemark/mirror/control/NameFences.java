@@ -4,6 +4,7 @@ package io.tidemark.mirror.control;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_MIRRORING;
 
+import io.tidemark.metadata.control.TopicName;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
@@ -12,6 +13,7 @@ import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.MirrorNameClaim;
 import io.tidemark.v1.MirrorNameFence;
 import io.tidemark.v1.MirrorSpec;
 import java.util.List;
@@ -51,6 +53,22 @@ final class NameFences {
         if (!fence.equals(target.image().rows(OwnedNames.FENCES).get(OwnedNames.holder(fence)))) {
             submit(fence);
         }
+    }
+
+    /** Keeps a name free for a topic that another cluster is about to create. */
+    void accept(MirrorNameClaim claim) {
+        if (target.image().featureLevel() < FeatureLevel.NAME_CLAIMS) {
+            throw new LinkException(
+                    ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
+                    "claiming a name requires feature level " + FeatureLevel.NAME_CLAIMS
+                            + "; run `tidemark features upgrade` first");
+        }
+        Links.require(
+                !claim.getClusterId().isBlank()
+                        && claim.getClusterId().length() <= ID_MAX_CHARS
+                        && TopicName.problem(claim.getName()) == null,
+                "a claim needs a cluster id and a valid topic name");
+        target.submit(ChangeMirror.newBuilder().setNameClaim(claim));
     }
 
     /** Checks the identity, name and filters with which another cluster's link presents itself. */

@@ -32,6 +32,7 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.GroupListing;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.MirrorNameClaim;
 import io.tidemark.v1.MirrorNameFence;
 import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.ReverseMirrorRequest;
@@ -197,6 +198,29 @@ final class SourceControl implements AutoCloseable {
                     "The source of mirror {} refused its name fence",
                     link.getSpec().getName(),
                     refused);
+            return false;
+        }
+    }
+
+    /** Keeps the source from creating a topic for a while, and returns false if it has done so already. An old source is not asked. */
+    boolean claimName(TargetCluster target, MirrorLink link, String name) {
+        requireSource(link);
+        if (featureLevel() < FeatureLevel.NAME_CLAIMS) {
+            return true;
+        }
+        try {
+            admin.mirrors()
+                    .alter(AlterMirrorRequest.newBuilder()
+                            .setName(link.getSpec().getName())
+                            .setNameClaim(MirrorNameClaim.newBuilder()
+                                    .setClusterId(target.image().clusterId())
+                                    .setName(name))
+                            .build());
+            return true;
+        } catch (TidemarkException refused) {
+            if (refused.code() != ErrorCode.ERROR_CODE_TOPIC_ALREADY_EXISTS) {
+                throw refused;
+            }
             return false;
         }
     }

@@ -102,13 +102,46 @@ final class SourceVeto implements AutoCloseable {
         if (isDown(image, link) || silentUntilMs.containsKey(link.getSpec().getName())) {
             return CompletableFuture.completedFuture(isStored);
         }
-        return listing(link).thenApply(listed -> {
+        return listing(link).thenCompose(listed -> {
             if (listed.isEmpty()) {
                 silentUntilMs.put(link.getSpec().getName(), nowMs + SILENCE_MS);
+                return CompletableFuture.completedFuture(isStored);
             }
-            return listed.map(topics -> SourceWriters.of(link, topics).contains(name))
-                    .orElse(isStored);
+            boolean isListed = SourceWriters.of(link, listed.get()).contains(name);
+            // One quorum orders simultaneous creations: the old source's. Its fence covers the selected names.
+            return isListed || MirrorLinks.isFollowing(link) || OwnedNames.selects(link, name)
+                    ? CompletableFuture.completedFuture(isListed)
+                    : claim(link, name).thenApply(isFree -> !isFree);
         });
+    }
+
+    /** False if the source has taken the name since its listing. */
+    private CompletableFuture<Boolean> claim(MirrorLink link, String name) {
+        CompletableFuture<Boolean> isFree = new CompletableFuture<>();
+        try {
+            pool.execute(() -> isFree.complete(isFree.isDone() || sendClaim(link, name)));
+        } catch (RejectedExecutionException full) {
+            isFree.complete(true);
+        }
+        return isFree.completeOnTimeout(true, WAIT_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private boolean sendClaim(MirrorLink link, String name) {
+        try {
+            SourceSearch search = SourceSearch.run(target, link);
+            if (search.found()) {
+                try (SourceControl source = new SourceControl(search.address())) {
+                    return source.claimName(target, link, name);
+                }
+            }
+        } catch (RuntimeException failure) {
+            LOG.debug(
+                    "Failed to claim the name {} on the source of mirror {}",
+                    name,
+                    link.getSpec().getName(),
+                    failure);
+        }
+        return true;
     }
 
     private static List<TopicImage> takingNames(ClusterImage image, ClusterCommand command) {

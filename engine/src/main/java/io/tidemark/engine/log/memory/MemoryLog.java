@@ -384,10 +384,12 @@ public final class MemoryLog implements PartitionLog {
             fold.restore(base.duplicate());
         }
         for (MemorySegment segment : segments) {
-            for (int i = 0; i < segment.batches().size(); i++) {
-                ByteBuffer batch = segment.batches().get(i);
-                if (RecordBatch.endOffset(batch) <= upperOffset && !ArrivalStamp.isImported(segment.stamp(i))) {
-                    fold.onStamped(batch.duplicate(), segment.stamp(i));
+            List<ByteBuffer> batches = segment.batches();
+            for (int i = 0; i < batches.size() && RecordBatch.endOffset(batches.get(i)) <= upperOffset; i++) {
+                if (ArrivalStamp.isImported(segment.stamp(i))) {
+                    fold.onImported(batches.get(i).duplicate(), segment.stamp(i));
+                } else {
+                    fold.onStamped(batches.get(i).duplicate(), segment.stamp(i));
                 }
             }
         }

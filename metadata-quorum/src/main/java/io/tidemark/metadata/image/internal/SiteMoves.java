@@ -14,6 +14,7 @@ import io.tidemark.v1.MirrorNameFence;
 import io.tidemark.v1.MirrorRedirect;
 import io.tidemark.v1.RedirectBroker;
 import io.tidemark.v1.TopicFence;
+import io.tidemark.v1.TopicStatus;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -127,6 +128,22 @@ public final class SiteMoves {
             }
         }
         return false;
+    }
+
+    /** Whether another cluster has taken over the writes of a topic, with or without a redirect, so that this copy may lag. */
+    public static boolean isSuperseded(ClusterImage image, TopicImage topic) {
+        TopicStatus status = topic.status();
+        if (topic.state() == TOPIC_STATE_MIRROR) {
+            MirrorLink link = MirrorLinks.linkOf(image, topic);
+            return link != null && link.getReversesVersion() > 0;
+        } else if (topic.state() != TOPIC_STATE_READ_ONLY || status.getOwner().equals(MirrorLinks.DIVERGED_OWNER)) {
+            return false;
+        }
+        boolean isLeftByReversal = MirrorLinks.isLinkOwner(status.getOwner())
+                && status.getForksCount() > 0
+                && MirrorLinks.linkOf(image, topic) == null;
+        return isLeftByReversal
+                || (status.getFencesList().stream().anyMatch(TopicFence::getActive) && !awaitsSwitch(image, topic));
     }
 
     /** Whether a topic takes no writes only until a switch that its clients can follow has ended. */

@@ -6,6 +6,7 @@ import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.Table;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorName;
+import io.tidemark.v1.MirrorNameClaim;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
 import java.util.List;
@@ -19,6 +20,10 @@ public final class StayingNames {
     /** The names as of each link's last contact with its source, by {@link #key}. */
     public static final Table<String, MirrorName> TABLE =
             Table.of("mirror_staying_names", MirrorName.parser(), row -> key(row.getLink(), row.getName()));
+
+    /** The names that other clusters are about to take. */
+    public static final Table<String, MirrorNameClaim> CLAIMS =
+            Table.of("mirror_name_claims", MirrorNameClaim.parser(), MirrorNameClaim::getName);
 
     private StayingNames() {}
 

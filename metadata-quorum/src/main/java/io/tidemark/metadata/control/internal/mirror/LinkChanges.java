@@ -35,6 +35,9 @@ public final class LinkChanges {
         if (change.hasNameFence() && NameOwnership.isSupported(cluster)) {
             return NameOwnership.fence(cluster, change.getNameFence());
         }
+        if (change.hasNameClaim() && cluster.before().featureLevel() >= FeatureLevel.NAME_CLAIMS) {
+            return NameClaims.store(cluster, change.getNameClaim());
+        }
         if (change.hasRedirect() && ForkHistory.isSupported(cluster)) {
             return RedirectChanges.store(cluster, change.getRedirect());
         }

@@ -39,8 +39,14 @@ public final class NameOwnership {
             return decision;
         }
         for (TopicImage topic : delta.newTopics()) {
-            String refusal =
-                    OwnedNames.isTaking(cluster.before(), topic) ? OwnedNames.refusal(cluster.before(), topic) : null;
+            if (!OwnedNames.isTaking(cluster.before(), topic)) {
+                continue;
+            }
+            String refusal = OwnedNames.refusal(cluster.before(), topic);
+            // A change of state is an operator's decision for this cluster.
+            if (refusal == null && !(command instanceof TopicStateCommands.Alter)) {
+                refusal = NameClaims.refusal(cluster, topic);
+            }
             if (refusal != null) {
                 return cluster.refused(ERROR_CODE_TOPIC_NOT_WRITABLE, refusal);
             }

@@ -131,7 +131,9 @@ public final class ProducerReplay {
         try {
             MappedReads.run(() -> {
                 while (cursor.next() && cursor.batchEndOffset() <= upperOffset) {
-                    if (!ArrivalStamp.isImported(cursor.stamp())) {
+                    if (ArrivalStamp.isImported(cursor.stamp())) {
+                        fold.onImported(cursor.batch(), cursor.stamp());
+                    } else {
                         fold.onStamped(cursor.batch(), cursor.stamp());
                     }
                 }
