@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A log keeps the records around corrupt bytes, and rewrites those bytes with another replica's batches. */
 class RepairInPlaceTest {
@@ -142,6 +143,40 @@ class RepairInPlaceTest {
         restart(Stop.CLEAN);
         assertThat(own.log().logEndOffset()).isEqualTo(RECORDS + 1);
         assertThat(unreadable()).hasSize(inFirst).endsWith(inFirst - 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMissingSegmentIsRebuiltWithItsMarkerAndEpoch(boolean usesQueue) throws IOException {
+        if (usesQueue) {
+            LogFiles.openQueue(own.log());
+        }
+        own.log().truncateTo(10, 0);
+        int number = own.files().segments().lastKey();
+        for (int offset = 10; offset < 60; offset++) {
+            own.log().appendEpoch(offset < EPOCH_START ? 0 : 1);
+            own.log().append(batch(offset), offset);
+            if (offset >= RECORDS) {
+                other.log().append(batch(offset), offset);
+            }
+        }
+        own.log().close();
+        Files.delete(own.files().segment(number));
+        restart(Stop.CRASH);
+
+        Range range = repair(own).survey().ranges().get(0);
+        assertThat(range.fromOffset()).isEqualTo(10);
+        assertThat(repair(own).rewrite(range, repair(other).read(range).batches()))
+                .isTrue();
+        assertThat(repair(own).survey().ranges()).isEmpty();
+        LogFiles.openQueue(own.log());
+        own.log().append(batch(60), 60);
+        own.log().close();
+        Files.delete(own.files().checkpoint(number));
+        own.reopenAfterCrash();
+        assertThat(own.log().logEndOffset()).isEqualTo(61);
+        assertThat(unreadable()).isEmpty();
+        assertThat(repair(own).survey().foundAny()).isFalse();
     }
 
     @Test

@@ -31,6 +31,8 @@ final class RepairAttempt {
     private final LogRepairs.Peers peers;
     private final List<BrokerImage> others = new ArrayList<>();
     private final Set<Integer> silent = new TreeSet<>();
+    /** The brokers whose batches were not enough for a range. */
+    private final Set<Integer> offering = new TreeSet<>();
 
     /** What follows for the replica. Of several ranges, the one with the latest verdict in this order decides. */
     enum Verdict {
@@ -108,6 +110,7 @@ final class RepairAttempt {
             return Verdict.INTACT;
         }
         boolean isIntactElsewhere = false;
+        List<Integer> holders = new ArrayList<>();
         for (BrokerImage other : others) {
             boolean isSilent = other.fenced() || silent.contains(other.brokerId());
             Optional<Copy> copy = isSilent ? Optional.empty() : peers.read(other, key, range);
@@ -116,11 +119,14 @@ final class RepairAttempt {
                 continue;
             }
             isIntactElsewhere |= copy.get().isIntact();
-            offered.addAll(copy.get().batches());
+            if (offered.addAll(copy.get().batches())) {
+                holders.add(other.brokerId());
+            }
             if (log.rewrite(range, offered)) {
                 return Verdict.INTACT;
             }
         }
+        offering.addAll(holders);
         if (isIntactElsewhere) {
             return Verdict.REFETCH;
         }
@@ -143,7 +149,11 @@ final class RepairAttempt {
         String more = ranges.size() > named.size() ? " and " + (ranges.size() - named.size()) + " more ranges" : "";
         String cause =
                 switch (verdict) {
-                    case LOST -> "no other replica has them intact";
+                    case LOST ->
+                        offering.isEmpty()
+                                ? "no other replica has them intact"
+                                : "brokers " + offering
+                                        + " have some or all of them, possibly in *.damaged files, but those do not fit its file";
                     case WAITING -> "brokers " + silent + ", which may have them, did not respond";
                     default -> "the copies of the other replicas do not fit its file";
                 };

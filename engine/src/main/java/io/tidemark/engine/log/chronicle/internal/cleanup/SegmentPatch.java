@@ -5,6 +5,8 @@ import io.tidemark.engine.log.EpochStart;
 import io.tidemark.engine.log.chronicle.internal.files.DocumentHeader;
 import io.tidemark.engine.log.chronicle.internal.files.Envelope;
 import io.tidemark.engine.log.chronicle.internal.files.LogIdentity;
+import io.tidemark.engine.log.chronicle.internal.files.SegmentHead;
+import io.tidemark.engine.log.chronicle.internal.files.TailMarker;
 import io.tidemark.engine.log.chronicle.internal.segment.CorruptRange;
 import io.tidemark.engine.log.chronicle.internal.segment.Segment;
 import io.tidemark.engine.log.chronicle.internal.segment.SegmentIndex;
@@ -106,12 +108,15 @@ final class SegmentPatch {
         for (Stamped each : batches) {
             spareBytes -= DocumentHeader.align(FRAME_BYTES + (long) each.batch().remaining());
         }
-        if (spareBytes < 0) {
+        boolean rebuildsHead = range.fromPosition() == 0 && !batches.isEmpty();
+        if (spareBytes < 0 || (rebuildsHead && !putHead())) {
             return null;
         }
         long endOffset = range.fromOffset();
         for (Stamped each : batches) {
-            putEpochAt(endOffset);
+            if (!rebuildsHead || endOffset > range.fromOffset()) {
+                putEpochAt(endOffset);
+            }
             ByteBuffer batch = each.batch();
             recordPositions.add(range.fromPosition() + bytes.position() + DocumentHeader.BYTES);
             put(
@@ -122,6 +127,30 @@ final class SegmentPatch {
         }
         putEpochAt(endOffset);
         return spareBytes == 0 && matchesIndex() ? bytes.flip() : null;
+    }
+
+    /** Writes what lies before the first batch: the queue's header, padding that counts as its metadata, and the marker. */
+    private boolean putHead() {
+        TailMarker marker = segment.marker();
+        ByteBuffer body = marker == null ? Envelope.NO_BODY : marker.toBody();
+        long markerBytes = marker == null ? 0 : DocumentHeader.align(FRAME_BYTES + (long) body.remaining());
+        ByteBuffer head = segment.generation() == 0 ? SegmentHead.bytes() : ByteBuffer.allocate(0);
+        long leadBytes = segment.index().position(0) - DocumentHeader.BYTES;
+        long paddingBytes = leadBytes - head.remaining() - markerBytes;
+        if (paddingBytes < 0 || leadBytes > spareBytes) {
+            return false;
+        }
+        spareBytes -= leadBytes;
+        bytes.put(head);
+        if (paddingBytes > 0) {
+            bytes.order(ByteOrder.LITTLE_ENDIAN)
+                    .putInt(DocumentHeader.ofMeta((int) paddingBytes - DocumentHeader.BYTES));
+            bytes.position((int) (leadBytes - markerBytes));
+        }
+        if (marker != null) {
+            put(envelope.seal(Envelope.TRUNCATE, marker.endOffset(), -1, segment.createdMs(), body), body);
+        }
+        return true;
     }
 
     /** Only a replica that led in an epoch has a record for its start, so the spare bytes show whether there was one. */

@@ -78,7 +78,11 @@ public final class SegmentRepair implements LogRepair {
         for (SegmentSpan span : state.view().live()) {
             for (CorruptRange range : span.corruptRanges()) {
                 if (wanted.equals(new Range(range.fromOffset(), range.toOffset()))) {
-                    ByteBuffer patch = SegmentPatch.of(place.identity(), span.segment(), range, offered);
+                    // The queue may still write to the header of the last segment.
+                    boolean isInUse = range.fromPosition() == 0
+                            && span.equals(state.view().last());
+                    ByteBuffer patch =
+                            isInUse ? null : SegmentPatch.of(place.identity(), span.segment(), range, offered);
                     return patch != null && write(span.segment(), range, patch);
                 }
             }

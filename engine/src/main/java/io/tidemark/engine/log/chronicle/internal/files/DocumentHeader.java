@@ -36,6 +36,11 @@ public final class DocumentHeader {
                 .flip();
     }
 
+    /** The header of a committed document that every reader of records skips. */
+    public static int ofMeta(int lengthBytes) {
+        return META | lengthBytes;
+    }
+
     public static boolean isMeta(int header) {
         return (header & META) != 0;
     }
