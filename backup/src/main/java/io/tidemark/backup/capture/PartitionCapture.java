@@ -58,6 +58,7 @@ public final class PartitionCapture {
     private long caughtUpMs;
 
     private boolean hasCaughtUp;
+    private boolean awaitsTransaction;
 
     /** Where the log must begin at this timeline's first read, or {@link FirstOffsets#ANY}. */
     private long expectedStartOffset = FirstOffsets.ANY;
@@ -101,9 +102,15 @@ public final class PartitionCapture {
         return name() + ": " + problem;
     }
 
+    /** Whether the last read reached an open transaction's records, or left its group offsets pending. */
+    public boolean awaitsTransaction() {
+        return awaitsTransaction;
+    }
+
     /** Takes the result of reading at {@link #position}. */
     public void accept(BackupSource.Read read, long nowMs) {
         long readOffset = position().offset();
+        awaitsTransaction = false;
         SourceEvent event = follower.classify(Responses.of(read, readOffset), copy(nowMs), nowMs)
                 .event();
         switch (event) {
@@ -185,6 +192,9 @@ public final class PartitionCapture {
                 follower.onCopied(copied, batches.size(), offset(), nowMs);
             }
             extend(records, nowMs);
+            Timeline.Transactions seen = timeline.resume().transactions();
+            awaitsTransaction = records.hasOpenTransaction()
+                    || (seen != null && !seen.pendingOffsets().isEmpty());
         }
     }
 

@@ -2,16 +2,13 @@
 package io.tidemark.backup.restore;
 
 import io.tidemark.backup.catalog.TopicSettings;
-import io.tidemark.backup.restore.plan.BackupContents;
-import io.tidemark.backup.restore.plan.LogRange;
 import io.tidemark.backup.restore.plan.RestorePlan;
 import io.tidemark.backup.restore.plan.TopicPlan;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.OffsetAndMetadata;
-import io.tidemark.record.RecordBatch;
-import io.tidemark.text.Durations;
-import io.tidemark.text.Sizes;
+import io.tidemark.client.transfer.internal.KeptTiering;
 import io.tidemark.text.internal.Names;
+import io.tidemark.v1.TierExpiry;
 import io.tidemark.v1.TierOffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,50 +21,26 @@ import java.util.stream.Stream;
 
 /**
  * The partitions that a restore from the tier begins at the store's start, because the old cluster's retention had reached that offset
- * after the restored time. What a trim has deleted is not given up, since undoing the trim may be the purpose of the restore.
+ * after the restored time. What a trim or a lowered retention has deleted is not given up, since undoing that may be the purpose of the restore.
  */
 final class LaterStarts {
     private static final int LINES_MAX = 20;
-    private static final long DEFAULT_RETENTION_MS = 7 * 86_400_000L;
 
     private final Map<TopicPartition, Long> starts = new TreeMap<>();
     private final List<String> lines = new ArrayList<>();
     private final List<String> omissions = new ArrayList<>();
 
-    /** Whether the topic's retention explains that the store lacks the range's offsets below those of the offer. */
-    static boolean haveExpired(TopicPlan topic, LogRange range, TierOffer offer, BackupContents backup) {
-        TopicSettings settings =
-                backup.catalog().topic(topic.sourceId()).orElseThrow().latest().settings();
-        long limitBytes =
-                settings.effective("retention.bytes").map(LaterStarts::bytes).orElse(-1L);
-        // The newest records were only on the old cluster's disks.
-        if (limitBytes > 0 && offer.getStoredBytes() >= limitBytes / 2) {
-            return true;
-        }
-        long limitMs = settings.effective("retention.ms")
-                .map(text -> text.strip().startsWith("-") ? -1 : Durations.parseMillis(text, 1))
-                .orElse(DEFAULT_RETENTION_MS);
-        return limitMs > 0
-                && lastDeletedMs(range, offer.getStartOffset(), backup) <= System.currentTimeMillis() - limitMs;
+    /** Whether the store records that retention moved its start, and that this was no shorter than in the restored settings. */
+    static boolean haveExpired(TierOffer offer, TopicSettings restored) {
+        TierExpiry expiry = offer.getExpiry();
+        return expiry.getEndOffset() >= offer.getStartOffset()
+                && keepsAsMuch(expiry.getRetentionMs(), "retention.ms", restored)
+                && keepsAsMuch(expiry.getRetentionBytes(), "retention.bytes", restored);
     }
 
-    private static long bytes(String text) {
-        return text.strip().startsWith("-") ? -1 : Sizes.parseBytes(text.strip());
-    }
-
-    /** The age of the last record below an offset, by the earlier of its timestamp and its arrival. */
-    private static long lastDeletedMs(LogRange range, long offset, BackupContents backup) {
-        long[] lastMs = {Long.MAX_VALUE};
-        backup.read(
-                backup.packs(),
-                chunk -> chunk.timelineId() == range.timelineId()
-                        && chunk.startOffset() < offset
-                        && offset <= chunk.endOffset(),
-                (chunk, batches) -> batches.stream()
-                        .filter(arrived -> RecordBatch.baseOffset(arrived.batch()) < offset)
-                        .forEach(arrived -> lastMs[0] =
-                                Math.min(arrived.arrivalMs(), RecordBatch.maxTimestampMs(arrived.batch()))));
-        return lastMs[0];
+    private static boolean keepsAsMuch(long applied, String key, TopicSettings restored) {
+        long limit = KeptTiering.limit(key, restored.effective(key).orElse(null));
+        return applied < 0 || (limit >= 0 && applied >= limit);
     }
 
     void add(TopicPlan topic, int number, long startOffset) {

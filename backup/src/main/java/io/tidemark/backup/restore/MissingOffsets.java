@@ -102,7 +102,12 @@ final class MissingOffsets {
         try {
             admin.listGroups().forEach(group -> addReader(admin, group.getGroupId(), byId));
             if (replaces && admin.hidesGroups()) {
-                warnings.add(unknown + ", because this user lacks Describe on some groups.");
+                String text = unknown + ", because this user lacks Describe on some groups. Check the offsets of"
+                        + " the topics' groups before they start.";
+                warnings.add(text);
+                if (!options.has(Flag.SKIP_GROUPS)) {
+                    omissions.add(text);
+                }
             }
         } catch (TidemarkException e) {
             // Without groups, a restore must not need every broker.

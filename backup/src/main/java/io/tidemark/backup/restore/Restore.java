@@ -80,7 +80,7 @@ public final class Restore {
         TargetState state = target.describe(!options.has(Flag.SKIP_GROUPS));
         this.groups = new GroupRestore(target);
         RestorePlan planned = withGroupConfigs(repository, state, RestorePlanner.plan(contents, state, options));
-        this.tier = new TierTakeover(target, state, planned);
+        this.tier = new TierTakeover(target, state, planned, options.has(Flag.OLD_CLUSTER_STOPPED));
         if (options.has(Flag.FROM_TIER) && planned.problems().isEmpty()) {
             tier.plan(
                     planned,

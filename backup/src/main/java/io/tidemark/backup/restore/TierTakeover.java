@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.catalog.Chunk;
+import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.restore.plan.BackupContents;
 import io.tidemark.backup.restore.plan.Destination;
 import io.tidemark.backup.restore.plan.LogRange;
@@ -63,10 +64,12 @@ final class TierTakeover {
 
     private final Map<Integer, TierRecord> adopted = new HashMap<>();
     private final LaterStarts laterStarts = new LaterStarts();
+    private final boolean isOldClusterStopped;
     private long bytes;
 
     /** A resumed restore keeps what it has adopted, with or without the flag. */
-    TierTakeover(RestoreTarget target, TargetState state, RestorePlan plan) {
+    TierTakeover(RestoreTarget target, TargetState state, RestorePlan plan, boolean isOldClusterStopped) {
+        this.isOldClusterStopped = isOldClusterStopped;
         this.target = target;
         Map<UUID, TopicDescription> existing = new HashMap<>();
         state.topics().forEach(topic -> existing.put(TopicIds.of(topic.getTopicId()), topic));
@@ -93,6 +96,11 @@ final class TierTakeover {
             if (!Boolean.parseBoolean(topic.configs().get("remote.storage.enable"))) {
                 continue;
             }
+            TopicSettings restored = backup.catalog()
+                    .topic(topic.sourceId())
+                    .orElseThrow()
+                    .versionAt(plan.timeMs())
+                    .settings();
             List<TierRange> wanted = ranges(
                     topic,
                     range -> !adopted.containsKey(range.timelineId()) && range.startOffset() < range.endOffset(),
@@ -100,7 +108,7 @@ final class TierTakeover {
             ask(topic, ByteString.EMPTY, wanted).forEach((partition, offer) -> {
                 int timelineId = topic.partitions().get(partition).timelineId();
                 names.put(timelineId, topic.sourceName() + "-" + partition);
-                String obstacle = obstacle(topic, partition, offer, backup);
+                String obstacle = obstacle(topic, partition, offer, restored);
                 if (obstacle.isEmpty()) {
                     offers.put(timelineId, offer);
                 } else {
@@ -128,14 +136,14 @@ final class TierTakeover {
         warnings.add(summary());
     }
 
-    private String obstacle(TopicPlan topic, int partition, TierOffer offer, BackupContents backup) {
+    private String obstacle(TopicPlan topic, int partition, TierOffer offer, TopicSettings restored) {
         LogRange range = topic.partitions().get(partition);
         if (offer.getStartOffset() <= range.startOffset()) {
             return offer.getObstacle();
         }
-        if (!LaterStarts.haveExpired(topic, range, offer, backup)) {
+        if (!LaterStarts.haveExpired(offer, restored)) {
             return "the store has deleted its records below offset " + offer.getStartOffset()
-                    + ", which had not expired";
+                    + ", and does not record that they had expired";
         }
         Destination destination = topic.destination();
         UUID resumed = destination.topicId();
@@ -184,9 +192,12 @@ final class TierTakeover {
         long offeredBytes =
                 offers.values().stream().mapToLong(TierOffer::getSizeBytes).sum();
         return "This cluster takes over " + (offeredBytes >> 20) + " MiB of " + offers.size()
-                + " partitions in the tier, and"
-                + " deletes those objects with their topics. If the old cluster still runs, it loses them: use"
-                + " 'tidemark tier mount' or a restore without --from-tier instead.";
+                + " partitions in the tier"
+                + (offers.values().stream().allMatch(TierOffer::getKeepsObjects)
+                        ? ". It deletes none of those objects until you confirm that the old cluster is gone permanently:"
+                                + " pass --old-cluster-stopped, or later remove the object that 'tidemark doctor' names."
+                        : ", and deletes those objects with their topics. If the old cluster still runs, it loses them:"
+                                + " use 'tidemark tier mount' or a restore without --from-tier instead.");
     }
 
     private Set<Integer> differing(BackupContents backup) {
@@ -289,6 +300,7 @@ final class TierTakeover {
                             .setTopicId(topicId)
                             .setSourceTopicId(TopicIds.bytes(topic.sourceId()))
                             .addAllRanges(slice)
+                            .setOldClusterStopped(isOldClusterStopped)
                             .build())
                     .iterator();
             slice.forEach(range -> found.put(range.getPartition(), responses.next()));

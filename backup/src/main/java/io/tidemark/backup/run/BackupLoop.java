@@ -19,6 +19,7 @@ import io.tidemark.client.metadata.CallFault;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.client.transfer.ReadThrottle;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.TopicState;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,6 +58,8 @@ final class BackupLoop implements AutoCloseable {
     private long progressedMs = MonotonicClock.nowMs();
     private @Nullable String listingProblem;
     private boolean isListingDenied;
+    private long waitedMs;
+    private boolean hasReportedWait;
 
     BackupLoop(
             BackupSource source,
@@ -173,6 +176,7 @@ final class BackupLoop implements AutoCloseable {
     /** Returns false if the run was stopped first. */
     private boolean reach(long targetMs) {
         while (problem(targetMs).isPresent()) {
+            long cycleStartMs = MonotonicClock.nowMs();
             if (!stop.pauseUntil(MonotonicClock.nowMs()
                     + (listingProblem == null ? 0 : Math.min(options.intervalMs, LISTING_RETRY_MS)))) {
                 return false;
@@ -187,6 +191,7 @@ final class BackupLoop implements AutoCloseable {
                         "The backup lacks access. " + problem.get()
                                 + ". Everything read so far is saved. Correct the credentials or ACLs, then run the backup again.");
             }
+            awaitTransactions(targetMs, cycleStartMs);
             if (problem.isPresent()
                     && before == progressedMs
                     && MonotonicClock.nowMs() - progressedMs >= options.timeoutMs) {
@@ -198,6 +203,39 @@ final class BackupLoop implements AutoCloseable {
             }
         }
         return true;
+    }
+
+    /** The cluster ends every transaction by its timeout, so waiting for nothing else is no lack of progress. */
+    private void awaitTransactions(long targetMs, long cycleStartMs) {
+        List<PartitionCapture> behind = behind(targetMs);
+        if (listingProblem != null || behind.isEmpty() || !behind.stream().allMatch(this::awaitsLocalTransaction)) {
+            return;
+        }
+        long nowMs = MonotonicClock.nowMs();
+        waitedMs += Math.max(0, nowMs - cycleStartMs);
+        if (waitedMs < options.transactionWaitMs) {
+            progressedMs = Math.max(progressedMs, nowMs);
+            if (!hasReportedWait && waitedMs >= options.timeoutMs) {
+                hasReportedWait = true;
+                recorder.warn(
+                        "The backup waits for an open transaction; 'tidemark transaction list' shows them. Partition "
+                                + behind.get(0).describeProblem() + ".");
+            }
+        }
+    }
+
+    /** A mirror withholds records in the same way, for as long as its link stands still. */
+    private boolean awaitsLocalTransaction(PartitionCapture partition) {
+        return partition.awaitsTransaction()
+                && source.description(partition.position().topicId())
+                        .filter(topic -> topic.getStatus().getState() == TopicState.TOPIC_STATE_MIRROR)
+                        .isEmpty();
+    }
+
+    private List<PartitionCapture> behind(long timeMs) {
+        return capture.partitions().stream()
+                .filter(partition -> !partition.isCompleteUntil(timeMs))
+                .toList();
     }
 
     private void cycle(long targetMs, long deadlineMs) {
@@ -288,9 +326,7 @@ final class BackupLoop implements AutoCloseable {
         if (listingProblem != null) {
             return Optional.of(listingProblem);
         }
-        List<PartitionCapture> behind = capture.partitions().stream()
-                .filter(partition -> !partition.isCompleteUntil(timeMs))
-                .toList();
+        List<PartitionCapture> behind = behind(timeMs);
         if (!behind.isEmpty()) {
             return Optional.of(
                     (behind.size() == 1 ? "Partition " : behind.size() + " partitions are incomplete, such as ")

@@ -23,6 +23,7 @@ public final class BackupOptions {
     long bytesPerSecond;
     long intervalMs = 5_000;
     long timeoutMs = 60_000;
+    long transactionWaitMs;
     boolean takeOver;
     boolean singleWriter;
     boolean create = true;
@@ -92,6 +93,12 @@ public final class BackupOptions {
         return copy(copy -> copy.timeoutMs = timeout.toMillis());
     }
 
+    /** How long a single backup may wait for open transactions before its timeout begins. By default it begins at once. */
+    public BackupOptions withTransactionWait(Duration wait) {
+        require(!wait.isNegative(), "the wait for transactions must not be negative");
+        return copy(copy -> copy.transactionWaitMs = wait.toMillis());
+    }
+
     /** Whether to fence a backup that is still running, instead of refusing to start. */
     public BackupOptions withTakeOver(boolean fence) {
         return copy(copy -> copy.takeOver = fence);
@@ -129,6 +136,7 @@ public final class BackupOptions {
         copy.bytesPerSecond = bytesPerSecond;
         copy.intervalMs = intervalMs;
         copy.timeoutMs = timeoutMs;
+        copy.transactionWaitMs = transactionWaitMs;
         copy.takeOver = takeOver;
         copy.singleWriter = singleWriter;
         copy.create = create;

@@ -44,6 +44,7 @@ public interface BackupSource extends AutoCloseable {
      *     transaction; 0 if unknown
      * @param compactedEndOffset how far the leader has compacted this log, under any configuration; 0 if it never has
      * @param session who served the read; null if unknown, so that the history is compared only at the start and after failures
+     * @param hasOpenTransaction whether one holds back records above {@code highWatermark}
      */
     record Records(
             List<ArrivedBatch> batches,
@@ -53,8 +54,31 @@ public interface BackupSource extends AutoCloseable {
             long approximateEndOffset,
             long completeUntilMs,
             long compactedEndOffset,
-            @Nullable ReadSession session)
+            @Nullable ReadSession session,
+            boolean hasOpenTransaction)
             implements Read {
+        /** Without an open transaction. */
+        public Records(
+                List<ArrivedBatch> batches,
+                long logStartOffset,
+                long highWatermark,
+                long cleanedEndOffset,
+                long approximateEndOffset,
+                long completeUntilMs,
+                long compactedEndOffset,
+                @Nullable ReadSession session) {
+            this(
+                    batches,
+                    logStartOffset,
+                    highWatermark,
+                    cleanedEndOffset,
+                    approximateEndOffset,
+                    completeUntilMs,
+                    compactedEndOffset,
+                    session,
+                    false);
+        }
+
         /** Without a session. */
         public Records(
                 List<ArrivedBatch> batches,
@@ -85,7 +109,8 @@ public interface BackupSource extends AutoCloseable {
                     approximateEndOffset,
                     completeUntilMs,
                     compactedEndOffset,
-                    session);
+                    session,
+                    hasOpenTransaction);
         }
     }
 

@@ -76,7 +76,8 @@ final class LeaderReads implements AutoCloseable {
                 raw.approximateEndOffset(),
                 result.committedUntilMs(),
                 result.compactedEndOffset(),
-                result.status() == ReadResult.Status.OK ? result.session() : null);
+                result.status() == ReadResult.Status.OK ? result.session() : null,
+                result.lastStableOffset() < result.highWatermark());
     }
 
     private static ReadPosition toClient(Position position) {

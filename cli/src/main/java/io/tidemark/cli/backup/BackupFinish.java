@@ -3,11 +3,8 @@ package io.tidemark.cli.backup;
 
 import io.tidemark.cli.backup.FinishStep.Action;
 import io.tidemark.cli.terminal.ClusterAccess;
-import io.tidemark.cli.terminal.ClusterOptions;
 import io.tidemark.cli.terminal.CommandException;
-import io.tidemark.cli.terminal.ConsentOptions;
 import io.tidemark.cli.terminal.ExitCode;
-import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Printable;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Table;
@@ -64,13 +61,7 @@ final class BackupFinish implements Callable<Integer> {
     private long timeoutMs = 300_000;
 
     @Mixin
-    private ConsentOptions consent = new ConsentOptions();
-
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
-    @Mixin
-    private OutputOptions output = new OutputOptions();
+    private RestoreStepOptions common = new RestoreStepOptions();
 
     record Report(boolean executed, boolean finished, List<Row> steps) {}
 
@@ -88,7 +79,7 @@ final class BackupFinish implements Callable<Integer> {
         List<ClientConfig> configs =
                 standbys.stream().map(BackupFinish::standbyConfig).toList();
         List<FinishSite> sites = new ArrayList<>();
-        try (FinishSite home = new FinishSite(session, cluster.clientConfig(RestoreSelection.CLIENT_DEFAULTS))) {
+        try (FinishSite home = new FinishSite(session, common.clientConfig())) {
             configs.forEach(config -> sites.add(new FinishSite(session, config)));
             return finish(home, new FinishPlanner(home, sites, deletesDiscarded).plan(topics.patterns()));
         } finally {
@@ -113,15 +104,15 @@ final class BackupFinish implements Callable<Integer> {
     private int finish(FinishSite home, List<FinishStep> plan) {
         Terminal terminal = session.terminal();
         boolean hasWork = plan.stream().anyMatch(step -> step.action() != Action.WAIT);
-        if (!output.isJson() && hasWork) {
+        if (!common.output().isJson() && hasWork) {
             Table table = new Table("CLUSTER", "TOPIC", "ACTION", "REASON");
             rows(home, plan)
                     .forEach(row -> table.row(
                             row.standby() ? row.clusterId() : "this one", row.topic(), row.action(), row.reason()));
             table.print(terminal);
         }
-        if (!consent.isConfirmed()) {
-            if (output.isJson()) {
+        if (!common.isConfirmed()) {
+            if (common.output().isJson()) {
                 terminal.json(new Report(false, false, rows(home, plan)));
             } else if (!hasWork) {
                 terminal.line("Nothing is left to change.");
@@ -131,7 +122,7 @@ final class BackupFinish implements Callable<Integer> {
         }
         List<FinishStep> taken = new FinishRun(home, terminal, timeoutMs).run(plan);
         boolean finished = taken.stream().noneMatch(step -> step.action() == Action.SKIP);
-        if (output.isJson()) {
+        if (common.output().isJson()) {
             terminal.json(new Report(true, finished, rows(home, taken)));
         } else {
             printLeft(taken, Action.KEEP, "Kept: ");

@@ -12,11 +12,8 @@ import io.tidemark.backup.restore.plan.RestoreOptions.TimeBasis;
 import io.tidemark.backup.restore.plan.RestorePlan;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.backup.store.StoreException;
-import io.tidemark.cli.terminal.ClusterOptions;
 import io.tidemark.cli.terminal.CommandException;
-import io.tidemark.cli.terminal.ConsentOptions;
 import io.tidemark.cli.terminal.ExitCode;
-import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
@@ -112,17 +109,11 @@ final class BackupRestore implements Callable<Integer> {
     @Option(
             names = "--old-cluster-stopped",
             description =
-                    "With --from-tier, confirm that an unidentified server at an address of the old cluster is not that cluster.")
+                    "With --from-tier, confirm that the old cluster is gone permanently, even if an unidentified server has its address. Otherwise its objects are not deleted.")
     private boolean oldClusterStopped;
 
     @Mixin
-    private ConsentOptions consent = new ConsentOptions();
-
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
-    @Mixin
-    private OutputOptions output = new OutputOptions();
+    private RestoreStepOptions common = new RestoreStepOptions();
 
     BackupRestore(Session session) {
         this.session = session;
@@ -131,21 +122,21 @@ final class BackupRestore implements Callable<Integer> {
     @Override
     public Integer call() {
         RestoreOptions options = options();
-        ClientConfig config = cluster.clientConfig(RestoreSelection.CLIENT_DEFAULTS);
+        ClientConfig config = common.clientConfig();
         try (ObjectStore store = snapshot.openStore(session.terminal());
                 RestoreTarget target = RestoreTarget.connect(config)) {
             Repository repository = snapshot.open(store);
             Restore restore = Restore.prepare(repository, target, options);
             RestorePlan plan = restore.plan();
-            RestoreOutput printer = new RestoreOutput(session.terminal(), output, restore);
-            printer.plan(plan, consent.isConfirmed());
+            RestoreOutput printer = new RestoreOutput(session.terminal(), common.output(), restore);
+            printer.plan(plan, common.isConfirmed());
             if (!repository.acls().isEmpty()) {
                 session.terminal().news("ACLs are restored separately, by 'tidemark backup restore-acls'");
             }
             if (repository.acls().usersSeenMs(Long.MAX_VALUE).isPresent()) {
                 session.terminal().news("Users and quotas are restored separately, by 'tidemark backup restore-users'");
             }
-            if (!plan.problems().isEmpty() || !consent.isConfirmed()) {
+            if (!plan.problems().isEmpty() || !common.isConfirmed()) {
                 printer.notRun(plan);
                 return plan.problems().isEmpty() ? ExitCode.OK : ExitCode.ERROR;
             }

@@ -7,11 +7,8 @@ import io.tidemark.backup.format.AclSnapshot;
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.cli.access.AclReport;
-import io.tidemark.cli.terminal.ClusterOptions;
 import io.tidemark.cli.terminal.CommandException;
-import io.tidemark.cli.terminal.ConsentOptions;
 import io.tidemark.cli.terminal.ExitCode;
-import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.security.Acls;
@@ -46,13 +43,7 @@ final class BackupRestoreAcls implements Callable<Integer> {
     private @Nullable String toTime;
 
     @Mixin
-    private ConsentOptions consent = new ConsentOptions();
-
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
-    @Mixin
-    private OutputOptions output = new OutputOptions();
+    private RestoreStepOptions common = new RestoreStepOptions();
 
     BackupRestoreAcls(Session session) {
         this.session = session;
@@ -62,7 +53,7 @@ final class BackupRestoreAcls implements Callable<Integer> {
     public Integer call() {
         AccessSnapshotTime time = AccessSnapshotTime.parse(toTime);
         try (ObjectStore store = snapshot.openStore(session.terminal());
-                Admin admin = session.clients().admin(cluster.clientConfig(RestoreSelection.CLIENT_DEFAULTS))) {
+                Admin admin = session.clients().admin(common.clientConfig())) {
             Repository repository = snapshot.open(store);
             AclSnapshot saved = repository
                     .acls()
@@ -82,18 +73,15 @@ final class BackupRestoreAcls implements Callable<Integer> {
                         .warn(
                                 "The backup denies Alter on the cluster to an administrator of this cluster, so its ACLs for Alter and All on the cluster are left out. Add those that you want with 'tidemark acl add'.");
             }
-            if (consent.isConfirmed()) {
+            if (common.isConfirmed()) {
                 admin.security().createAcls(missing);
             }
-            AclReport.print(session.terminal(), output, missing);
+            AclReport.print(session.terminal(), common.output(), missing);
             String change = AclReport.count(missing) + " from the snapshot of " + BackupText.time(saved.seenMs());
             session.terminal()
-                    .news(
-                            consent.isConfirmed()
-                                    ? "added " + change
-                                    : "would add " + change + "; pass --yes to confirm");
+                    .news(common.isConfirmed() ? "added " + change : "would add " + change + "; pass --yes to confirm");
             boolean isCovered = time.checkCovered(repository, saved.seenMs(), "ACL change", session.terminal());
-            return (isCovered && !locksOut) || !consent.isConfirmed() ? ExitCode.OK : ExitCode.UNHEALTHY;
+            return (isCovered && !locksOut) || !common.isConfirmed() ? ExitCode.OK : ExitCode.UNHEALTHY;
         }
     }
 

@@ -6,11 +6,8 @@ import static io.tidemark.v1.AuthorizationMode.AUTHORIZATION_MODE_OFF;
 import io.tidemark.backup.repository.AclHistory;
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.backup.store.ObjectStore;
-import io.tidemark.cli.terminal.ClusterOptions;
 import io.tidemark.cli.terminal.CommandException;
-import io.tidemark.cli.terminal.ConsentOptions;
 import io.tidemark.cli.terminal.ExitCode;
-import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Table;
 import io.tidemark.cli.terminal.Terminal;
@@ -69,13 +66,7 @@ final class BackupRestoreUsers implements Callable<Integer> {
     private boolean defaultQuotas;
 
     @Mixin
-    private ConsentOptions consent = new ConsentOptions();
-
-    @Mixin
-    private ClusterOptions cluster = new ClusterOptions();
-
-    @Mixin
-    private OutputOptions output = new OutputOptions();
+    private RestoreStepOptions common = new RestoreStepOptions();
 
     /** A list is null if it was not backed up. */
     private record Saved(
@@ -91,17 +82,17 @@ final class BackupRestoreUsers implements Callable<Integer> {
     public Integer call() {
         AccessSnapshotTime time = AccessSnapshotTime.parse(toTime);
         try (ObjectStore store = snapshot.openStore(session.terminal());
-                Admin admin = session.clients().admin(cluster.clientConfig(RestoreSelection.CLIENT_DEFAULTS))) {
+                Admin admin = session.clients().admin(common.clientConfig())) {
             Repository repository = snapshot.open(store);
             Saved saved = read(repository.acls(), time.timeMs());
             UserRestorePlan plan = plan(admin.security(), saved);
-            if (consent.isConfirmed()) {
+            if (common.isConfirmed()) {
                 apply(admin.security(), plan);
             }
             print(plan, saved);
             boolean isCovered =
                     time.checkCovered(repository, saved.seenMs(), "change of users or quotas", session.terminal());
-            return isCovered || !consent.isConfirmed() ? ExitCode.OK : ExitCode.UNHEALTHY;
+            return isCovered || !common.isConfirmed() ? ExitCode.OK : ExitCode.UNHEALTHY;
         }
     }
 
@@ -151,7 +142,7 @@ final class BackupRestoreUsers implements Callable<Integer> {
 
     private void print(UserRestorePlan plan, Saved saved) {
         Terminal terminal = session.terminal();
-        if (output.isJson()) {
+        if (common.output().isJson()) {
             terminal.json(Map.of("changes", plan.rows()));
         } else {
             Table table = new Table("KIND", "NAME", "ACTION", "REASON");
@@ -167,6 +158,6 @@ final class BackupRestoreUsers implements Callable<Integer> {
                 + BackupText.count(plan.quotas().size(), "quota") + " from the snapshot of "
                 + BackupText.time(saved.seenMs()) + (skipped == 0 ? "" : ", skipping " + skipped);
         terminal.news(
-                consent.isConfirmed() ? "restored " + change : "would restore " + change + "; pass --yes to confirm");
+                common.isConfirmed() ? "restored " + change : "would restore " + change + "; pass --yes to confirm");
     }
 }

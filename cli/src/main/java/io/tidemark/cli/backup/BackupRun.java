@@ -72,6 +72,13 @@ final class BackupRun implements Callable<Integer> {
     private long timeoutMs = 60_000;
 
     @Option(
+            names = "--transaction-wait",
+            paramLabel = "DURATION",
+            converter = Units.SecondsAsMillis.class,
+            description = "How long a single run waits for open transactions before --timeout begins. Default: 1h.")
+    private long transactionWaitMs = 3_600_000;
+
+    @Option(
             names = "--metrics",
             paramLabel = "HOST:PORT",
             description = "Serve Prometheus metrics at /metrics on this address.")
@@ -140,6 +147,7 @@ final class BackupRun implements Callable<Integer> {
                     .withRateLimit(bytesPerSecond)
                     .withInterval(Duration.ofMillis(intervalMs))
                     .withTimeout(Duration.ofMillis(timeoutMs))
+                    .withTransactionWait(Duration.ofMillis(transactionWaitMs))
                     .withTakeOver(takeOver)
                     .withSingleWriter(singleWriter)
                     .withCreate(!noCreate)

@@ -30,11 +30,18 @@ final class JsonLines implements LineFormat {
     private static final Set<String> FIELDS = Set.of(
             "topic", "partition", "offset", "timestampMs", "key", "keyBase64", "value", "valueBase64", "headers");
 
+    /** The years 2001 to 2286 in seconds, and the first of them in microseconds. */
+    private static final long SECONDS_MIN = 1_000_000_000L;
+
+    private static final long SECONDS_MAX = 10 * SECONDS_MIN;
+    private static final long MICROSECONDS_MIN = 1_000_000 * SECONDS_MIN;
+
     private final Terminal terminal;
     private final String topic;
     private final OptionalInt partition;
     private boolean warnedOfField;
     private boolean warnedOfSyntax;
+    private boolean warnedOfUnit;
 
     JsonLines(Terminal terminal, String topic, OptionalInt partition) {
         this.terminal = terminal;
@@ -55,10 +62,32 @@ final class JsonLines implements LineFormat {
                         + " or omit --input json to store whole lines");
             }
             warnOfUnknownField(json, lineNumber);
-            return new ProducerRecord(
+            ProducerRecord record = new ProducerRecord(
                     topic, partition, timestampMs(json), bytes(json, "key"), bytes(json, "value"), headers(json));
+            // A line with an offset is a stored record, whose copy keeps its timestamp.
+            if (!json.has("offset")) {
+                record.timestampMs().ifPresent(value -> warnOfUnit(value, lineNumber));
+            }
+            return record;
         } catch (IllegalArgumentException e) {
             throw CommandException.failed("line " + lineNumber + ": " + e.getMessage());
+        }
+    }
+
+    @Override
+    public boolean hasDoubtfulRecords() {
+        return warnedOfUnit;
+    }
+
+    private void warnOfUnit(long value, long lineNumber) {
+        boolean isSeconds = value >= SECONDS_MIN && value < SECONDS_MAX;
+        if (!warnedOfUnit && (isSeconds || value >= MICROSECONDS_MIN)) {
+            warnedOfUnit = true;
+            terminal.warn("line " + lineNumber + ": \"timestampMs\" " + value + " looks like a time in "
+                    + (isSeconds
+                            ? "seconds, so the record is dated 1970 and retention can delete it at once"
+                            : "microseconds or nanoseconds, so the record is dated far in the future")
+                    + "; write such records again with milliseconds");
         }
     }
 

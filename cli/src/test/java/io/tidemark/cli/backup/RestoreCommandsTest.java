@@ -13,9 +13,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -112,5 +114,28 @@ class RestoreCommandsTest {
     })
     void invalidOptionsAreRejectedBeforeAnythingIsOpened(String options, String message) {
         assertThat(run(2, "backup restore --repo %repo " + options).err()).contains(message);
+    }
+
+    @Test
+    @Tag("ci")
+    @Timeout(120)
+    void aSingleRunOutlastsItsTimeoutForAnOpenTransaction() {
+        try (EmbeddedCluster cluster = EmbeddedCluster.of(1, Map.of("transaction.state.log.num.partitions", "1"));
+                TransactionalProducer producer =
+                        TransactionalProducer.create(cluster.clientConfig().with("transactional.id", "shop"))) {
+            bootstrap = " --bootstrap-server " + cluster.bootstrapServers();
+            run(0, "topic create orders --partitions 1");
+            producer.begin();
+            producer.send(ProducerRecord.of("orders", null, new byte[1])).join();
+            String backup = "backup run --timeout 3s --repo ";
+            CompletableFuture<CommandRun> waiting = CompletableFuture.supplyAsync(() -> run(0, backup + "%repo"));
+
+            assertThat(run(1, backup + "%other --transaction-wait 4s").err()).contains("made no progress");
+            assertThat(waiting).isNotDone();
+            producer.commit();
+
+            assertThat(waiting.join().out()).contains("1 new record");
+            assertThat(waiting.join().err()).contains("waits for an open transaction");
+        }
     }
 }

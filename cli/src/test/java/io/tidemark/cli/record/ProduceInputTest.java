@@ -61,6 +61,24 @@ class ProduceInputTest {
         assertThat(stored()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            "timestampMs":1767225600            | 3 | in seconds
+            "timestampMs":1767225600.25         | 3 | in seconds
+            "timestampMs":1767225600000000      | 3 | in microseconds or nanoseconds
+            "timestampMs":1767225600000         | 0 |
+            "timestampMs":1000                  | 0 |
+            "timestampMs":1767225600,"offset":7 | 0 |
+            """)
+    void aTimestampInAnotherUnitIsReportedOnceUnlessItIsAStoredRecords(String fields, int exitCode, String unit)
+            throws IOException {
+        CommandRun run = produce(("{\"value\":\"a\"," + fields + "}\n").repeat(2), "UTF-8", "--input", "json");
+
+        assertThat(run.exitCode()).isEqualTo(exitCode);
+        assertThat(run.err().lines()).hasSize(exitCode == 0 ? 0 : 1).allMatch(line -> line.contains(unit));
+        assertThat(stored()).hasSize(2);
+    }
+
     @Test
     void jsonLinesMayHaveABomCrlfAndBlankLines() throws IOException {
         CommandRun run = produce("\uFEFF{\"value\":\"a\"}\r\n\r\n{\"value\":1.50}\r\n \n", "UTF-8", "--input", "json");

@@ -25,7 +25,7 @@ class ExpiredTakeoverTest {
         String restore = "backup restore --from-tier --repo " + directory.resolve("backup");
         try (Site east = new Site(store);
                 Site west = new Site(copy)) {
-            for (String topic : List.of("full", "lagging", "trimmed")) {
+            for (String topic : List.of("full", "lagging", "trimmed", "lowered")) {
                 east.run(0, "topic create " + topic + " --partitions 1" + Site.TIERED);
                 east.write(topic, "a", 60);
                 east.awaitRemote(topic, 0, 40);
@@ -33,10 +33,13 @@ class ExpiredTakeoverTest {
             east.run(0, "group reset slow --topic lagging --to earliest --yes");
             east.run(0, "topic alter full --set retention.bytes=650000");
             east.run(0, "topic alter lagging --set retention.bytes=650000");
+            east.run(0, "topic alter trimmed --set retention.bytes=1000000");
+            east.run(0, "topic alter lowered --set retention.bytes=1000000");
             east.run(0, "backup run --repo " + directory.resolve("backup"));
             List<String> trimmed = east.read("trimmed");
             east.run(0, "topic trim trimmed --before 20 --yes");
-            for (String topic : List.of("full", "lagging", "trimmed")) {
+            east.run(0, "topic alter lowered --set retention.bytes=650000");
+            for (String topic : List.of("full", "lagging", "trimmed", "lowered")) {
                 Path first = topic.equals("trimmed")
                         ? null
                         : east.objects(store, topic).get(0);
@@ -48,22 +51,33 @@ class ExpiredTakeoverTest {
             List<String> kept = east.read("full").stream()
                     .filter(line -> line.contains(" a"))
                     .toList();
+            Path confirmed =
+                    copy.resolve(store.relativize(east.objects(store, "full").get(0)));
+            Path doubted =
+                    copy.resolve(store.relativize(east.objects(store, "lagging").get(0)));
             east.whileStopped(() -> copy(store, copy));
 
             assertThat(west.run(0, restore)).contains("still runs", "Nothing can be taken");
             east.cluster.stop(1);
 
-            assertThat(west.run(0, restore + " --topic full --yes"))
+            assertThat(west.run(0, restore + " --topic full --old-cluster-stopped --yes"))
                     .contains("taken over from the tier", "full-0 begins at offset");
             assertThat(west.read("full")).endsWith(kept.toArray(String[]::new)).hasSizeLessThan(60);
             assertThat(west.run(3, restore + " --topic lagging --yes")).contains("Incomplete: Group slow");
             assertThat(west.run(0, restore + " --topic trimmed --yes")).contains("trimmed-0 is copied from the backup");
             assertThat(west.read("trimmed")).isEqualTo(trimmed);
+            assertThat(west.run(0, restore + " --topic lowered")).contains("lowered-0 is copied from the backup");
 
             assertThat(west.run(0, "tier list")).containsPattern("Keep \\S+/: .*full, lagging");
             west.run(0, "topic trim full --all --yes");
             west.run(0, "topic trim lagging --all --yes");
             Site.eventually(() -> assertThat(west.run(0, "tier list")).contains("No topic of this cluster reads"));
+
+            Site.eventually(() -> assertThat(confirmed).doesNotExist());
+            Site.eventually(() -> assertThat(west.run("doctor lagging").out()).contains("--old-cluster-stopped"));
+            assertThat(doubted).exists();
+            Files.delete(copy.resolve(copy.relativize(doubted).getName(0)).resolve("heartbeat"));
+            Site.eventually(() -> assertThat(doubted).doesNotExist());
         }
     }
 

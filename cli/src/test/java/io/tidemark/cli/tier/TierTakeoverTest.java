@@ -102,7 +102,10 @@ class TierTakeoverTest {
     }
 
     private String restore(String topic) {
-        return west.run(0, "backup restore --yes --from-tier --allow-partial-transactions --topic " + topic + repo);
+        return west.run(
+                0,
+                "backup restore --yes --from-tier --old-cluster-stopped --allow-partial-transactions --topic " + topic
+                        + repo);
     }
 
     private Path heartbeat(Path object) {

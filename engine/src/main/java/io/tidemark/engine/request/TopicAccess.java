@@ -15,6 +15,7 @@ import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.Failovers;
 import io.tidemark.metadata.image.internal.SiteMoves;
 import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.metadata.recovery.RecoveryGaps;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.LeaderHint;
 import io.tidemark.v1.TopicState;
@@ -217,7 +218,20 @@ public final class TopicAccess {
 
     /** Ask after the read: the image then has every change that the replica had applied. */
     boolean mayBeDropped(PartitionKey key, long startOffset) {
-        return Tiers.mayBeDropped(image.get(), key, startOffset);
+        ClusterImage current = image.get();
+        return Tiers.mayBeDropped(current, key, startOffset) || (startOffset > 0 && mayHaveLostTier(current, key));
+    }
+
+    /** A quorum recovery can lose that a topic was tiered. The partition then starts where its disks do. */
+    private static boolean mayHaveLostTier(ClusterImage current, PartitionKey key) {
+        if (!RecoveryGaps.separatesIndexes(0, current.index())
+                || Tiers.id(current).isEmpty()) {
+            return false;
+        }
+        PartitionImage partition = current.partition(key);
+        return partition != null
+                && RecoveryGaps.separatesLeaderEpochs(0, partition.leaderEpoch())
+                && Tiers.row(current.rows(Tiers.TABLE), key).getClosed();
     }
 
     MirrorCuts.Visibility visibility(PartitionKey key, boolean mayBeFollower) {

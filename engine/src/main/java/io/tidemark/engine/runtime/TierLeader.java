@@ -20,12 +20,14 @@ import io.tidemark.engine.tier.internal.TierKey;
 import io.tidemark.engine.tier.internal.TierPace;
 import io.tidemark.engine.tier.internal.TierPolicy;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.TierChange;
 import io.tidemark.v1.TierContent;
+import io.tidemark.v1.TierExpiry;
 import io.tidemark.v1.TierRecord;
 import io.tidemark.v1.TierRoot;
 import java.util.List;
@@ -68,6 +70,7 @@ final class TierLeader {
     /** The row's start when the last upload began. Takeovers learn the start from the store. */
     private long publishedStart = -1;
 
+    private TierExpiry expiry = TierExpiry.getDefaultInstance();
     private long expiredOffset;
     private long submittedStart = -1;
     private long resubmitStartMs;
@@ -269,6 +272,10 @@ final class TierLeader {
                 host.shard.wallMs(),
                 host.state().highWatermark());
         if (start > (row.getClosed() ? 0 : row.getContent().getStartOffset())) {
+            if (start > expiry.getEndOffset()
+                    && host.ports.image().get().featureLevel() >= FeatureLevel.TIER_EXPIRIES) {
+                expiry = policy.expiry(start);
+            }
             raiseStart(start, nowMs);
         }
     }
@@ -345,7 +352,8 @@ final class TierLeader {
     }
 
     private TierRoot describe(TopicImage topic) {
-        return TierSource.describe(host.ports.image().get(), topic, host.shard.wallMs());
+        TierRoot root = TierSource.describe(host.ports.image().get(), topic, host.shard.wallMs());
+        return expiry.getEndOffset() > 0 ? root.toBuilder().setExpiry(expiry).build() : root;
     }
 
     /** The disk begins above the tier's end, and the store has no root that closes the gap. */

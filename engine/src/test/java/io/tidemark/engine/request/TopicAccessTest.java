@@ -10,8 +10,12 @@ import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.RecoveryState;
+import io.tidemark.metadata.image.TableChanges;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.metadata.recovery.RecoveredImage;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.TierIdentity;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -118,5 +122,34 @@ class TopicAccessTest {
         TopicAccess.Resolved byId = read.apply(new PartitionRef("", WireIds.toWire(PRESENT), 0));
         assertThat(byId.error()).isEqualTo(ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION);
         assertThat(byId.message()).doesNotContain("orders");
+    }
+
+    @Test
+    void aQuorumRecoveryMayHaveLostTheTieringOfAnyPartitionIfTheClusterHasAStore() {
+        ClusterImage plain = image();
+        ClusterImage withStore = new ClusterImage(
+                1,
+                "test",
+                plain.brokers(),
+                plain.topics(),
+                plain.topicIds(),
+                plain.clusterConfigs(),
+                0,
+                FeatureLevel.LATEST,
+                plain.tables()
+                        .apply(TableChanges.NONE.put(
+                                Tiers.IDENTITY,
+                                TierIdentity.newBuilder().setTierId("t").build())));
+        ClusterImage recovered = RecoveredImage.of(withStore, List.of()).image();
+
+        assertThat(mayBeDropped(recovered, 5)).isTrue();
+        assertThat(mayBeDropped(recovered, 0)).isFalse();
+        assertThat(mayBeDropped(withStore, 5)).isFalse();
+        assertThat(mayBeDropped(RecoveredImage.of(plain, List.of()).image(), 5)).isFalse();
+    }
+
+    private static boolean mayBeDropped(ClusterImage image, long startOffset) {
+        return new TopicAccess(() -> image, Authorizer.ALLOW_ALL)
+                .mayBeDropped(new PartitionKey(PRESENT, 0), startOffset);
     }
 }

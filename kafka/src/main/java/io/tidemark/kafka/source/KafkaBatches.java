@@ -16,9 +16,11 @@ import org.apache.kafka.clients.admin.AdminClientConfig;
 final class KafkaBatches implements BatchSource {
     private final KafkaNetwork network;
     private final RouteRefresher refresher;
+    private final DroppedTiers tiers;
 
     KafkaBatches(AdminClientConfig config, List<NodeAddress> bootstrap, String clusterId) {
         network = new KafkaNetwork(config);
+        tiers = new DroppedTiers(network);
         refresher = new RouteRefresher(new KafkaRoutes(network, bootstrap, clusterId)::lookUp);
     }
 
@@ -37,6 +39,7 @@ final class KafkaBatches implements BatchSource {
             var unused = new KafkaFetch(network, fetch, leaders)
                     .start()
                     .thenApply(refresher::observe)
+                    .thenCompose(reads -> tiers.explain(leaders.get(0), fetch, reads))
                     .thenAccept(done);
         }
     }

@@ -143,6 +143,9 @@ public final class FeatureLevel {
     /** A tier's row keeps its end from when tiering was turned off, even after it is turned on again. */
     public static final int DROPPED_TIERS = 12;
 
+    /** The roots of a tier record what retention has deleted. */
+    public static final int TIER_EXPIRIES = 12;
+
     /** A link records the age of its users and ACLs and their state at the promotion, and its reversal undoes no revocation. */
     public static final int KEPT_REVOCATIONS = 12;
 

@@ -189,7 +189,8 @@ final class TopicFollower {
                 .setReplicationFactor(link.getSpec().getReplicationFactor())
                 .putAllConfigs(
                         TieredCopies.configs(effective, configsOf(effective).accepted(), target.image()));
-        Predecessors.of(target.image(), name).ifPresent(predecessor -> Predecessors.inherit(predecessor, request));
+        Predecessors.of(target.image(), name)
+                .ifPresent(predecessor -> Predecessors.inherit(target.image(), predecessor, request));
         return new TopicStateCommands.Create(
                 new TopicStateRequests(target.broker().admin()).withDefaults(request.build(), UUID.randomUUID()),
                 TopicSync.statusOf(link, topic).toBuilder()
@@ -251,7 +252,7 @@ final class TopicFollower {
         }
         for (ReadConfigs each : read) {
             TopicImage local = each.pair().local();
-            update(link, local, each.sync());
+            update(link, local, each.effective(), each.sync());
             omittedConfigs.put(local.name(), Omissions.configs(each.effective(), target.image(), local.topicId()));
         }
     }
@@ -261,8 +262,10 @@ final class TopicFollower {
         return omittedConfigs.values().stream().flatMap(List::stream).collect(Collectors.toSet());
     }
 
-    private void update(MirrorLink link, TopicImage topic, ConfigSync configs) {
+    private void update(MirrorLink link, TopicImage topic, Map<String, String> effective, ConfigSync configs) {
         List<MirrorProblem> problems = new ArrayList<>();
+        TieredCopies.problem(effective, topic, link.getSpec().getName())
+                .ifPresent(text -> problems.add(Links.problem(MIRROR_PROBLEM_KIND_UNSPECIFIED, topic.name(), text)));
         configs.rejected()
                 .forEach(line -> problems.add(
                         Links.problem(MIRROR_PROBLEM_KIND_CONFIG, topic.name(), "a config is not copied: " + line)));

@@ -41,10 +41,7 @@ final class HeldTrims {
         if (read instanceof SourceRead.BelowStart below) {
             onStart(below.logStartOffset(), isEmpty ? Long.MAX_VALUE : below.requestedStartOffset());
         } else if (read instanceof SourceRead.Records records) {
-            SourceRead.History history = records.history();
-            onStart(
-                    records.logStartOffset(),
-                    isEmpty || history == null ? Long.MAX_VALUE : history.requestedStartOffset());
+            onStart(records.logStartOffset(), isEmpty ? Long.MAX_VALUE : records.requestedStartOffset());
         }
     }
 
@@ -56,6 +53,11 @@ final class HeldTrims {
     /** Whether the copy keeps records that the source has dropped with its tier. */
     boolean keepsDropped() {
         return requested < reported;
+    }
+
+    /** Whether a source that starts at the offset has only found the records again that a copy without gaps has kept. */
+    boolean hasKept(long offset, ImportQueue local, Checkpoint checkpoint) {
+        return keepsDropped() && local.logStartOffset() <= offset && checkpoint.skippedOffsets() == 0;
     }
 
     /** Ends an old delay, which may be what fills the disk, and gives up the cuts that need its records. */

@@ -194,7 +194,8 @@ final class PartitionCopier {
         switch (finding.event()) {
             case RECORDS, TOMBSTONES_EXPIRED -> {
                 SourceRead.Records records = (SourceRead.Records) read;
-                earlier.onSourceStart(records.logStartOffset(), finding.startsEarlier(), copy);
+                boolean isKept = cut.trims().hasKept(records.logStartOffset(), queue, checkpoint);
+                earlier.onSourceStart(records.logStartOffset(), finding.startsEarlier() && !isKept, copy);
                 onRecords(records, (SourceResponse.Records) response, finding.intactBatches(), answered);
                 behind = responseBytes > 0 && queue.endOffset() < records.lastStableOffset();
             }

@@ -15,6 +15,7 @@ public sealed interface SourceRead {
      * @param history null for a source that does not keep it
      * @param session who served the read; null if unknown, so that the history is compared only at the start and after failures
      * @param lastStableOffset where an open transaction holds the readable batches back; otherwise the high watermark
+     * @param requestedStartOffset as in {@link History}, also for a source without one
      */
     record Records(
             ByteBuffer batches,
@@ -22,8 +23,27 @@ public sealed interface SourceRead {
             long highWatermark,
             @Nullable History history,
             @Nullable ReadSession session,
-            long lastStableOffset)
+            long lastStableOffset,
+            long requestedStartOffset)
             implements SourceRead {
+
+        /** Only the history can show that the start was not requested. */
+        public Records(
+                ByteBuffer batches,
+                long logStartOffset,
+                long highWatermark,
+                @Nullable History history,
+                @Nullable ReadSession session,
+                long lastStableOffset) {
+            this(
+                    batches,
+                    logStartOffset,
+                    highWatermark,
+                    history,
+                    session,
+                    lastStableOffset,
+                    history == null ? Long.MAX_VALUE : history.requestedStartOffset());
+        }
 
         /** Without an open transaction. */
         public Records(

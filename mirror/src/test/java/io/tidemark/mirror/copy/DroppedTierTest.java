@@ -51,4 +51,19 @@ class DroppedTierTest {
         assertThat(target.start).isEqualTo(6);
         assertThat(target.end).isEqualTo(10);
     }
+
+    @Test
+    void aSourceThatFindsItsTierAgainHasNothingThatTheCopyLacks() {
+        rig.run(2_000);
+        source.start = 6;
+        source.requestedStart = 0;
+        rig.run(2_000);
+
+        source.start = 0;
+        source.requestedStart = Long.MAX_VALUE;
+        rig.run(2_000);
+
+        assertThat(rig.status().state()).isEqualTo(CopyState.COPYING);
+        assertThat(target.start).isZero();
+    }
 }

@@ -151,6 +151,8 @@ final class Takeover {
         return TierOffer.newBuilder()
                 .setStartOffset(range.getStartOffset())
                 .setStoredBytes(all.getSizeBytes())
+                .setExpiry(tree.root(root.toString()).getExpiry())
+                .setKeepsObjects(!request.getOldClusterStopped())
                 .setEndOffset(selection.endOffset())
                 .setSizeBytes(sizeBytes)
                 .setLastBatchOffset(RecordBatch.baseOffset(last))
@@ -217,7 +219,8 @@ final class Takeover {
         Owner before = Owner.read(store, prefix);
         String last = before != null
                 ? before.lastHeartbeat()
-                : heartbeat(prefix).map(Heartbeat::toString).orElse("");
+                : Owner.lastHeartbeat(
+                        heartbeat(prefix).map(Heartbeat::toString).orElse(""), request.getOldClusterStopped());
         byte[] owner = new Owner(store.tierId(), last).toString().getBytes(StandardCharsets.UTF_8);
         if (before != null && before.tierId().equals(sourceTierId)) {
             store.replace(Owner.key(prefix), owner);

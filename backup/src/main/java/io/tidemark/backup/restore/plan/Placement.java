@@ -197,7 +197,7 @@ final class Placement {
         SortedMap<String, String> configs = new TreeMap<>(source.inheritedConfigs());
         configs.entrySet().removeAll(target.defaults().entrySet());
         configs.putAll(source.configs());
-        replaced.ifPresent(topic -> topic.keep(configs, findings));
+        replaced.ifPresent(topic -> topic.keep(configs, target.defaults(), findings));
         TieredTopics.fit(source.name(), configs, target, findings);
         if (!options.scratchPrefix().isEmpty()) {
             configs.put("delete.grace.ms", "0");

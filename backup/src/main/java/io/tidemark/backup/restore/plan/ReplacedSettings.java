@@ -3,6 +3,7 @@ package io.tidemark.backup.restore.plan;
 
 import io.tidemark.backup.restore.plan.SourceSelection.Source;
 import io.tidemark.backup.source.TopicIds;
+import io.tidemark.client.transfer.internal.KeptTiering;
 import io.tidemark.v1.TopicDescription;
 import java.util.List;
 import java.util.Map;
@@ -25,8 +26,6 @@ record ReplacedSettings(TopicDescription topic, boolean isBackedUp) {
             "unclean.leader.election.enable",
             "unclean.recovery.strategy",
             "delete.grace.ms");
-    private static final String TIERED = "remote.storage.enable";
-    private static final String LOCAL = "local.";
 
     static ReplacedSettings of(TopicDescription replaced, Source source) {
         boolean isBackedUp = TopicIds.of(replaced.getTopicId()).equals(source.id())
@@ -44,7 +43,7 @@ record ReplacedSettings(TopicDescription topic, boolean isBackedUp) {
     }
 
     /** Changes the backup's configs, and reports the differences. */
-    void keep(Map<String, String> configs, PlanFindings findings) {
+    void keep(Map<String, String> configs, Map<String, String> defaults, PlanFindings findings) {
         SortedMap<String, String> before = new TreeMap<>(configs);
         Map<String, String> own = topic.getConfigsMap();
         if (isBackedUp) {
@@ -57,7 +56,9 @@ record ReplacedSettings(TopicDescription topic, boolean isBackedUp) {
                 configs.put(key, value);
             }
         });
-        keepTiering(configs);
+        Map<String, String> tiered = KeptTiering.apply(own, configs, defaults);
+        configs.clear();
+        configs.putAll(tiered);
         TreeSet<String> changed = new TreeSet<>(before.keySet());
         changed.addAll(configs.keySet());
         changed.removeIf(key -> Objects.equals(before.get(key), configs.get(key)));
@@ -65,31 +66,6 @@ record ReplacedSettings(TopicDescription topic, boolean isBackedUp) {
             findings.warning("Topic " + topic.getName() + " keeps its present " + String.join(", ", changed)
                     + ", and not the backup's.");
         }
-    }
-
-    /** A topic that is tiered now may not fit on the disks. A compacted one cannot be tiered. */
-    private void keepTiering(Map<String, String> configs) {
-        if (!Boolean.parseBoolean(topic.getConfigsMap().get(TIERED))
-                || configs.getOrDefault("cleanup.policy", "").contains("compact")) {
-            return;
-        }
-        configs.keySet().removeIf(ReplacedSettings::isOfTier);
-        topic.getConfigsMap().forEach((key, value) -> {
-            if (isOfTier(key) && !(key.startsWith(LOCAL) && exceedsTotal(key, number(value), configs))) {
-                configs.put(key, value);
-            }
-        });
-    }
-
-    /** The restored total retention may be shorter than the present one. */
-    private static boolean exceedsTotal(String key, long local, Map<String, String> configs) {
-        String builtIn = key.endsWith(".ms") ? "604800000" : "-1";
-        long total = number(configs.getOrDefault(key.substring(LOCAL.length()), builtIn));
-        return total >= 0 && (local == -1 || local > total);
-    }
-
-    private static boolean isOfTier(String key) {
-        return key.startsWith("remote.") || key.startsWith(LOCAL);
     }
 
     private static long number(String value) {

@@ -41,7 +41,7 @@ public final class RestoreOptions {
         ALLOW_MIRROR,
         /** Takes over the objects that a lost cluster left in the target's tiered storage, and copies only the later records. */
         FROM_TIER,
-        /** With {@link #FROM_TIER}, confirms that a server at one of the old cluster's addresses is not that cluster. */
+        /** With {@link #FROM_TIER}, confirms that the old cluster is gone, whatever listens at its addresses, so that its objects may be deleted. */
         OLD_CLUSTER_STOPPED
     }
 

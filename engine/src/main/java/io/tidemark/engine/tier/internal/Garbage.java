@@ -6,6 +6,7 @@ import io.tidemark.v1.TierContent;
 import io.tidemark.v1.TierExtent;
 import io.tidemark.v1.TierRecord;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -154,11 +155,49 @@ public record Garbage(TierStore store, TierTree tree, String tierId, Deletions d
                     + ", which restored the topic with --from-tier and may delete records that this cluster still"
                     + " serves; stop using this topic here, or remove that object if that cluster is gone";
         }
-        return adoptedHold(row);
+        String contested = contestedHold(row);
+        if (!contested.isEmpty()) {
+            return contested;
+        }
+        String unconfirmed = unconfirmedHold(row);
+        return unconfirmed.isEmpty() || !hasAdoptedGarbage(row) ? "" : unconfirmed;
+    }
+
+    /** Why no adopted object is deleted, and what to do; empty if they are. */
+    public String adoptedHold(TierRecord row) throws TierException {
+        String contested = contestedHold(row);
+        return contested.isEmpty() ? unconfirmedHold(row) : contested;
+    }
+
+    /** A cluster that reaches neither the store nor the restore looks stopped, and still needs its objects. */
+    private String unconfirmedHold(TierRecord row) throws TierException {
+        for (String prefix : row.getAdoptedPrefixesList()) {
+            Owner owner = adopter(row, prefix);
+            if (owner != null && owner.isUnconfirmed(store, prefix)) {
+                return "the objects were taken over without --old-cluster-stopped, so their cluster may only be"
+                        + " unreachable; once it is gone permanently and all its topics are restored, remove the object "
+                        + Heartbeat.key(TierKey.tierId(prefix));
+            }
+        }
+        return "";
+    }
+
+    private boolean hasAdoptedGarbage(TierRecord row) throws TierException {
+        Predicate<TierKey> isGarbage = adoptedBelow(row, row.getContent().getStartOffset());
+        boolean[] found = {false};
+        for (String prefix : row.getAdoptedPrefixesList()) {
+            forEach(prefix, isGarbage, name -> found[0] = true);
+        }
+        return found[0];
+    }
+
+    private static Predicate<TierKey> adoptedBelow(TierRecord row, long startOffset) {
+        long endOffset = Math.min(startOffset, row.getAdoptedEndOffset());
+        return key -> key.kind() == TierKey.Kind.DATA && key.endOffset() <= endOffset;
     }
 
     /** A cluster that returns may need the objects under every prefix, because it may have taken some over itself. */
-    public String adoptedHold(TierRecord row) throws TierException {
+    private String contestedHold(TierRecord row) throws TierException {
         for (String prefix : row.getAdoptedPrefixesList()) {
             Owner owner = adopter(row, prefix);
             String shared = Heartbeat.sharedKey(TierKey.tierId(prefix));
@@ -194,10 +233,9 @@ public record Garbage(TierStore store, TierTree tree, String tierId, Deletions d
         if (!adoptedHold(row).isEmpty()) {
             return true;
         }
-        long endOffset = Math.min(startOffset, row.getAdoptedEndOffset());
         for (String prefix : row.getAdoptedPrefixesList()) {
             if (adopter(row, prefix) != null) {
-                delete(prefix, key -> key.kind() == TierKey.Kind.DATA && key.endOffset() <= endOffset);
+                delete(prefix, adoptedBelow(row, startOffset));
             }
         }
         return false;
@@ -205,13 +243,19 @@ public record Garbage(TierStore store, TierTree tree, String tierId, Deletions d
 
     private boolean delete(String prefix, Predicate<TierKey> isGarbage) throws TierException {
         boolean[] found = {false};
-        store.list(prefix, name -> {
-            TierKey key = TierKey.parse(name);
-            if (key != null && key.prefix().equals(prefix) && isGarbage.test(key)) {
-                found[0] = true;
-                deletions.delete(store, name);
-            }
+        forEach(prefix, isGarbage, name -> {
+            found[0] = true;
+            deletions.delete(store, name);
         });
         return found[0];
+    }
+
+    private void forEach(String prefix, Predicate<TierKey> filter, Consumer<String> action) throws TierException {
+        store.list(prefix, name -> {
+            TierKey key = TierKey.parse(name);
+            if (key != null && key.prefix().equals(prefix) && filter.test(key)) {
+                action.accept(name);
+            }
+        });
     }
 }

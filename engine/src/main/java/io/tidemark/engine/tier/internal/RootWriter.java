@@ -3,6 +3,7 @@ package io.tidemark.engine.tier.internal;
 
 import io.tidemark.engine.replication.EpochHistory;
 import io.tidemark.v1.TierContent;
+import io.tidemark.v1.TierExpiry;
 import io.tidemark.v1.TierExtent;
 import io.tidemark.v1.TierExtentKind;
 import io.tidemark.v1.TierIndex;
@@ -157,7 +158,17 @@ public final class RootWriter {
      */
     public TierContent finish(TierRoot description, List<EpochHistory.Start> localEpochs, long compactedEndOffset)
             throws TierException {
-        return finish(kept(), description, localEpochs, compactedEndOffset);
+        return finish(kept(), withLastExpiry(description), localEpochs, compactedEndOffset);
+    }
+
+    /** A leader knows only the deletions of its own epoch. */
+    private TierRoot withLastExpiry(TierRoot description) throws TierException {
+        String key = row.getContent().getRootKey();
+        TierExpiry last =
+                key.isEmpty() ? description.getExpiry() : tree.root(key).getExpiry();
+        return last.getEndOffset() > description.getExpiry().getEndOffset()
+                ? description.toBuilder().setExpiry(last).build()
+                : description;
     }
 
     /** As the other method, with other extents for the row's offsets. */

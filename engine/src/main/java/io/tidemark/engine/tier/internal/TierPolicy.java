@@ -7,6 +7,7 @@ import io.tidemark.engine.log.RetainedSegment;
 import io.tidemark.engine.log.RetentionPolicy;
 import io.tidemark.metadata.control.internal.tier.TierConfigs;
 import io.tidemark.v1.TierContent;
+import io.tidemark.v1.TierExpiry;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -138,6 +139,15 @@ public record TierPolicy(
         // By age, a segment goes only after all that precedes it.
         RetentionPolicy onDisk = localStart <= start ? total : bySize;
         return Math.max(start, expired(log, onDisk, wallMs, upperOffset));
+    }
+
+    /** Records that retention has asked for a start. */
+    public TierExpiry expiry(long startOffset) {
+        return TierExpiry.newBuilder()
+                .setEndOffset(startOffset)
+                .setRetentionMs(total.retentionMs())
+                .setRetentionBytes(total.retentionBytes())
+                .build();
     }
 
     private long startAmong(TierContent tier, List<RetainedSegment> oldest, PartitionLog log, long wallMs) {

@@ -170,6 +170,30 @@ class TierObjectsTest {
     }
 
     @Test
+    void anUnconfirmedTakeoverDeletesNothingAndSaysSoOnlyOnceAnObjectWaits() throws TierException {
+        commit(1);
+        Heartbeat last = new Heartbeat("0".repeat(19) + "-" + "0".repeat(16), 1, 5_000, 5_000);
+        write(Heartbeat.key("ours"), last);
+        write(Owner.key(PREFIX), new Owner("theirs", Owner.lastHeartbeat(last.toString(), false)));
+        TierRecord adopted = row.toBuilder()
+                .addAdoptedPrefixes(PREFIX)
+                .setAdoptedEndOffset(4)
+                .build();
+        TierRecord trimmed = adopted.toBuilder().setContent(Tiers.emptyAt(4)).build();
+        Garbage theirs = new Garbage(store, tree, "theirs");
+
+        assertThat(theirs.hold(adopted)).isEmpty();
+        assertThat(theirs.hold(trimmed)).contains("--old-cluster-stopped", "ours/heartbeat");
+        theirs.collect(trimmed);
+        assertThat(theirs.purge(trimmed)).isTrue();
+        assertThat(objects.keySet()).anyMatch(key -> key.contains("/data-"));
+
+        objects.remove(Heartbeat.key("ours"));
+        assertThat(theirs.purge(trimmed)).isFalse();
+        assertThat(objects.keySet()).noneMatch(key -> key.contains("/data-"));
+    }
+
+    @Test
     void aStoppedCopyOfTheLostClusterKeepsEveryAdoptedObjectUntilItsHoldIsRemoved() throws TierException {
         commit(1);
         Heartbeat last = new Heartbeat("0".repeat(19) + "-" + "0".repeat(16), 1, 5_000, 5_000);

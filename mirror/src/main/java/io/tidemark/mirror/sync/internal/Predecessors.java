@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.sync.internal;
 
+import io.tidemark.client.transfer.internal.KeptTiering;
 import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.control.TopicName;
 import io.tidemark.metadata.image.ClusterImage;
@@ -11,6 +12,7 @@ import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.TopicLifetime;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -52,7 +54,7 @@ public final class Predecessors {
     }
 
     /** Gives a new copy its predecessor's replication factor, minimum ISR and racks, and tiering. */
-    public static void inherit(TopicImage predecessor, CreateTopicRequest.Builder copy) {
+    public static void inherit(ClusterImage image, TopicImage predecessor, CreateTopicRequest.Builder copy) {
         copy.setReplicationFactor(predecessor.partitions().stream()
                 .mapToInt(partition ->
                         partition.replicas().size() - partition.removing().size())
@@ -63,6 +65,8 @@ public final class Predecessors {
                 copy.putConfigs(key, value);
             }
         });
-        TieredCopies.inherit(predecessor, copy);
+        Map<String, String> tiered =
+                KeptTiering.apply(predecessor.configs(), copy.getConfigsMap(), image.clusterConfigs());
+        copy.clearConfigs().putAllConfigs(tiered);
     }
 }

@@ -6,14 +6,14 @@ import io.tidemark.metadata.control.internal.tier.TierConfigs;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.Tiers;
-import io.tidemark.v1.CreateTopicRequest;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** A tiered topic may be larger than any disk, so its copy is tiered too if this cluster has tiered storage. */
 public final class TieredCopies {
-    private static final String LOCAL = "local.";
+    private static final String POLICY = TopicConfigs.CLEANUP_POLICY.name();
 
     private TieredCopies() {}
 
@@ -33,30 +33,36 @@ public final class TieredCopies {
     /** The configs of an existing copy. It becomes tiered with its source, unless an operator has set that on the copy. */
     public static SortedMap<String, String> configs(
             Map<String, String> effective, SortedMap<String, String> copied, ClusterImage target, TopicImage copy) {
+        if (cannotCompact(effective, copy)) {
+            return uncompacted(copied);
+        }
         return copy.configs().containsKey(Tiers.ENABLE) ? copied : configs(effective, copied, target);
     }
 
-    /** A copy that replaces a tiered topic is tiered in the same way, unless its source has become compacted. */
-    static void inherit(TopicImage predecessor, CreateTopicRequest.Builder copy) {
-        if (!Tiers.isEnabled(predecessor)
-                || copy.getConfigsOrDefault(TopicConfigs.CLEANUP_POLICY.name(), "")
-                        .contains("compact")) {
-            return;
-        }
-        TierConfigs.NAMES.forEach(copy::removeConfigs);
-        predecessor.configs().forEach((key, value) -> {
-            if (TierConfigs.NAMES.contains(key) && !exceedsTotal(key, value, copy)) {
-                copy.putConfigs(key, value);
-            }
-        });
+    /** What to do about a copy that cannot take its source's cleanup policy; empty if it can. */
+    public static Optional<String> problem(Map<String, String> effective, TopicImage copy, String link) {
+        return cannotCompact(effective, copy)
+                ? Optional.of(
+                        "its source is compacted, but the copy is tiered and so keeps replaced keys. Run `tidemark"
+                                + " mirror resync " + link + " --topic " + copy.name()
+                                + " --yes`, which copies it again and"
+                                + " keeps the present records under another name")
+                : Optional.empty();
     }
 
-    private static boolean exceedsTotal(String key, String value, CreateTopicRequest.Builder copy) {
-        if (!key.startsWith(LOCAL)) {
-            return false;
+    /** Turning the copy's tiering off would delete the records that only its store has. */
+    private static boolean cannotCompact(Map<String, String> effective, TopicImage copy) {
+        return Tiers.isEnabled(copy) && effective.getOrDefault(POLICY, "").contains("compact");
+    }
+
+    /** After a switch, retention must not delete the keys that compaction alone would have kept. */
+    private static SortedMap<String, String> uncompacted(SortedMap<String, String> copied) {
+        SortedMap<String, String> configs = new TreeMap<>(copied);
+        if (!copied.getOrDefault(POLICY, "").contains("delete")) {
+            configs.put(TopicConfigs.RETENTION_MS.name(), "-1");
+            configs.put(TopicConfigs.RETENTION_BYTES.name(), "-1");
         }
-        long local = Long.parseLong(value);
-        long total = Long.parseLong(copy.getConfigsOrDefault(key.substring(LOCAL.length()), "-1"));
-        return total >= 0 && (local == -1 || local > total);
+        configs.put(POLICY, "delete");
+        return configs;
     }
 }
