@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** A topic that replaces a tiered one is tiered in the same way, because its records may not fit on the disks. */
 public final class KeptTiering {
     private static final String LOCAL = "local.";
-    private static final Map<String, String> BUILT_IN = Map.of("retention.ms", "604800000", "retention.bytes", "-1");
+    private static final String RETENTION_MS = "retention.ms";
 
     private KeptTiering() {}
 
@@ -45,25 +45,26 @@ public final class KeptTiering {
 
     /** The number in {@code retention.ms} or {@code retention.bytes}, given its text or null for the built-in one; -1 for no limit. */
     public static long limit(String key, @Nullable String text) {
-        String value = (text == null ? Objects.requireNonNull(BUILT_IN.get(key)) : text).strip();
+        String builtIn = key.equals(RETENTION_MS) ? "604800000" : "-1";
+        String value = (text == null ? builtIn : text).strip();
         if (value.startsWith("-")) {
             return Long.parseLong(value);
         }
-        return key.endsWith(".ms") ? Durations.parseMillis(value, 1) : Sizes.parseBytes(value);
+        return key.equals(RETENTION_MS) ? Durations.parseMillis(value, 1) : Sizes.parseBytes(value);
     }
 
     private static boolean exceedsTotal(String key, String value, Map<String, String> configs) {
-        String totalKey = totalOf(key);
-        if (!BUILT_IN.containsKey(totalKey)) {
+        if (!key.startsWith(LOCAL)) {
             return false;
         }
+        String totalKey = totalOf(key);
         long local = limit(totalKey, value);
         long total = limit(totalKey, configs.get(totalKey));
         return total >= 0 && (local == -1 || local > total);
     }
 
     private static String totalOf(String key) {
-        return key.startsWith(LOCAL) ? key.substring(LOCAL.length()) : key;
+        return key.substring(LOCAL.length());
     }
 
     private static boolean isOfTier(String key) {
