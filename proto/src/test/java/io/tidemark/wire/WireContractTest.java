@@ -21,6 +21,7 @@ import io.tidemark.v1.Fetch;
 import io.tidemark.v1.Group;
 import io.tidemark.v1.GroupConfig;
 import io.tidemark.v1.GroupRecord;
+import io.tidemark.v1.History;
 import io.tidemark.v1.Lag;
 import io.tidemark.v1.Metadata;
 import io.tidemark.v1.Mirror;
@@ -61,6 +62,7 @@ class WireContractTest {
             TopicAdmin.getDescriptor(),
             TopicStateOuterClass.getDescriptor(),
             Drill.getDescriptor(),
+            History.getDescriptor(),
             GroupConfig.getDescriptor(),
             ShareServiceProto.getDescriptor(),
             Produce.getDescriptor(),

@@ -166,6 +166,25 @@ public final class Capture {
         pending.rollbacks.add(times);
     }
 
+    /**
+     * The cluster has no record of the times between these. It was still running when a partition was last read before the restart,
+     * or else that read has shown a rollback, which marks each partition by itself.
+     */
+    public void onRestart(long lastRecordedMs, long startedMs) {
+        long readMs = catalog.timelines().stream()
+                .mapToLong(Timeline::completeUntilMs)
+                .filter(timeMs -> timeMs < startedMs)
+                .max()
+                .orElse(0);
+        long firstMs = Math.max(lastRecordedMs, readMs) + 1;
+        boolean isKnown = catalog.missed().stream()
+                .anyMatch(missed -> missed.cause() == MissedTopic.Cause.STOPPED
+                        && missed.times().lastMs() == startedMs - 1);
+        if (firstMs < startedMs && !isKnown) {
+            pending.stops.add(new Window(firstMs, startedMs - 1));
+        }
+    }
+
     /** The next commit, on top of {@code state}, which a concurrent prune may have changed. */
     public Change toChange(RepositoryState state, List<Pack> packs) {
         Set<UUID> remaining = state.topics().stream().map(TopicHistory::id).collect(Collectors.toSet());
@@ -184,7 +203,8 @@ public final class Capture {
                 .min()
                 .ifPresent(timeMs -> pending.sharedUntilMs = Math.max(pending.sharedUntilMs, timeMs));
         long listedAfterMs = Math.max(catalog.listedMs(), listedMs - 1);
-        List<MissedTopic> rollbacks = applyRollbacks(partitions);
+        List<MissedTopic> missed = new ArrayList<>(applyRollbacks(partitions));
+        pending.stops.forEach(times -> missed.add(new MissedTopic(MissedTopic.Cause.STOPPED, null, List.of(), times)));
         partitions.forEach(partition -> partition.beforeCommit(listedAfterMs));
         if (mergesGaps) {
             mergeGaps(state, partitions);
@@ -194,7 +214,7 @@ public final class Capture {
                 List.copyOf(pending.topics.values()),
                 List.copyOf(pending.timelines.values()),
                 new Index(packs, pending.logStarts, pending.interludes),
-                rollbacks));
+                missed));
     }
 
     /** Returns the new ones. The earlier ones count too, because a filter can delay a partition's first read after a rollback. */

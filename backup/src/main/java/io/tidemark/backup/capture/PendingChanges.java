@@ -28,6 +28,9 @@ final class PendingChanges {
     /** The times within which the cluster has been found to have lost history. */
     final List<Window> rollbacks = new ArrayList<>();
 
+    /** The times of which the cluster has been found to have no record. */
+    final List<Window> stops = new ArrayList<>();
+
     /** The partitions that have gained a possible loss, by its cause. */
     final Map<PossibleLoss.Cause, Set<String>> possibleLosses = new EnumMap<>(PossibleLoss.Cause.class);
 
@@ -93,6 +96,7 @@ final class PendingChanges {
         logStarts.clear();
         interludes.clear();
         rollbacks.clear();
+        stops.clear();
         possibleLosses.clear();
     }
 }

@@ -24,7 +24,9 @@ public record MissedTopic(Cause cause, @Nullable UUID id, List<String> names, Wi
         /** The cluster was below feature level 11, and recorded no deletions. */
         UNRECORDED,
         /** At one of these times, the cluster may have started from older data, and so lost its latest topics and records. */
-        ROLLED_BACK
+        ROLLED_BACK,
+        /** The cluster has no record of these times. It was stopped, or it started from older data at their end. */
+        STOPPED
     }
 
     public MissedTopic {

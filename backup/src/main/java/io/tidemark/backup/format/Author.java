@@ -36,8 +36,17 @@ public record Author(
      * @param location the repository's, under which the cluster has recorded {@code reportedMs}
      * @param reportedMs the restorable points of a few topics. A cluster that later has earlier ones was rolled back.
      * @param allowsVersion4 whether it can no longer return to a release that refuses that format version
+     * @param position in the cluster's history; null below feature level 12
      */
-    public record Cluster(List<String> brokers, String location, Map<UUID, Long> reportedMs, boolean allowsVersion4) {}
+    public record Cluster(
+            List<String> brokers,
+            String location,
+            Map<UUID, Long> reportedMs,
+            boolean allowsVersion4,
+            @Nullable Position position) {}
+
+    /** A controller's term, and a metadata index in it. A cluster that later lacks them was rolled back. */
+    public record Position(long termId, long termStartedMs, long index) {}
 
     /** One process at a time holds each role. The two roles run concurrently. */
     public enum Role {

@@ -103,7 +103,10 @@ public final class DocumentCodec {
     }
 
     private static boolean hasPossibleLosses(List<Timeline> timelines, @Nullable List<MissedTopic> missed) {
-        return (missed != null && missed.stream().anyMatch(each -> each.cause() == MissedTopic.Cause.ROLLED_BACK))
+        return (missed != null
+                        && missed.stream()
+                                .anyMatch(each -> each.cause() == MissedTopic.Cause.ROLLED_BACK
+                                        || each.cause() == MissedTopic.Cause.STOPPED))
                 || timelines.stream()
                         .anyMatch(timeline -> !PossibleLoss.of(timeline).isEmpty());
     }

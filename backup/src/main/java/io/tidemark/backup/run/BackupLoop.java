@@ -259,7 +259,7 @@ final class BackupLoop implements AutoCloseable {
             long afterMs = source.nowMs();
             requireVisible(topics.keySet());
             requireSameHistory(topics.keySet());
-            witness.check(topics.keySet()).ifPresent(capture::onRollback);
+            witness.check(topics.keySet(), capture);
             List<MissedTopic> found = findMissed(topics, afterMs);
             groupConfigs.save(beforeMs);
             topics = hidden.onListing(capture.catalog(), topics);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.run;
 
+import io.tidemark.backup.capture.Capture;
 import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.catalog.Window;
@@ -8,17 +9,22 @@ import io.tidemark.backup.format.Author;
 import io.tidemark.backup.repository.RepositoryWriter;
 import io.tidemark.backup.source.BackupSource;
 import io.tidemark.client.TidemarkException;
+import io.tidemark.v1.ClusterHistory;
+import io.tidemark.v1.ControllerTerm;
+import io.tidemark.v1.HistoryPosition;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * Keeps in the repository what the cluster has recorded of the backup. That record only advances, so an earlier one shows a start from
- * older data, even if no log that the backup had read was affected.
+ * Finds a start from older data even if no log that the backup had read was affected. The repository keeps the cluster's position in its
+ * history, which such a cluster lacks. It also keeps what the cluster has recorded of the backup, which only advances. That covers
+ * feature levels below 12, and the report that follows the last position.
  */
 final class ClusterWitness {
     private static final int TOPICS_MAX = 4;
@@ -34,11 +40,40 @@ final class ClusterWitness {
         this.seen = writer.state()
                 .author(Author.Role.BACKUP)
                 .map(Author::cluster)
-                .orElse(new Author.Cluster(List.of(), "", Map.of(), false));
+                .orElse(new Author.Cluster(List.of(), "", Map.of(), false, null));
     }
 
-    /** Follows a listing, and precedes the next report. Returns the times within which the cluster was rolled back, if it was. */
-    Optional<Window> check(Set<UUID> listed) {
+    /** Follows a listing, and precedes the next report. The capture's next commit has both the findings and the new evidence. */
+    void check(Set<UUID> listed, Capture capture) {
+        checkHistory(capture);
+        checkReports(listed).ifPresent(capture::onRollback);
+    }
+
+    private void checkHistory(Capture capture) {
+        Author.Position known = Objects.requireNonNullElse(seen.position(), new Author.Position(0, 0, 0));
+        ClusterHistory history = source.history(HistoryPosition.newBuilder()
+                .setTermId(known.termId())
+                .setTermStartedMs(known.termStartedMs())
+                .setIndex(known.index())
+                .build());
+        if (history.hasRollback()) {
+            ControllerTerm term = history.getRollback();
+            capture.onRollback(new Window(Math.min(term.getPreviousMs(), term.getStartedMs()), term.getStartedMs()));
+        }
+        history.getRestartsList().forEach(term -> capture.onRestart(term.getPreviousMs(), term.getStartedMs()));
+        HistoryPosition now = history.getPosition();
+        // The node that responds may lag.
+        if (now.getTermStartedMs() > known.termStartedMs()
+                || (now.getTermId() == known.termId() && now.getIndex() > known.index())) {
+            Author.Position position = new Author.Position(now.getTermId(), now.getTermStartedMs(), now.getIndex());
+            // Only a cluster at feature level 12 has a position.
+            seen = new Author.Cluster(seen.brokers(), seen.location(), seen.reportedMs(), true, position);
+            writer.setCluster(seen);
+        }
+    }
+
+    /** Returns the times within which the cluster was rolled back, if it was. */
+    private Optional<Window> checkReports(Set<UUID> listed) {
         Map<UUID, Long> recorded = seen.reportedMs().isEmpty() ? Map.of() : source.reported(seen.location());
         Map<UUID, Long> kept = new TreeMap<>(seen.reportedMs());
         long lostMs = -1;
@@ -74,7 +109,8 @@ final class ClusterWitness {
     }
 
     private void set(List<String> brokers, String location, Map<UUID, Long> reportedMs) {
-        seen = new Author.Cluster(brokers, location, reportedMs, seen.allowsVersion4() || source.allowsVersion4());
+        seen = new Author.Cluster(
+                brokers, location, reportedMs, seen.allowsVersion4() || source.allowsVersion4(), seen.position());
         writer.setCluster(seen);
     }
 }

@@ -5,6 +5,8 @@ import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.client.transfer.ReadSession;
 import io.tidemark.v1.Acl;
+import io.tidemark.v1.ClusterHistory;
+import io.tidemark.v1.HistoryPosition;
 import io.tidemark.v1.ListGroupConfigsResponse;
 import io.tidemark.v1.Quota;
 import io.tidemark.v1.TopicDescription;
@@ -179,6 +181,11 @@ public interface BackupSource extends AutoCloseable {
     /** The topics that were created or deleted at or after a time. By default there are none. */
     default TopicLifetimes lifetimes(long sinceMs) {
         return TopicLifetimes.getDefaultInstance();
+    }
+
+    /** What has happened to the cluster since a position in its history. By default it records none. */
+    default ClusterHistory history(HistoryPosition since) {
+        return ClusterHistory.getDefaultInstance();
     }
 
     /** One sentence for each kind of thing that the cluster has and that no backup by this user holds, such as passwords. */

@@ -18,11 +18,13 @@ import io.tidemark.client.transfer.TransferClient;
 import io.tidemark.v1.Acl;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.BrokerDescription;
+import io.tidemark.v1.ClusterHistory;
 import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.ConfigSource;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ExportUsersResponse;
+import io.tidemark.v1.HistoryPosition;
 import io.tidemark.v1.ListGroupConfigsResponse;
 import io.tidemark.v1.Quota;
 import io.tidemark.v1.TopicDescription;
@@ -246,6 +248,11 @@ public final class ClusterSource implements BackupSource {
     @Override
     public TopicLifetimes lifetimes(long sinceMs) {
         return admin.listTopicLifetimes(sinceMs);
+    }
+
+    @Override
+    public ClusterHistory history(HistoryPosition since) {
+        return admin.describeHistory(since);
     }
 
     @Override

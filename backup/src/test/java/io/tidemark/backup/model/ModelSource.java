@@ -11,7 +11,10 @@ import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.transfer.ReadSession;
+import io.tidemark.v1.ClusterHistory;
+import io.tidemark.v1.ControllerTerm;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.HistoryPosition;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicLifetimes;
 import io.tidemark.v1.TopicOrigin;
@@ -40,6 +43,7 @@ public final class ModelSource implements BackupSource {
     private long recordedFromMs = Long.MAX_VALUE;
     private long nowMs = 1_700_000_000_000L;
     private long startedMs = nowMs;
+    private ClusterHistory history = ClusterHistory.getDefaultInstance();
     private boolean unreachable;
     private boolean allowsMergedGaps = true;
     private boolean allowsVersion4 = true;
@@ -76,6 +80,29 @@ public final class ModelSource implements BackupSource {
 
     public void restart() {
         startedMs = advance(2);
+    }
+
+    /** Starts the whole cluster, whose metadata ends at a time, and has lost every earlier position if {@code isRollback}. */
+    public void beginTerm(long previousMs, boolean isRollback) {
+        restart();
+        ControllerTerm term = ControllerTerm.newBuilder()
+                .setPreviousMs(previousMs)
+                .setStartedMs(advance(1))
+                .build();
+        ClusterHistory.Builder next = history.toBuilder().addRestarts(term);
+        next.getPositionBuilder().setTermId(nowMs).setTermStartedMs(nowMs);
+        history = (isRollback ? next.setRollback(term) : next).build();
+    }
+
+    @Override
+    public ClusterHistory history(HistoryPosition since) {
+        ClusterHistory.Builder later = history.toBuilder().clearRestarts();
+        history.getRestartsList().stream()
+                .filter(term -> term.getStartedMs() > since.getTermStartedMs())
+                .forEach(later::addRestarts);
+        boolean isLost = since.getTermStartedMs() > 0
+                && since.getTermStartedMs() < history.getRollback().getStartedMs();
+        return (isLost ? later : later.clearRollback()).build();
     }
 
     /** Returns the action that takes the cluster's record of backups back to its present state. */

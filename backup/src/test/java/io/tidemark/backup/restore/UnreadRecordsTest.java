@@ -109,6 +109,58 @@ class UnreadRecordsTest {
     }
 
     @Test
+    void aLostPositionShowsARollbackThatNoLogAndNoReportShows() {
+        source.beginTerm(source.nowMs(), false);
+        long copiedMs = source.nowMs();
+        b.fill(10);
+        long pointMs = backUp("a").lastRestorableMs();
+        long laterMs = source.advance(100);
+        b.rollBack(10);
+        source.beginTerm(copiedMs, true);
+
+        assertThat(backUp(".*").gaps()).isPositive();
+
+        assertThat(plan("b", pointMs).omissions()).singleElement().asString().contains("b-0 may lack", "older data");
+        assertThat(plan("b", laterMs).omissions()).singleElement().asString().contains("b-0 may lack", "older data");
+        assertThat(plan("a", pointMs).omissions()).isEmpty();
+        assertThat(backUp(".*").gaps()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3})
+    void onlyARestoreToATimeOfWhichTheClusterHasNoRecordIsInDoubt(int laterRestarts) {
+        b.fill(2);
+        long copiedMs = source.nowMs();
+        b.fill(8);
+        long lostMs = source.nowMs();
+        b.rollBack(12);
+        source.beginTerm(copiedMs, false);
+        long startedMs = source.nowMs();
+        for (int i = 0; i < laterRestarts; i++) {
+            source.beginTerm(source.advance(10), false);
+        }
+
+        BackupProgress run = backUp(".*");
+        backUp(".*");
+
+        assertThat(run.gaps()).isZero();
+        assertThat(warnings).isEmpty();
+        assertThat(plan(".*", lostMs).problems()).isEmpty();
+        assertThat(plan(".*", lostMs).omissions()).singleElement().asString().contains("no record", "older disks");
+        assertThat(List.of(copiedMs, startedMs, run.lastRestorableMs()))
+                .allSatisfy(timeMs -> assertThat(plan(".*", timeMs).omissions()).isEmpty());
+    }
+
+    @Test
+    void aPointThatWasBackedUpJustBeforeACrashStaysExact() {
+        source.beginTerm(firstMs - 3, false);
+
+        backUp(".*");
+
+        assertThat(plan(".*", firstMs).omissions()).isEmpty();
+    }
+
+    @Test
     void aRestartCastsNoDoubt() {
         b.fill(10);
         long pointMs = backUp("a").lastRestorableMs();

@@ -9,6 +9,7 @@ import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.ChangeDrillRequest;
 import io.tidemark.v1.ChangeQuorumRequest;
+import io.tidemark.v1.ClusterHistory;
 import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.DeadLetterProblem;
@@ -19,6 +20,7 @@ import io.tidemark.v1.DescribeNodeSecurityResponse;
 import io.tidemark.v1.DescribeQuorumResponse;
 import io.tidemark.v1.DescribeReplicasResponse;
 import io.tidemark.v1.ElectionKind;
+import io.tidemark.v1.HistoryPosition;
 import io.tidemark.v1.PartitionOutcome;
 import io.tidemark.v1.QuorumVoter;
 import io.tidemark.v1.Reassignment;
@@ -94,6 +96,14 @@ public interface Admin extends AutoCloseable {
      */
     default TopicLifetimes listTopicLifetimes(long sinceMs) {
         return TopicCalls.UNRECORDED;
+    }
+
+    /**
+     * The cluster's position in its history, its restarts since an earlier position, and whether it has lost that one in a start from
+     * older disks. An empty position asks for all restarts. The result is empty below feature level 12.
+     */
+    default ClusterHistory describeHistory(HistoryPosition since) {
+        return ClusterHistory.getDefaultInstance();
     }
 
     /** Describes topics; all when no name is given. */

@@ -22,6 +22,7 @@ import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.ChangeDrillRequest;
 import io.tidemark.v1.ChangeQuorumRequest;
 import io.tidemark.v1.ChangeQuorumResponse;
+import io.tidemark.v1.ClusterHistory;
 import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.ControllerServiceGrpc;
 import io.tidemark.v1.CreateTopicRequest;
@@ -41,6 +42,7 @@ import io.tidemark.v1.ElectLeadersRequest;
 import io.tidemark.v1.ElectLeadersResponse;
 import io.tidemark.v1.ElectionKind;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.HistoryPosition;
 import io.tidemark.v1.PartitionOutcome;
 import io.tidemark.v1.PlanReassignmentsRequest;
 import io.tidemark.v1.QuorumVoter;
@@ -125,6 +127,11 @@ final class GrpcAdmin implements Admin {
     @Override
     public TopicLifetimes listTopicLifetimes(long sinceMs) {
         return topics.listLifetimes(sinceMs);
+    }
+
+    @Override
+    public ClusterHistory describeHistory(HistoryPosition since) {
+        return topics.describeHistory(since);
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.tidemark.v1.AlterConfigsRequest;
 import io.tidemark.v1.AlterConfigsResponse;
 import io.tidemark.v1.AlterTopicsRequest;
 import io.tidemark.v1.AlterTopicsResponse;
+import io.tidemark.v1.ClusterHistory;
 import io.tidemark.v1.CreatePartitionsRequest;
 import io.tidemark.v1.CreatePartitionsResponse;
 import io.tidemark.v1.CreateTopicInStateRequest;
@@ -22,6 +23,7 @@ import io.tidemark.v1.DescribeConfigsRequest;
 import io.tidemark.v1.DescribeConfigsResponse;
 import io.tidemark.v1.DescribeTopicsRequest;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.HistoryPosition;
 import io.tidemark.v1.ListTopicsRequest;
 import io.tidemark.v1.ListTopicsResponse;
 import io.tidemark.v1.TopicAlteration;
@@ -142,6 +144,21 @@ final class TopicCalls {
                         ListTopicsResponse::getError)
                 .value();
         return response.hasLifetimes() ? response.getLifetimes() : UNRECORDED;
+    }
+
+    ClusterHistory describeHistory(HistoryPosition since) {
+        // A node that predates the history then lists no topics either.
+        ListTopicsRequest request = ListTopicsRequest.newBuilder()
+                .setHistorySince(since)
+                .setLifetimesSinceMs(Long.MAX_VALUE)
+                .build();
+        return ask(
+                        "describe the history",
+                        AdminServiceGrpc.getListTopicsMethod(),
+                        request,
+                        ListTopicsResponse::getError)
+                .value()
+                .getHistory();
     }
 
     private List<TopicListing> listTopics(ListTopicsRequest request) {

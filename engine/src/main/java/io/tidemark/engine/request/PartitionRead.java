@@ -284,6 +284,7 @@ final class PartitionRead {
             transferInfo = keepBatches ? TransferInfos.of(slice, limits) : TransferInfos.at(fetchOffset(), limits);
             transferInfo.setCompactedEndOffset(compactedEndOffset).setBrokerStartedMs(startedMs);
             transferInfo.setHasTransactions(topics.hasTransactions(key()));
+            topics.describeHistory(wanted.getCopiedAt(), transferInfo);
             if (keepBatches
                     && transferInfo.getHasTransactions()
                     && TransferInfos.mayLackCommitTimes(
@@ -388,6 +389,9 @@ final class PartitionRead {
             partition.setError(refusal.error()).setErrorMessage(refusal.message());
             if (transfer && key != null && topics.mayBeDropped(key, logStartOffset)) {
                 partition.getTransferBuilder().setRequestedStartOffset(0);
+            }
+            if (transfer && wanted.hasCopiedAt() && refusal.error() == ErrorCode.ERROR_CODE_OFFSET_OUT_OF_RANGE) {
+                topics.describeHistory(wanted.getCopiedAt(), partition.getTransferBuilder());
             }
         } else if (diverging != null) {
             partition.setDivergingEpoch(diverging);

@@ -12,16 +12,20 @@ import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.ControllerTerms;
 import io.tidemark.metadata.image.internal.Failovers;
 import io.tidemark.metadata.image.internal.SiteMoves;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.metadata.recovery.RecoveryGaps;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.HistoryPosition;
 import io.tidemark.v1.LeaderHint;
 import io.tidemark.v1.TopicState;
+import io.tidemark.v1.TransferInfo;
 import io.tidemark.wire.ReservedNames;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -232,6 +236,13 @@ public final class TopicAccess {
         return partition != null
                 && RecoveryGaps.separatesLeaderEpochs(0, partition.leaderEpoch())
                 && Tiers.row(current.rows(Tiers.TABLE), key).getClosed();
+    }
+
+    /** Adds this broker's position in the cluster's history, and what has become of the reader's. */
+    void describeHistory(HistoryPosition copiedAt, TransferInfo.Builder info) {
+        ControllerTerms terms = new ControllerTerms(image.get());
+        Optional.ofNullable(terms.position()).ifPresent(info::setPosition);
+        terms.lostAfterMs(copiedAt).ifPresent(info::setLostAfterMs);
     }
 
     MirrorCuts.Visibility visibility(PartitionKey key, boolean mayBeFollower) {

@@ -6,7 +6,9 @@ import io.tidemark.engine.runtime.internal.tier.TierService;
 import io.tidemark.engine.tier.internal.Head;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierKey;
+import io.tidemark.metadata.image.internal.ControllerTerms;
 import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.v1.HistoryPosition;
 import io.tidemark.v1.TierContent;
 import org.jspecify.annotations.Nullable;
 
@@ -53,8 +55,9 @@ final class HeadWriter {
             trimDueMs = nowMs + service.paceMs();
         }
         String prefix = TierKey.prefix(Tiers.id(host.ports.image().get()), host.key);
+        HistoryPosition position = new ControllerTerms(host.ports.image().get()).position();
         TierJob job = tier -> {
-            new Head(tier.store(), prefix).publish(content);
+            new Head(tier.store(), prefix).publish(content, position);
             return new TierJob.Done(null, null);
         };
         dueMs = Long.MAX_VALUE;

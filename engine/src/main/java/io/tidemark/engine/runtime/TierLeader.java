@@ -310,10 +310,8 @@ final class TierLeader {
                     host.replica.epochs(),
                     core.localStartOffset(),
                     host.log().logEndOffset());
-            return new Running(
-                    new RootCheck(roots, prefix, host.log(), topic.status().getTruncationsCount() > 0),
-                    row,
-                    Kind.CHECK);
+            boolean wasFailedBack = topic.status().getTruncationsCount() > 0;
+            return new Running(new RootCheck(roots, prefix, host.log(), wasFailedBack, image), row, Kind.CHECK);
         }
         if (core.localStartOffset() > content.getEndOffset()) {
             onGap(row, nowMs);

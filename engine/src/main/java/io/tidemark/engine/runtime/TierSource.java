@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import io.tidemark.metadata.image.internal.ControllerTerms;
+import io.tidemark.v1.HistoryPosition;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.internal.MappedReads;
@@ -27,7 +29,8 @@ record TierSource(
         implements UploadJob.Source {
     /** A root without its content and extents. */
     static TierRoot describe(ClusterImage image, TopicImage topic, long wallMs) {
-        return TierRoot.newBuilder()
+        HistoryPosition position = new ControllerTerms(image).position();
+        return (position == null ? TierRoot.newBuilder() : TierRoot.newBuilder().setPosition(position))
                 .setClusterId(image.clusterId())
                 .setTopic(topic.name())
                 .setPartitionCount(topic.partitions().size())

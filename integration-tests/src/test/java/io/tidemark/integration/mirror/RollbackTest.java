@@ -48,8 +48,15 @@ class RollbackTest {
             Map.of("offsets.topic.num.partitions", "1", "log.retention.check.interval.ms", "100");
     private static final Map<String, String> COMPACTED =
             Map.of("cleanup.policy", "compact", "segment.ms", "100", "min.cleanable.dirty.ratio", "0");
-    private static final List<String> LOST =
-            List.of("lost-shorter", "lost-equal", "lost-longer", "lost-identical", "lost-compacted", "lost-trimmed");
+    private static final List<String> LOST = List.of(
+            "lost-shorter",
+            "lost-equal",
+            "lost-longer",
+            "lost-identical",
+            "lost-compacted",
+            "lost-trimmed",
+            "lost-emptied",
+            "lost-overtaken");
     private static final List<String> KEPT = List.of("kept-plain", "kept-compacted", "kept-trimmed", "kept-emptied");
 
     private final long timestampMs = System.currentTimeMillis();
@@ -110,8 +117,11 @@ class RollbackTest {
 
             long afterMs = backUp(source);
             assertThat(warnings).noneMatch(warning -> warning.contains("kept-"));
-            LOST.forEach(
-                    topic -> assertThat(warnings).anyMatch(warning -> warning.startsWith(topic + "-0 was truncated")));
+            LOST.stream()
+                    .filter(topic -> !topic.equals("lost-emptied") && !topic.equals("lost-overtaken"))
+                    .forEach(topic ->
+                            assertThat(warnings).anyMatch(warning -> warning.startsWith(topic + "-0 was truncated")));
+            assertThat(warnings).anyMatch(warning -> warning.startsWith("In a start from older data"));
             restore(target, beforeMs, "before");
             target.awaitRecords("before", "a", "b", "c");
             assertThat(target.committed("readers", "before")).isEqualTo(2);
@@ -262,13 +272,17 @@ class RollbackTest {
         write(source, "lost-equal", "x", "y");
         write(source, "lost-longer", "x", "y", "z");
         write(source, "lost-identical", "x", "c", "z");
-        write(source, "lost-trimmed", "x", "y", "z");
+        List.of("lost-trimmed", "lost-emptied", "lost-overtaken").forEach(topic -> write(source, topic, "x", "y", "z"));
         source.write("lost-compacted", "x", "x", "x", "x");
         write(source, "lost-compacted", "x");
         KEPT.forEach(topic -> write(source, topic, "a", "b", "c"));
         source.admin.deleteRecords(Map.of(
                 new TopicPartition("lost-trimmed", 0),
                 2L,
+                new TopicPartition("lost-emptied", 0),
+                3L,
+                new TopicPartition("lost-overtaken", 0),
+                4L,
                 new TopicPartition("kept-trimmed", 0),
                 2L,
                 new TopicPartition("kept-emptied", 0),

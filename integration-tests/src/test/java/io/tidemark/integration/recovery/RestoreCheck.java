@@ -18,13 +18,15 @@ final class RestoreCheck {
     private static final Pattern ROLLED_BACK = Pattern.compile(
             "Partitions? (.+) may lack records that the cluster held at \\S+ and lost in a start from older data");
 
+    private static final String STOPPED = "The cluster has no record of running between ";
+
     private final World world;
     private final Archive archive;
     private final RestorePlan plan;
     private final boolean promised;
     private final List<SiteModel.Moment> later;
 
-    /** The state that the restore must contain. A backup cannot know of writes that a rollback undid before it read them. */
+    /** The state that the restore must contain. */
     private final SiteModel.Moment before;
 
     /** The states on both sides of the restored time; empty if a backup may not have seen them. */
@@ -36,6 +38,7 @@ final class RestoreCheck {
         this(world, archive, plan, archive.promises.contains(plan.timeMs()));
     }
 
+    /** Unless the restore is {@code promised} to be exact, it needs only what has survived every rollback. */
     private RestoreCheck(World world, Archive archive, RestorePlan plan, boolean promised) {
         SiteModel model = world.model(archive.side);
         this.promised = promised;
@@ -122,7 +125,9 @@ final class RestoreCheck {
 
     void checkTopic(UUID id, String name, List<Reading> partitions) {
         Listing listing = new Listing(id, name, partitions.size());
-        int held = before.topics()
+        RestoreCheck exact = promised || isInDoubt(id) ? this : new RestoreCheck(world, archive, plan, true);
+        int held = exact.before
+                .topics()
                 .getOrDefault(id, new Topic(listing, List.of()))
                 .logs()
                 .size();
@@ -131,10 +136,17 @@ final class RestoreCheck {
                     number < partitions.size() ? partitions.get(number) : new Reading(0, 0, new TreeMap<>(), -1);
             // The partition must still have all that survived the rollback.
             RestoreCheck check =
-                    isNamedAsRolledBack(name + "-" + number) ? new RestoreCheck(world, archive, plan, false) : this;
+                    isNamedAsRolledBack(name + "-" + number) ? new RestoreCheck(world, archive, plan, false) : exact;
             check.checkLog(listing, number, reading);
         }
         world.tally.add("restored topic checked");
+    }
+
+    /** A link copies again what its target has lost. */
+    private boolean isInDoubt(UUID id) {
+        Topic surviving = before.topics().get(id);
+        return (surviving != null && surviving.listing().isMirror())
+                || plan.omissions().stream().anyMatch(line -> line.startsWith(STOPPED));
     }
 
     private boolean isNamedAsRolledBack(String partition) {

@@ -58,7 +58,7 @@ class RestoreExcusesTest extends InventedWorld {
     }
 
     @Test
-    void aReportedPointMayLackWhatARollbackTookOnlyInAPartitionThatThePlanNames() {
+    void aPointMayLackWhatARollbackTookOnlyIfThePlanSaysSo() {
         Listing other = new Listing(new UUID(5, 5), "h1-b", 2);
         List<Entry> log = logs.get(0);
         put(Side.EAST, other, log.subList(0, 1), List.of());
@@ -68,8 +68,15 @@ class RestoreExcusesTest extends InventedWorld {
         long pointMs = nextMoment();
         nextMillisecond();
         world.rollBack(Side.EAST);
-        east.promises.add(pointMs);
         Reading surviving = serving(log, 0, 0);
+        String stopped = "The cluster has no record of running between S and its start at U";
+
+        checkFirstPartition(pointMs, other, surviving, stopped);
+        assertReported(() -> checkFirstPartition(pointMs, other, surviving));
+        assertReported(() -> checkFirstPartition(pointMs, other, serving(log, 0), stopped));
+
+        east.promises.add(pointMs);
+        assertReported(() -> checkFirstPartition(pointMs, other, surviving, stopped));
         String lost = " may lack records that the cluster held at T and lost in ";
         String named = "Partition h1-b-0" + lost + "a start from older data";
 

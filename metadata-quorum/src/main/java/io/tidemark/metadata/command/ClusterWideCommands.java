@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.command;
 
+import io.tidemark.metadata.command.internal.BeginTerm;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.internal.ControllerTerms;
 import io.tidemark.v1.AllocateProducerIds;
 import io.tidemark.v1.CommandRecord;
 import io.tidemark.v1.CommandRecord.CommandCase;
@@ -9,37 +11,45 @@ import io.tidemark.v1.FormatCluster;
 import io.tidemark.v1.NoOp;
 import io.tidemark.v1.UpgradeFeatures;
 
-/** Commands on the state of the whole cluster: its id, feature level and producer ids. */
+/** Commands on the state of the whole cluster: its id, feature level, terms and producer ids. */
 final class ClusterWideCommands {
     static final CommandFamily FAMILY = CommandFamily.of(
-            new CommandType<>(
-                    ClusterCommand.FormatCluster.class,
-                    Caller.CONTROLLER,
-                    FeatureLevel.FIRST,
-                    CommandCase.FORMAT_CLUSTER,
-                    ClusterWideCommands::write,
-                    entry -> read(entry.getFormatCluster())),
-            new CommandType<>(
-                    ClusterCommand.UpgradeFeatures.class,
-                    Caller.CONTROLLER,
-                    FeatureLevel.FIRST,
-                    CommandCase.UPGRADE_FEATURES,
-                    ClusterWideCommands::write,
-                    entry -> read(entry.getUpgradeFeatures())),
-            new CommandType<>(
-                    ClusterCommand.AllocateProducerIds.class,
-                    Caller.BROKER,
-                    FeatureLevel.FIRST,
-                    CommandCase.ALLOCATE_PRODUCER_IDS,
-                    ClusterWideCommands::write,
-                    entry -> read(entry.getAllocateProducerIds())),
-            new CommandType<>(
-                    ClusterCommand.NoOp.class,
-                    Caller.CONTROLLER,
-                    FeatureLevel.FIRST,
-                    CommandCase.NO_OP,
-                    ClusterWideCommands::write,
-                    entry -> new ClusterCommand.NoOp()));
+                    new CommandType<>(
+                            ClusterCommand.FormatCluster.class,
+                            Caller.CONTROLLER,
+                            FeatureLevel.FIRST,
+                            CommandCase.FORMAT_CLUSTER,
+                            ClusterWideCommands::write,
+                            entry -> read(entry.getFormatCluster())),
+                    new CommandType<>(
+                            ClusterCommand.UpgradeFeatures.class,
+                            Caller.CONTROLLER,
+                            FeatureLevel.FIRST,
+                            CommandCase.UPGRADE_FEATURES,
+                            ClusterWideCommands::write,
+                            entry -> read(entry.getUpgradeFeatures())),
+                    new CommandType<>(
+                            ClusterCommand.AllocateProducerIds.class,
+                            Caller.BROKER,
+                            FeatureLevel.FIRST,
+                            CommandCase.ALLOCATE_PRODUCER_IDS,
+                            ClusterWideCommands::write,
+                            entry -> read(entry.getAllocateProducerIds())),
+                    new CommandType<>(
+                            ClusterCommand.NoOp.class,
+                            Caller.CONTROLLER,
+                            FeatureLevel.FIRST,
+                            CommandCase.NO_OP,
+                            ClusterWideCommands::write,
+                            entry -> new ClusterCommand.NoOp()),
+                    new CommandType<>(
+                            BeginTerm.class,
+                            Caller.CONTROLLER,
+                            FeatureLevel.CONTROLLER_TERMS,
+                            CommandCase.BEGIN_TERM,
+                            (command, entry) -> entry.setBeginTerm(command.term()),
+                            entry -> new BeginTerm(entry.getBeginTerm())))
+            .withTables(ControllerTerms.TABLE);
 
     private ClusterWideCommands() {}
 

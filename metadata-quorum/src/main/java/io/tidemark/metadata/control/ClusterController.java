@@ -35,6 +35,7 @@ import io.tidemark.metadata.command.SecurityCommands;
 import io.tidemark.metadata.command.SetDemotion;
 import io.tidemark.metadata.command.SetListeners;
 import io.tidemark.metadata.command.TopicStateCommands;
+import io.tidemark.metadata.command.internal.BeginTerm;
 import io.tidemark.metadata.command.internal.group.AlterGroupConfigs;
 import io.tidemark.metadata.command.internal.tier.TierCommands;
 import io.tidemark.metadata.control.internal.broker.BrokerRemoval;
@@ -51,6 +52,7 @@ import io.tidemark.metadata.control.internal.cluster.GroupConfigChanges;
 import io.tidemark.metadata.control.internal.cluster.LifetimeRecording;
 import io.tidemark.metadata.control.internal.cluster.ProducerIdBlocks;
 import io.tidemark.metadata.control.internal.cluster.SecurityChanges;
+import io.tidemark.metadata.control.internal.cluster.TermRecording;
 import io.tidemark.metadata.control.internal.draft.ClusterDraft;
 import io.tidemark.metadata.control.internal.election.IsrRules;
 import io.tidemark.metadata.control.internal.election.RecoveredElections;
@@ -127,6 +129,7 @@ public final class ClusterController {
             on(TierCommands.Forget.class, TierCommits::forget),
             on(AllocateProducerIds.class, ProducerIdBlocks::decide),
             on(ReportRecoveredLogs.class, ClusterController::rejectReport),
+            on(BeginTerm.class, TermRecording::decide),
             on(NoOp.class, (draft, command) -> draft.done()));
 
     private ClusterController() {}

@@ -173,6 +173,9 @@ public final class FeatureLevel {
     /** After a switch, a link claims a name on its old source before its own cluster creates a topic. */
     public static final int NAME_CLAIMS = 12;
 
+    /** The quorum records its controllers' terms, by which copies recognize a start from older disks. */
+    public static final int CONTROLLER_TERMS = 12;
+
     /** The highest level that this software supports. */
     public static final int LATEST = 12;
 

@@ -6,7 +6,6 @@ import io.tidemark.metadata.client.HeartbeatAnswer;
 import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.ClusterCommand.BrokerLife;
-import io.tidemark.metadata.command.ClusterCommand.FormatCluster;
 import io.tidemark.metadata.command.ClusterCommand.NoOp;
 import io.tidemark.metadata.command.ClusterCommand.PurgeTopics;
 import io.tidemark.metadata.command.ClusterCommand.ReportRecoveredLogs;
@@ -32,7 +31,6 @@ import io.tidemark.metadata.remote.QuorumView;
 import io.tidemark.v1.BalancerSettings;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.VoterReplication;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -77,13 +75,13 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
     private final StepDownTimer patience;
     private final GrayHandover handover;
     private final FencingGrace grace;
+    private final FirstCommands first;
     private final Runnable imageWaker = this::onImageMoved;
     private final AtomicBoolean imageMoved = new AtomicBoolean();
     private volatile long activeTerm = NONE;
     private @Nullable ControllerDuties duties;
     private final ControllerBalancer balancer = new ControllerBalancer();
     private long proposedMs;
-    private long formatDueMs;
     private long purgeDueMs;
 
     ControllerLoop(
@@ -108,9 +106,15 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
         this.patience = new StepDownTimer(4L * config.electionTimeoutMaxMs());
         this.handover = new GrayHandover(config, division);
         this.grace = new FencingGrace(config.sessionTimeoutMs(), nowMs());
+        this.first = new FirstCommands(config.directory().clusterId(), marginMs(config));
         thread.every(grace.pulseMs(), () -> grace.onRunning(nowMs()));
         feed.addWaker(imageWaker);
         execute(() -> {});
+    }
+
+    /** How long brokers can accept records after the last entry of the metadata log. */
+    static long marginMs(QuorumNodeConfig config) {
+        return IDLE_NO_OP_MS + LOOK_MS + config.sessionTimeoutMs();
     }
 
     /** A request of this node is about to enter the log. Any thread. */
@@ -268,12 +272,14 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
         ClusterImage image = feed.image();
         duties = new ControllerDuties(
                 DutyConfig.withLease(config.sessionTimeoutMs()), config.logComparisonWaitMs(), image, nowMs());
+        // The term enters the log before this controller accepts any other command.
+        first.onActive(division.lastCommandMs(), nowMs());
+        first.due(image, nowMs()).ifPresent(command -> propose(command, term));
         activeTerm = term;
         balancer.onActive(image, nowMs());
         handover.onActive(nowMs());
         grace.onActive();
         proposedMs = nowMs();
-        formatDueMs = nowMs();
         purgeDueMs = nowMs();
         LOG.info(
                 "node {} is the active controller in term {}",
@@ -297,15 +303,6 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
         if (!overdue.isEmpty() && nowMs() - purgeDueMs >= 0) {
             purgeDueMs = nowMs() + AGAIN_MS;
             propose(new PurgeTopics(overdue));
-        }
-    }
-
-    /** Proposes the format command until the image shows it, since an attempt's outcome may never be known. */
-    private void formatIfNew(ClusterImage image, long now) {
-        if (image.clusterId().isEmpty() && now - formatDueMs >= 0) {
-            formatDueMs = now + AGAIN_MS;
-            // Start producer ids at random, so that those of a restored copy do not collide with the original's.
-            propose(new FormatCluster(config.directory().clusterId(), new SecureRandom().nextLong() >>> 24));
         }
     }
 
@@ -394,7 +391,7 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
             if (handover.isHandingOver(image, active, now)) {
                 return;
             }
-            formatIfNew(image, now);
+            first.due(image, now).ifPresent(this::propose);
             purgeOverdue(image);
             for (BrokerLife life : active.probesDue(now)) {
                 dial(image, life);
@@ -456,7 +453,10 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
     }
 
     private void propose(ClusterCommand command) {
-        long term = activeTerm;
+        propose(command, activeTerm);
+    }
+
+    private void propose(ClusterCommand command, long term) {
         if (term == NONE) {
             return;
         }

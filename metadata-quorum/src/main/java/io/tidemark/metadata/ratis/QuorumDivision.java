@@ -4,6 +4,7 @@ package io.tidemark.metadata.ratis;
 import io.tidemark.disk.internal.Descriptors;
 import io.tidemark.metadata.control.LeaseGrant;
 import io.tidemark.metadata.remote.QuorumMember;
+import io.tidemark.v1.CommandRecord;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -16,6 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -249,6 +251,24 @@ final class QuorumDivision {
             LOG.trace("The Raft division is not available", e);
             return null;
         }
+    }
+
+    /** When the last command of this node's log was proposed, by the wall clock; 0 if the log has none. May read the disk. */
+    long lastCommandMs() {
+        try {
+            RaftLog log = log();
+            for (long index = log.getNextIndex() - 1; index >= Math.max(0, log.getStartIndex()); index--) {
+                LogEntryProto entry = log.get(index);
+                if (entry != null && entry.hasStateMachineLogEntry()) {
+                    return CommandRecord.parseFrom(
+                                    entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer())
+                            .getTimeMs();
+                }
+            }
+        } catch (IOException | IllegalStateException e) {
+            LOG.warn("Failed to read the end of the metadata log", e);
+        }
+        return 0;
     }
 
     /**

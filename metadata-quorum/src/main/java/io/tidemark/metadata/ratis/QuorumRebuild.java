@@ -4,11 +4,13 @@ package io.tidemark.metadata.ratis;
 import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.internal.ControllerTerms;
 import io.tidemark.metadata.image.internal.Lifetimes;
 import io.tidemark.metadata.recovery.RecoveredImage;
 import io.tidemark.metadata.remote.QuorumMember;
 import io.tidemark.metadata.remote.QuorumMembers;
 import io.tidemark.metadata.remote.QuorumPeers;
+import io.tidemark.v1.ControllerTerm;
 import io.tidemark.v1.DescribeQuorumResponse;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -69,7 +71,15 @@ public final class QuorumRebuild {
         // The time keeps two recoveries of one quorum from getting the same Raft group id.
         this.generation = Math.max(origin.generation() + 1, System.currentTimeMillis());
         this.term = log.last().getTerm() + 1;
-        this.image = Lifetimes.afterRecovery(recovered.image(), System.currentTimeMillis());
+        ControllerTerm recovery = ControllerTerm.newBuilder()
+                .setId(generation)
+                .setStartedMs(System.currentTimeMillis())
+                .setPreviousMs(log.lastTime().toEpochMilli())
+                .setFollowsStop(true)
+                .setMarginMs(ControllerLoop.marginMs(config))
+                .build();
+        this.image = new ControllerTerms(log.image())
+                .afterRecovery(Lifetimes.afterRecovery(recovered.image(), recovery.getStartedMs()), recovery);
         this.plan = new Plan(
                 nodeId,
                 log.last().getIndex(),

@@ -5,6 +5,7 @@ import io.tidemark.metadata.command.ClusterCommand.BrokerLife;
 import io.tidemark.metadata.command.ClusterCommand.ConfigChange;
 import io.tidemark.metadata.command.ClusterCommand.ElectionKind;
 import io.tidemark.metadata.command.ClusterCommand.IsrProposal;
+import io.tidemark.metadata.command.internal.BeginTerm;
 import io.tidemark.metadata.command.internal.group.AlterGroupConfigs;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterDelta;
@@ -17,6 +18,7 @@ import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.RecoveryState;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ChangeGroupConfigs;
+import io.tidemark.v1.ControllerTerm;
 import io.tidemark.v1.DrillAction;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.GroupConfigRecord;
@@ -131,6 +133,15 @@ final class Samples {
                                 .setGroupId("workers")
                                 .putConfigs("share.auto.offset.reset", "earliest"))
                         .addRemove("share.isolation.level")
+                        .build()));
+        commands.put(
+                "begin-term",
+                new BeginTerm(ControllerTerm.newBuilder()
+                        .setId(7)
+                        .setStartedMs(5_000)
+                        .setPreviousMs(1_000)
+                        .setFollowsStop(true)
+                        .setMarginMs(9_000)
                         .build()));
         commands.put("drain-broker", new ClusterCommand.DrainBroker(LIFE, true));
         commands.put("set-demotion", new SetDemotion(LIFE, new Demotion(Demotion.State.STALLED, 2)));

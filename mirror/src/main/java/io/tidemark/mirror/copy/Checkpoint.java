@@ -2,6 +2,7 @@
 package io.tidemark.mirror.copy;
 
 import io.tidemark.engine.request.WireIds;
+import io.tidemark.v1.HistoryPosition;
 import io.tidemark.v1.MirrorCutRange;
 import io.tidemark.v1.MirrorGap;
 import io.tidemark.v1.MirrorPartitionRecord;
@@ -113,6 +114,13 @@ final class Checkpoint {
 
     void putAwaited(List<MirrorReplacements> awaited) {
         change().clearAwaited().addAllAwaited(awaited);
+    }
+
+    /** Returns whether the term is new. Within a term, the position is saved only along with the next change. */
+    boolean putSourcePosition(HistoryPosition position) {
+        boolean isNew = position.getTermId() != row.getSourcePosition().getTermId();
+        (isNew ? change() : row).setSourcePosition(position);
+        return isNew;
     }
 
     void putUnverified(long endOffset) {

@@ -11,7 +11,7 @@ import io.tidemark.mirror.source.SourcePartition;
  * @param owner the local topic's owner
  * @param tombstoneRetentionMs {@code delete.retention.ms} of a compacted topic; otherwise {@link Long#MAX_VALUE}
  * @param chained whether the source topic has itself been a mirror since the copy began
- * @param storesReplacements whether the feature level allows awaited replacements in the checkpoint
+ * @param storesReplacements whether the feature level allows awaited replacements and the source's position in the checkpoint
  */
 public record CopyTask(
         PartitionKey key,

@@ -35,6 +35,7 @@ final class PartitionCopier {
     private final LocalEnd localEnd;
     private final CutProgress cut;
     private final AwaitedReplacements awaited;
+    private final SourceLineage lineage;
     private final Standstill standstill = new Standstill();
     private final EarlierRecords earlier = new EarlierRecords();
     private final Retry source = new Retry(CopyState.STARTING);
@@ -77,6 +78,7 @@ final class PartitionCopier {
         this.sourceEndOffset =
                 checkpoint.row().hasSourceEndOffset() ? checkpoint.row().getSourceEndOffset() : -1;
         this.highestSourceEndOffset = sourceEndOffset;
+        this.lineage = new SourceLineage(checkpoint);
         this.awaited = new AwaitedReplacements(checkpoint, follower);
     }
 
@@ -124,7 +126,7 @@ final class PartitionCopier {
         flight = started;
         SourceFollower.Position next =
                 follower.position(queue.endOffset(), divergence.lastEpoch(task, queue.endOffset()));
-        return new SourceFetch.Position(task.source(), next.offset(), next.lastEpoch());
+        return new SourceFetch.Position(task.source(), next.offset(), next.lastEpoch(), lineage.position());
     }
 
     /** Anything can happen to the source during a pause, so the partition counts as copying again only once it responds. */
@@ -191,7 +193,7 @@ final class PartitionCopier {
         long lastEndOffset = last == null ? queue.endOffset() : last.endOffset();
         Copy copy = copy(read, lastEndOffset);
         SourceFollower.Finding finding = follower.classify(response, copy, nowMs);
-        switch (finding.event()) {
+        switch (lineage.onEvent(finding.event(), read, queue.isEmptyFrom(0) ? null : last, task.storesReplacements())) {
             case RECORDS, TOMBSTONES_EXPIRED -> {
                 SourceRead.Records records = (SourceRead.Records) read;
                 boolean isKept = cut.trims().hasKept(records.logStartOffset(), queue, checkpoint);
@@ -315,9 +317,8 @@ final class PartitionCopier {
         if (task.storesReplacements() && SourceFollower.lacksRecords(split, accepted.size(), fromOffset)) {
             awaited.onCompacted(split, queue.committedOffset(), clock.wallMs());
         }
-        if (checkpoint.row().getSequence() != sequence) {
-            requiredSequence = checkpoint.row().getSequence();
-        }
+        boolean hasChanged = checkpoint.row().getSequence() != sequence;
+        requiredSequence = hasChanged ? checkpoint.row().getSequence() : Math.max(requiredSequence, lineage.sequence());
         for (ImportRequest.Builder chunk : ImportChunks.of(records, accepted, limits.chunkBytes(), suspectEndOffset)) {
             queue.add(chunk, requiredSequence, answered.buffer());
         }

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.source;
 
+import io.tidemark.v1.HistoryPosition;
 import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request to one source broker.
@@ -24,8 +26,18 @@ public record SourceFetch(
      * Where to read.
      *
      * @param lastEpoch the source's leader epoch of the batch before the offset; -1 if unknown
+     * @param copiedAt the source's position when the copy was last extended or compared; null if unknown
      */
-    public record Position(SourcePartition partition, long offset, int lastEpoch) {}
+    public record Position(
+            SourcePartition partition,
+            long offset,
+            int lastEpoch,
+            @Nullable HistoryPosition copiedAt) {
+        /** Without a position in the source's history. */
+        public Position(SourcePartition partition, long offset, int lastEpoch) {
+            this(partition, offset, lastEpoch, null);
+        }
+    }
 
     /** The largest response to accept, including the fields around the batches. */
     public int responseMaxBytes() {

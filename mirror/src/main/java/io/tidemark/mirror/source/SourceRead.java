@@ -2,6 +2,7 @@
 package io.tidemark.mirror.source;
 
 import io.tidemark.client.transfer.ReadSession;
+import io.tidemark.v1.HistoryPosition;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ public sealed interface SourceRead {
      * @param session who served the read; null if unknown, so that the history is compared only at the start and after failures
      * @param lastStableOffset where an open transaction holds the readable batches back; otherwise the high watermark
      * @param requestedStartOffset as in {@link History}, also for a source without one
+     * @param lineage null for a source that records no controller terms
      */
     record Records(
             ByteBuffer batches,
@@ -24,8 +26,20 @@ public sealed interface SourceRead {
             @Nullable History history,
             @Nullable ReadSession session,
             long lastStableOffset,
-            long requestedStartOffset)
+            long requestedStartOffset,
+            @Nullable Lineage lineage)
             implements SourceRead {
+        /** Without a lineage. */
+        public Records(
+                ByteBuffer batches,
+                long logStartOffset,
+                long highWatermark,
+                @Nullable History history,
+                @Nullable ReadSession session,
+                long lastStableOffset,
+                long requestedStartOffset) {
+            this(batches, logStartOffset, highWatermark, history, session, lastStableOffset, requestedStartOffset, null);
+        }
 
         /** Only the history can show that the start was not requested. */
         public Records(
@@ -65,8 +79,17 @@ public sealed interface SourceRead {
      * The offset is below the source's log start.
      *
      * @param requestedStartOffset as in {@link History}
+     * @param lineage null for a source that records no controller terms
      */
-    record BelowStart(long logStartOffset, long requestedStartOffset) implements SourceRead {
+    record BelowStart(
+            long logStartOffset,
+            long requestedStartOffset,
+            @Nullable Lineage lineage) implements SourceRead {
+        /** Without a lineage. */
+        public BelowStart(long logStartOffset, long requestedStartOffset) {
+            this(logStartOffset, requestedStartOffset, null);
+        }
+
         /** After retention or a trim. */
         public BelowStart(long logStartOffset) {
             this(logStartOffset, Long.MAX_VALUE);
@@ -137,6 +160,15 @@ public sealed interface SourceRead {
             this(arrivalTimesMs, approximateEndOffset, completeUntilMs, compactedEndOffset, false);
         }
     }
+
+    /**
+     * What a Tidemark cluster has recorded of its own history.
+     *
+     * @param position where it is now
+     * @param lostAfterMs it lacks the batches that had been copied at the request's position and that arrived after this time; the
+     *     highest value if it knows of none
+     */
+    record Lineage(HistoryPosition position, long lostAfterMs) {}
 
     /** Why a read failed. */
     enum Cause {

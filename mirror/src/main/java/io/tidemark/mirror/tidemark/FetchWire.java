@@ -17,6 +17,7 @@ import io.tidemark.v1.TransferInfo;
 import io.tidemark.wire.FieldBytes;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Translates between the source port and the Fetch RPC. */
 public final class FetchWire {
@@ -39,6 +40,9 @@ public final class FetchWire {
                     .setMaxBytes(fetch.partitionMaxBytes());
             if (position.lastEpoch() >= 0) {
                 partition.setLastFetchedEpoch(position.lastEpoch());
+            }
+            if (position.copiedAt() != null) {
+                partition.setCopiedAt(position.copiedAt());
             }
         }
         return request.build();
@@ -68,7 +72,10 @@ public final class FetchWire {
             case ERROR_CODE_UNSPECIFIED -> records(read, connection);
             case ERROR_CODE_OFFSET_OUT_OF_RANGE ->
                 position.offset() < read.getLogStartOffset()
-                        ? new SourceRead.BelowStart(read.getLogStartOffset(), requestedStart(read.getTransfer()))
+                        ? new SourceRead.BelowStart(
+                                read.getLogStartOffset(),
+                                requestedStart(read.getTransfer()),
+                                lineage(read.getTransfer()))
                         : new SourceRead.Diverged(position.offset() - 1);
             case ERROR_CODE_CORRUPT_BATCH -> new SourceRead.Failed(SourceRead.Cause.UNREADABLE, read.getErrorMessage());
             default ->
@@ -80,6 +87,13 @@ public final class FetchWire {
 
     private static long requestedStart(TransferInfo info) {
         return info.hasRequestedStartOffset() ? info.getRequestedStartOffset() : Long.MAX_VALUE;
+    }
+
+    private static SourceRead.@Nullable Lineage lineage(TransferInfo info) {
+        return info.hasPosition()
+                ? new SourceRead.Lineage(
+                        info.getPosition(), info.hasLostAfterMs() ? info.getLostAfterMs() : Long.MAX_VALUE)
+                : null;
     }
 
     private static SourceRead records(FetchedPartition read, String connection) {
@@ -105,6 +119,8 @@ public final class FetchWire {
                         info.getCleanedEndOffset() > 0,
                         requestedStart(info)),
                 ReadSession.of(connection, info),
-                read.hasLastStableOffset() ? read.getLastStableOffset() : read.getHighWatermark());
+                read.hasLastStableOffset() ? read.getLastStableOffset() : read.getHighWatermark(),
+                requestedStart(info),
+                lineage(info));
     }
 }

@@ -15,6 +15,7 @@ import io.tidemark.record.Compression;
 import io.tidemark.record.Crc;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.HistoryPosition;
 import io.tidemark.v1.ImportRequest;
 import io.tidemark.v1.ImportResponse;
 import java.nio.ByteBuffer;
@@ -44,6 +45,11 @@ final class ModelLog {
     long completeUntilMs;
     int epoch;
     int restarts;
+
+    /** Null unless the cluster records its terms: after which time it has lost the batches of earlier terms. */
+    @Nullable
+    Long lostAfterMs;
+
     /** Where an open transaction begins. */
     long openOffset = Long.MAX_VALUE;
 
@@ -91,7 +97,7 @@ final class ModelLog {
             return new SourceRead.Diverged(position.offset() - 1);
         }
         if (position.offset() < start) {
-            return new SourceRead.BelowStart(start, requestedStart);
+            return new SourceRead.BelowStart(start, requestedStart, lineage(position));
         }
         if (position.lastEpoch() >= 0) {
             EpochHistory.End known = Objects.requireNonNull(epochs().endOffsetFor(position.lastEpoch(), end));
@@ -113,9 +119,26 @@ final class ModelLog {
                 ByteBuffer.wrap(found.toByteArray()),
                 start,
                 Math.min(end, highWatermark),
-                history,
+                lostAfterMs == null ? history : timed(found),
                 new ReadSession("connection " + restarts, epoch, 0),
-                stableOffset());
+                stableOffset(),
+                history == null ? Long.MAX_VALUE : history.requestedStartOffset(),
+                lineage(position));
+    }
+
+    /** A batch arrives at its timestamp, plus 1. */
+    private static SourceRead.History timed(ByteString found) {
+        List<Long> arrivalsMs = Batches.split(ByteBuffer.wrap(found.toByteArray())).stream()
+                .map(batch -> RecordBatch.maxTimestampMs(batch) + 1)
+                .toList();
+        return new SourceRead.History(arrivalsMs, 0, 0, 0);
+    }
+
+    private SourceRead.@Nullable Lineage lineage(SourceFetch.Position position) {
+        HistoryPosition now =
+                HistoryPosition.newBuilder().setTermId(restarts + 1L).build();
+        boolean isEarlier = position.copiedAt() != null && !now.equals(position.copiedAt());
+        return lostAfterMs == null ? null : new SourceRead.Lineage(now, isEarlier ? lostAfterMs : Long.MAX_VALUE);
     }
 
     private EpochHistory epochs() {

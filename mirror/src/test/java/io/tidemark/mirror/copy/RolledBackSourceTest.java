@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A source without arrival times, such as Kafka, is started from older data. */
+/** A source is started from older data. Unless it records its terms, it has no arrival times, like Kafka. */
 class RolledBackSourceTest {
     private final CopyRig rig = new CopyRig(1);
     private final ModelLog source = rig.sources.get(0);
@@ -53,6 +53,39 @@ class RolledBackSourceTest {
         assertThat(rig.status().state()).isEqualTo(CopyState.COPYING);
         assertThat(rig.status().message()).isEmpty();
         rig.assertCopied();
+    }
+
+    /** The source trims to the end of the copy or beyond, or compacts its last batch away if the start is 0. */
+    @ParameterizedTest
+    @CsvSource({
+        "RUNNING,5,10",
+        "RUNNING,5,12",
+        "PAUSED,5,10",
+        "PAUSED,5,12",
+        "PAUSED,5,0",
+        "RESTARTED,5,10",
+        "RESTARTED,5,12",
+        "RESTARTED,5,0",
+        "RUNNING,10,12",
+        "PAUSED,10,0",
+        "RESTARTED,10,10"
+    })
+    void aSourceThatRecordsItsTermsNeedsNoEvidenceInItsLog(Copier copier, long kept, int start) {
+        rig.keepsHistory = true;
+        source.lostAfterMs = kept;
+        target.lostAfterMs = kept;
+
+        rollBack(copier, kept, () -> {
+            source.append(15 - (int) kept, 10);
+            source.start = start;
+            if (start == 0) {
+                source.batches.remove(9);
+            }
+        });
+
+        assertThat(rig.status().state()).isEqualTo(kept < 10 ? CopyState.SOURCE_TRUNCATED : CopyState.COPYING);
+        assertThat(target.end).isEqualTo(kept < 10 ? 10 : 15);
+        assertThat(target.start).isEqualTo(kept < 10 ? 0 : start);
     }
 
     @Test

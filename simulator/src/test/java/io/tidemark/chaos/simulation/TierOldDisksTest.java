@@ -9,9 +9,12 @@ import io.tidemark.engine.tier.internal.Heartbeat;
 import io.tidemark.engine.tier.internal.HeldRoot;
 import io.tidemark.engine.tier.internal.TierKey;
 import io.tidemark.metadata.command.ClusterCommand;
+import io.tidemark.metadata.image.internal.Tiers;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster starts from old disks, on a store with later uploads. An equal run that stops earlier stands for the old disks. */
 class TierOldDisksTest {
@@ -92,6 +95,83 @@ class TierOldDisksTest {
         assertThat(orders.objects()).containsAll(objects);
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {40, 60, 80})
+    void laterUploadsStayIfTheirOffsetsAreWrittenAndTrimmedBeforeTheStoreIsReached(long trimmed) {
+        List<String> objects = loseAt(60);
+        startWithoutStore(trimmed);
+        old.store.setFailureChance(0);
+        confirmThatNoCopyRuns();
+        orders.configure(EAGER);
+        orders.tierUntil(100);
+        old.pass(SWEEPS_MS);
+
+        assertThat(orders.objects()).containsAll(objects);
+        assertThat(orders.status().getHeldRecords()).contains("offsets 0 to 59");
+
+        old.store.delete(HeldRoot.key(TierKey.prefix("simulated", orders.key)));
+        orders.failOver(1_000);
+        old.await("the objects are deleted", () -> objects.stream().noneMatch(orders.objects()::contains));
+    }
+
+    /** Each of these steps takes a version, until the row has passed those of the later uploads. */
+    @ParameterizedTest
+    @ValueSource(strings = {"on", "off", "deleted"})
+    void laterUploadsStayIfTheRowOvertakesThemBeforeTheStoreIsReached(String end) {
+        List<String> objects = loseAt(22);
+        startWithoutStore(40);
+        while (Tiers.row(old.image().rows(Tiers.TABLE), orders.key).getVersion()
+                <= Tiers.row(lost.image().rows(Tiers.TABLE), later.key).getVersion()) {
+            setTiering(false);
+            setTiering(true);
+        }
+        if (end.equals("off")) {
+            setTiering(false);
+        } else if (end.equals("deleted")) {
+            old.submit(new ClusterCommand.DeleteTopic(orders.key.topicId()));
+        }
+        old.store.setFailureChance(0);
+        confirmThatNoCopyRuns();
+
+        assertThat(orders.objects()).containsAll(objects);
+    }
+
+    @Test
+    void anOrdinaryRestartHoldsNothingThatWasTrimmedBeforeTheStoreWasReached() {
+        copyDisks();
+        List<String> objects =
+                orders.objects().stream().filter(key -> key.contains("/data-")).toList();
+        old.store.setFailureChance(1);
+        beginTerm(old, 3);
+        restart(old, orders);
+        orders.writeUntil(40);
+        orders.deleteBefore(40);
+        old.store.setFailureChance(0);
+
+        old.await("the objects are deleted", () -> objects.stream().noneMatch(orders.objects()::contains));
+        assertThat(orders.status().getHeldRecords()).isEmpty();
+    }
+
+    private void startWithoutStore(long trimmed) {
+        old.store.setFailureChance(1);
+        startOldDisks();
+        orders.writeUntil(trimmed);
+        orders.deleteBefore(trimmed);
+    }
+
+    private void setTiering(boolean isOn) {
+        assertThat(orders.configure("remote.storage.enable=" + isOn, "remote.log.delete.on.disable=true")
+                        .message())
+                .isEmpty();
+        old.await(
+                "the row follows",
+                () -> Tiers.row(old.image().rows(Tiers.TABLE), orders.key).getClosed() != isOn);
+    }
+
+    private static void beginTerm(TieredCluster cluster, long number) {
+        cluster.stage.quorum().beginTerm(number, 1_000 * number);
+    }
+
     /** Returns the data objects of the lost cluster. */
     private List<String> loseAt(long endOffset) {
         copyDisks();
@@ -101,6 +181,8 @@ class TierOldDisksTest {
     }
 
     private void copyDisks() {
+        beginTerm(lost, 1);
+        beginTerm(old, 1);
         upload(lost, later, 20);
         upload(old, orders, 20);
         old.tier.stopChecking();
@@ -113,6 +195,7 @@ class TierOldDisksTest {
 
     private void startOldDisks() {
         old.store.share(lost.store);
+        beginTerm(old, 3);
         restart(old, orders);
     }
 

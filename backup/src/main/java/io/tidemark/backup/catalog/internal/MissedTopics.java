@@ -97,7 +97,7 @@ public final class MissedTopics {
                     switch (cause) {
                         case NEW -> 0;
                         case UNRECORDED, ROLLED_BACK -> all.size();
-                        case DELETED, UNSELECTED ->
+                        case DELETED, UNSELECTED, STOPPED ->
                             all.size() > ENTRIES_MAX ? all.size() - ENTRIES_MAX + DoubtfulTimes.WINDOWS_MAX : 0;
                     };
             DoubtfulTimes nameless = new DoubtfulTimes(List.of());

@@ -124,6 +124,7 @@ final class SourceSelection {
         sources.forEach(
                 (name, source) -> failovers.add(catalog.topic(source.id()).orElseThrow(), name));
         failovers.report();
+        Stops.report(catalog, List.copyOf(sources.values()), timeMs, findings);
         return List.copyOf(sources.values());
     }
 

@@ -18,6 +18,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.TopicStates;
+import io.tidemark.metadata.image.internal.ControllerTerms;
 import io.tidemark.metadata.image.internal.Lifetimes;
 import io.tidemark.v1.CreatePartitionsRequest;
 import io.tidemark.v1.CreatePartitionsResponse;
@@ -227,6 +228,11 @@ public final class TopicRequests {
                     .build();
         }
         ClusterImage image = backend.metadata().image();
+        if (request.hasHistorySince()) {
+            return ListTopicsResponse.newBuilder()
+                    .setHistory(new ControllerTerms(image).since(request.getHistorySince()))
+                    .build();
+        }
         if (request.hasLifetimesSinceMs()) {
             return ListTopicsResponse.newBuilder()
                     .setLifetimes(

@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * Deletes a partition's objects. A commit adds only objects of its own version, so an object up to a row's version that the row's
  * root does not reach will never be listed again. That holds for a row of any age. Every call blocks.
  */
-public record Garbage(TierStore store, TierTree tree, String tierId, Deletions deletions) {
+public record Garbage(TierStore store, TierTree tree, String tierId, Deletions deletions, RootOrigins origins) {
     public Garbage(TierStore store, TierTree tree, String tierId) {
-        this(store, tree, tierId, new Deletions());
+        this(store, tree, tierId, new Deletions(), RootOrigins.UNKNOWN);
     }
 
     /** Deletes what the row does not need. Nothing is deleted unless its root and pages can be read. */
@@ -73,7 +73,12 @@ public record Garbage(TierStore store, TierTree tree, String tierId, Deletions d
             return "";
         }
         TierKey root = published == null ? null : TierKey.parse(published.getRootKey());
-        if (published == null || root == null || !root.prefix().equals(head.prefix()) || isReleased(root, row)) {
+        if (published == null || root == null || !root.prefix().equals(head.prefix())) {
+            return "";
+        }
+        // A trim or a change of the tiering needs no store, and can take the version of a lost commit.
+        boolean isRows = published.getRootKey().equals(row.getContent().getRootKey());
+        if (isReleased(root, row) && (isRows || origins.lostCommit(head, tree) == null)) {
             return "";
         }
         return "the store has offsets " + published.getStartOffset() + " to " + (published.getEndOffset() - 1)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.tier.internal;
 
+import io.tidemark.v1.HistoryPosition;
 import io.tidemark.v1.TierContent;
 import io.tidemark.v1.TierRoot;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +17,14 @@ public record Head(TierStore store, String prefix) {
 
     /** Null before the first commit, and once all objects are deleted. */
     public @Nullable TierContent read() throws TierException {
+        TierRoot head = readWithPosition();
+        return head == null ? null : head.getContent();
+    }
+
+    @Nullable
+    TierRoot readWithPosition() throws TierException {
         byte[] bytes = store.find(key());
-        return bytes == null ? null : TierFormat.root(key(), bytes).getContent();
+        return bytes == null ? null : TierFormat.root(key(), bytes);
     }
 
     /** Whether the head names a commit after that version of the row. */
@@ -73,12 +80,19 @@ public record Head(TierStore store, String prefix) {
         }
     }
 
-    /** A tier without records gets no new head, so that its prefix stays empty. */
     public void publish(TierContent content) throws TierException {
+        publish(content, null);
+    }
+
+    /**
+     * A tier without records gets no new head, so that its prefix stays empty.
+     *
+     * @param position of an image that has the content's commit
+     */
+    public void publish(TierContent content, @Nullable HistoryPosition position) throws TierException {
         if (!content.getRootKey().isEmpty() || store.find(key()) != null) {
-            store.replace(
-                    key(),
-                    TierFormat.encode(TierRoot.newBuilder().setContent(content).build()));
+            TierRoot.Builder head = TierRoot.newBuilder().setContent(content);
+            store.replace(key(), TierFormat.encode((position == null ? head : head.setPosition(position)).build()));
         }
     }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A root with records that the partition's own history lacks, as after a start from old disks or an unclean election. The object
  * {@code held} in the partition's prefix has one line for each. Nothing that they list is deleted until an operator removes it.
  *
- * @param fromOffset the first offset at which the histories differ
+ * @param fromOffset the first offset at which the histories may differ
  */
 public record HeldRoot(long fromOffset, long endOffset, String rootKey) {
     private static final Pattern FORM = Pattern.compile("(\\d{1,18}) (\\d{1,18}) (\\S+)");

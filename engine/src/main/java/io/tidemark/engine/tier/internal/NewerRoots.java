@@ -10,6 +10,7 @@ import io.tidemark.v1.TierRecord;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,8 +90,10 @@ public record NewerRoots(TierRecord row, EpochHistory epochs, long localStartOff
      * Adds the roots with records that neither the leader nor a held root has. Blocks.
      *
      * @param roots newest first
+     * @param foreign those that another history may have written, whose records count as the leader's only if that can be shown
      */
-    public List<HeldRoot> hold(List<TierKey> roots, List<HeldRoot> known, TierTree tree, OwnRecords own)
+    public List<HeldRoot> hold(
+            List<TierKey> roots, Set<TierKey> foreign, List<HeldRoot> known, TierTree tree, OwnRecords own)
             throws TierException, IOException {
         List<HeldRoot> held = new ArrayList<>(known);
         for (TierKey key : roots) {
@@ -100,6 +103,9 @@ public record NewerRoots(TierRecord row, EpochHistory epochs, long localStartOff
             }
             long agreedEnd = TierEpochs.agreedEnd(root, epochs, localStartOffset, logEndOffset);
             long fromOffset = Math.min(Math.max(agreedEnd, root.getStartOffset()), own.commonEnd(root));
+            if (foreign.contains(key) && !own.has(root, fromOffset - 1)) {
+                fromOffset = root.getStartOffset();
+            }
             if (fromOffset < root.getEndOffset()) {
                 held.add(new HeldRoot(fromOffset, root.getEndOffset(), root.getRootKey()));
             }

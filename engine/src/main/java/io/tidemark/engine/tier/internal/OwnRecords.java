@@ -43,9 +43,19 @@ public record OwnRecords(
 
     /** A batch that either side has lost, deleted or compacted contradicts nothing. */
     private boolean isSame(TierContent root, long offset) throws TierException, IOException {
-        Batch own = offset >= localStartOffset ? onDisk(offset) : batchAt(tree, uploaded, offset);
+        Batch own = own(offset);
         Batch other = own == null ? null : batchAt(tree, root, offset);
         return other == null || other.equals(own);
+    }
+
+    /** Whether the leader still has the root's batch at an offset, which shows that their histories are equal up to there. */
+    public boolean has(TierContent root, long offset) throws TierException, IOException {
+        Batch other = offset < logEndOffset ? batchAt(tree, root, offset) : null;
+        return other != null && other.equals(own(offset));
+    }
+
+    private @Nullable Batch own(long offset) throws TierException, IOException {
+        return offset >= localStartOffset ? onDisk(offset) : batchAt(tree, uploaded, offset);
     }
 
     /** Whether a later root has the last batch of an earlier one, and so all that it had not deleted. */

@@ -7,6 +7,7 @@ import io.tidemark.metadata.command.ClusterCommand.FormatCluster;
 import io.tidemark.metadata.command.ClusterCommand.NoOp;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.CommandContext;
+import io.tidemark.metadata.command.internal.BeginTerm;
 import io.tidemark.metadata.control.ClusterController;
 import io.tidemark.metadata.control.Decision;
 import io.tidemark.metadata.control.ProbeResult;
@@ -14,6 +15,7 @@ import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.v1.ControllerTerm;
 import io.tidemark.v1.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -93,6 +95,18 @@ public final class SimQuorum {
                                 before.topics().values(), imageAt(toIndex).tables())));
         images.add(ClusterImages.apply(before, delta));
         deltas.add(delta);
+        voters.forEach(voter -> voter.applied(image()));
+    }
+
+    /** Records a term that follows a stop of the whole cluster. The voters record none by themselves, because they never all stop. */
+    public void beginTerm(long id, long startedMs) {
+        ControllerTerm begun = ControllerTerm.newBuilder()
+                .setId(id)
+                .setStartedMs(startedMs)
+                .setFollowsStop(true)
+                .build();
+        apply(new Proposal(
+                term, new BeginTerm(begun), new CommandContext(-1, term, 0, 0), voters.get(leader), unused -> {}));
         voters.forEach(voter -> voter.applied(image()));
     }
 

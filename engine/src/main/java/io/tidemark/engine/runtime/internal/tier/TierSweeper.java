@@ -5,6 +5,7 @@ import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.tier.internal.Deletions;
 import io.tidemark.engine.tier.internal.Garbage;
 import io.tidemark.engine.tier.internal.Heartbeat;
+import io.tidemark.engine.tier.internal.RootOrigins;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierTree;
 import io.tidemark.metadata.client.MetadataClient;
@@ -14,6 +15,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.Uuids;
+import io.tidemark.metadata.image.internal.ControllerTerms;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.ForgetTiers;
 import io.tidemark.v1.TierRecord;
@@ -107,7 +109,11 @@ final class TierSweeper implements Runnable {
     /** The garbage of a root is decided from the store, never from a copy that may have outlived it. */
     private Garbage garbage(ClusterImage image, PartitionKey key) {
         return new Garbage(
-                tier.store, new TierTree(tier.store), Tiers.id(image), unfinished.getOrDefault(key, new Deletions()));
+                tier.store,
+                new TierTree(tier.store),
+                Tiers.id(image),
+                unfinished.getOrDefault(key, new Deletions()),
+                new RootOrigins(new ControllerTerms(image)));
     }
 
     private void sweep(ClusterImage image, PartitionKey key, TierRecord row) throws TierException {

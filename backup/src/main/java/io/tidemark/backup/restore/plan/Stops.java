@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore.plan;
+
+import io.tidemark.backup.catalog.Catalog;
+import io.tidemark.backup.catalog.MissedTopic;
+import io.tidemark.backup.catalog.Window;
+import io.tidemark.backup.catalog.internal.PossibleLoss;
+import io.tidemark.backup.restore.plan.SourceSelection.Source;
+import io.tidemark.text.Times;
+import java.util.List;
+
+/** Nothing tells a cluster that was stopped from one that ran and then started from older disks, unless a backup read it meanwhile. */
+final class Stops {
+    private Stops() {}
+
+    /** Reports a time of which the cluster has no record. */
+    static void report(Catalog catalog, List<Source> sources, long timeMs, PlanFindings findings) {
+        if (sources.stream().noneMatch(source -> isInDoubt(source, timeMs))) {
+            return;
+        }
+        catalog.missed().stream()
+                .filter(missed -> missed.cause() == MissedTopic.Cause.STOPPED)
+                .map(MissedTopic::times)
+                .filter(times -> times.contains(timeMs))
+                .findFirst()
+                .ifPresent(times -> findings.omission(describe(times)));
+    }
+
+    /** A link copies its records again, and a known rollback is reported with its partitions. */
+    private static boolean isInDoubt(Source source, long timeMs) {
+        return source.settings().mirror() == null
+                && source.timelines().stream()
+                        .flatMap(timeline -> PossibleLoss.of(timeline).stream())
+                        .noneMatch(loss -> loss.cause() == PossibleLoss.Cause.ROLLBACK
+                                && loss.times().contains(timeMs));
+    }
+
+    private static String describe(Window times) {
+        String before = Times.format(times.firstMs() - 1);
+        return "The cluster has no record of running between " + before + " and its start at "
+                + Times.format(times.lastMs() + 1) + ". If it was started from older disks, the restore lacks what was"
+                + " written in between. If it was only stopped, nothing is missing. The nearest exact point is --to-time "
+                + before + ".";
+    }
+}
