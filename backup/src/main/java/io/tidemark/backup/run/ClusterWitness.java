@@ -58,7 +58,9 @@ final class ClusterWitness {
                 .build());
         if (history.hasRollback()) {
             ControllerTerm term = history.getRollback();
-            capture.onRollback(new Window(Math.min(term.getPreviousMs(), term.getStartedMs()), term.getStartedMs()));
+            // The lost history lasted at least until the previous listing, so no earlier restart was the rollback.
+            long afterMs = Math.max(term.getPreviousMs(), capture.catalog().listedMs());
+            capture.onRollback(new Window(Math.min(afterMs, term.getStartedMs()), term.getStartedMs()));
         }
         history.getRestartsList().forEach(term -> capture.onRestart(term.getPreviousMs(), term.getStartedMs()));
         HistoryPosition now = history.getPosition();

@@ -152,6 +152,19 @@ class UnreadRecordsTest {
     }
 
     @Test
+    void theRestartAtWhichTheDisksWereCopiedIsNotTakenForTheRollback() {
+        b.fill(2);
+        long copiedMs = source.nowMs();
+        source.beginTerm(copiedMs, false);
+        backUp(".*");
+        source.beginTerm(copiedMs, true);
+
+        backUp(".*");
+
+        assertThat(plan(".*", copiedMs).omissions()).isEmpty();
+    }
+
+    @Test
     void aPointThatWasBackedUpJustBeforeACrashStaysExact() {
         source.beginTerm(firstMs - 3, false);
 

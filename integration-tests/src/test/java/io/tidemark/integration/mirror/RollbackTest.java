@@ -116,7 +116,9 @@ class RollbackTest {
             assertThat(target.committed("readers", "lost-longer")).isEqualTo(2);
 
             long afterMs = backUp(source);
-            assertThat(warnings).noneMatch(warning -> warning.contains("kept-"));
+            assertThat(warnings)
+                    .noneMatch(
+                            warning -> warning.contains("kept-") && !warning.startsWith("In a start from older data"));
             LOST.stream()
                     .filter(topic -> !topic.equals("lost-emptied") && !topic.equals("lost-overtaken"))
                     .forEach(topic ->

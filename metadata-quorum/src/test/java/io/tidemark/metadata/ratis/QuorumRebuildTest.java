@@ -44,7 +44,7 @@ class QuorumRebuildTest {
             Files.delete(obstacle);
 
             quorum.startAll();
-            assertThat(quorum.node(1).image()).isEqualTo(before);
+            assertThat(TestQuorum.withoutTerms(quorum.node(1).image())).isEqualTo(TestQuorum.withoutTerms(before));
 
             quorum.runningIds().forEach(quorum::kill);
             // Without snapshots the image must come from the log, as after kill -9.

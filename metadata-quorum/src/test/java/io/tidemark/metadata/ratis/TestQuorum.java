@@ -2,9 +2,15 @@
 package io.tidemark.metadata.ratis;
 
 import io.tidemark.metadata.client.VoterAddress;
+import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.Endpoint;
+import io.tidemark.metadata.image.TableChanges;
+import io.tidemark.metadata.image.Tables;
+import io.tidemark.metadata.image.internal.ControllerTerms;
 import io.tidemark.metadata.remote.RemoteMetadataClient;
+import io.tidemark.v1.ControllerTerm;
 import io.tidemark.v1.VoterReplication;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -211,6 +217,18 @@ final class TestQuorum implements AutoCloseable {
                     .allMatch(image ->
                             image.index() >= index && withoutIndex(image).equals(withoutIndex(images.get(0))));
         });
+    }
+
+    /** Every new controller adds a term. */
+    static ClusterImage withoutTerms(ClusterImage image) {
+        TableChanges terms = TableChanges.NONE;
+        for (ControllerTerm term : image.rows(ControllerTerms.TABLE).values()) {
+            terms = terms.remove(ControllerTerms.TABLE, term);
+        }
+        return ClusterImages.apply(
+                withoutIndex(image),
+                ClusterDelta.empty(0, 1)
+                        .withTables(Tables.EMPTY.diff(image.tables().apply(terms))));
     }
 
     /** The idle command moves the index once a second on its own. */

@@ -45,7 +45,9 @@ class VoterMoveTest {
             awaitAllReplicating(quorum);
 
             quorum.kill(quorum.awaitController());
-            assertThat(quorum.node(quorum.awaitController()).image()).isEqualTo(before);
+            assertThat(TestQuorum.withoutTerms(
+                            quorum.node(quorum.awaitController()).image()))
+                    .isEqualTo(TestQuorum.withoutTerms(before));
         }
     }
 

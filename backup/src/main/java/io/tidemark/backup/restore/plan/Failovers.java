@@ -32,6 +32,11 @@ final class Failovers {
         failoverInForce(topic).ifPresent(sinceMs -> movedMs.put(name, sinceMs));
     }
 
+    /** Whether another cluster was taking the writes of a topic that was added. */
+    boolean hasMoved(String name) {
+        return movedMs.containsKey(name);
+    }
+
     /** Follows the last {@link #add}. */
     void report() {
         if (!movedMs.isEmpty()) {

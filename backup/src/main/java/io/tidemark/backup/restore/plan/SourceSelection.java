@@ -124,7 +124,11 @@ final class SourceSelection {
         sources.forEach(
                 (name, source) -> failovers.add(catalog.topic(source.id()).orElseThrow(), name));
         failovers.report();
-        Stops.report(catalog, List.copyOf(sources.values()), timeMs, findings);
+        List<Source> writtenHere = sources.entrySet().stream()
+                .filter(source -> !failovers.hasMoved(source.getKey()))
+                .map(Map.Entry::getValue)
+                .toList();
+        Stops.report(catalog, writtenHere, timeMs, findings);
         return List.copyOf(sources.values());
     }
 
