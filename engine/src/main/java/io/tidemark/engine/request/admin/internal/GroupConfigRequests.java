@@ -12,7 +12,7 @@ import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.CommandContext;
-import io.tidemark.metadata.command.internal.group.AlterGroupConfigs;
+import io.tidemark.metadata.command.internal.cluster.AlterGroupConfigs;
 import io.tidemark.metadata.control.ClusterController;
 import io.tidemark.metadata.control.internal.cluster.GroupConfigChanges;
 import io.tidemark.metadata.image.ClusterImage;

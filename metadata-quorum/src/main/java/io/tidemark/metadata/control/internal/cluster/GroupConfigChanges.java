@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control.internal.cluster;
 
-import io.tidemark.metadata.command.internal.group.AlterGroupConfigs;
+import io.tidemark.metadata.command.internal.cluster.AlterGroupConfigs;
 import io.tidemark.metadata.control.Decision;
 import io.tidemark.metadata.control.internal.draft.ClusterDraft;
 import io.tidemark.metadata.image.internal.GroupConfigs;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.tidemark.metadata.command.CommandContext;
-import io.tidemark.metadata.command.internal.group.AlterGroupConfigs;
+import io.tidemark.metadata.command.internal.cluster.AlterGroupConfigs;
 import io.tidemark.metadata.control.ClusterController;
 import io.tidemark.metadata.control.Decision;
 import io.tidemark.metadata.control.internal.draft.ClusterDraft;

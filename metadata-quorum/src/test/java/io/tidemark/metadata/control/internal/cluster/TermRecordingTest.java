@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandContext;
-import io.tidemark.metadata.command.internal.BeginTerm;
+import io.tidemark.metadata.command.internal.cluster.BeginTerm;
 import io.tidemark.metadata.control.ClusterController;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.metadata.command.internal.group;
+package io.tidemark.metadata.command.internal.cluster;
 
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.v1.ChangeGroupConfigs;
