@@ -38,7 +38,15 @@ public sealed interface SourceRead {
                 @Nullable ReadSession session,
                 long lastStableOffset,
                 long requestedStartOffset) {
-            this(batches, logStartOffset, highWatermark, history, session, lastStableOffset, requestedStartOffset, null);
+            this(
+                    batches,
+                    logStartOffset,
+                    highWatermark,
+                    history,
+                    session,
+                    lastStableOffset,
+                    requestedStartOffset,
+                    null);
         }
 
         /** Only the history can show that the start was not requested. */
