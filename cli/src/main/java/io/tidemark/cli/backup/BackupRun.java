@@ -69,14 +69,15 @@ final class BackupRun implements Callable<Integer> {
             paramLabel = "DURATION",
             converter = Units.SecondsAsMillis.class,
             description = "Fail after this long without progress; with --follow, only warn. Default: 60s.")
-    private long timeoutMs = 60_000;
+    private @Nullable Long timeoutMs;
 
     @Option(
             names = "--transaction-wait",
             paramLabel = "DURATION",
             converter = Units.SecondsAsMillis.class,
-            description = "How long a single run waits for open transactions before --timeout begins. Default: 1h.")
-    private long transactionWaitMs = 3_600_000;
+            description =
+                    "How long a single run waits for open transactions before --timeout begins. Default: 1h, or 0 if --timeout is given.")
+    private @Nullable Long transactionWaitMs;
 
     @Option(
             names = "--metrics",
@@ -146,8 +147,8 @@ final class BackupRun implements Callable<Integer> {
                     .withCompression(compression)
                     .withRateLimit(bytesPerSecond)
                     .withInterval(Duration.ofMillis(intervalMs))
-                    .withTimeout(Duration.ofMillis(timeoutMs))
-                    .withTransactionWait(Duration.ofMillis(transactionWaitMs))
+                    .withTimeout(Duration.ofMillis(timeoutMs == null ? 60_000 : timeoutMs))
+                    .withTransactionWait(transactionWait())
                     .withTakeOver(takeOver)
                     .withSingleWriter(singleWriter)
                     .withCreate(!noCreate)
@@ -220,5 +221,13 @@ final class BackupRun implements Callable<Integer> {
         public void onWarning(String message) {
             session.terminal().warn(message);
         }
+    }
+
+    /** A script that sets only a timeout relies on that bound. */
+    private Duration transactionWait() {
+        if (transactionWaitMs != null) {
+            return Duration.ofMillis(transactionWaitMs);
+        }
+        return timeoutMs == null ? Duration.ofHours(1) : Duration.ZERO;
     }
 }

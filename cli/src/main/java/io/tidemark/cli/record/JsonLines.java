@@ -74,11 +74,6 @@ final class JsonLines implements LineFormat {
         }
     }
 
-    @Override
-    public boolean hasDoubtfulRecords() {
-        return warnedOfUnit;
-    }
-
     private void warnOfUnit(long value, long lineNumber) {
         boolean isSeconds = value >= SECONDS_MIN && value < SECONDS_MAX;
         if (!warnedOfUnit && (isSeconds || value >= MICROSECONDS_MIN)) {

@@ -14,9 +14,4 @@ interface LineFormat {
      */
     @Nullable
     ProducerRecord read(byte[] line, long lineNumber);
-
-    /** Whether it has warned that a record is probably not stored as intended. */
-    default boolean hasDoubtfulRecords() {
-        return false;
-    }
 }

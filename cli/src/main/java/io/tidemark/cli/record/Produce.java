@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
         name = "produce",
         description =
                 "Write each line of a file or of standard input as one record. Exits with 0 only if every line was"
-                        + " acknowledged, and with 3 if a JSON timestamp seems to be in another unit than milliseconds.",
+                        + " acknowledged.",
         footer = {
             "",
             "Examples:",
@@ -139,7 +139,7 @@ public final class Produce implements Callable<Integer> {
             throw CommandException.failed(inputProblem.get() + ". " + writes.acknowledged() + " record(s) written");
         }
         report(writes.acknowledged(), (System.nanoTime() - startNanos) / 1_000_000);
-        return format.hasDoubtfulRecords() ? ExitCode.UNHEALTHY : ExitCode.OK;
+        return ExitCode.OK;
     }
 
     /** Even an input without lines must not succeed on a topic that does not exist. */

@@ -119,7 +119,7 @@ class RestoreCommandsTest {
     @Test
     @Tag("ci")
     @Timeout(120)
-    void aSingleRunOutlastsItsTimeoutForAnOpenTransaction() {
+    void aSingleRunOutlastsItsTimeoutForAnOpenTransactionOnlyIfAsked() {
         try (EmbeddedCluster cluster = EmbeddedCluster.of(1, Map.of("transaction.state.log.num.partitions", "1"));
                 TransactionalProducer producer =
                         TransactionalProducer.create(cluster.clientConfig().with("transactional.id", "shop"))) {
@@ -128,9 +128,11 @@ class RestoreCommandsTest {
             producer.begin();
             producer.send(ProducerRecord.of("orders", null, new byte[1])).join();
             String backup = "backup run --timeout 3s --repo ";
-            CompletableFuture<CommandRun> waiting = CompletableFuture.supplyAsync(() -> run(0, backup + "%repo"));
+            CompletableFuture<CommandRun> waiting =
+                    CompletableFuture.supplyAsync(() -> run(0, backup + "%repo --transaction-wait 1h"));
 
-            assertThat(run(1, backup + "%other --transaction-wait 4s").err()).contains("made no progress");
+            assertThat(run(1, backup + "%other --transaction-wait 1s").err()).contains("made no progress");
+            assertThat(run(1, backup + "%other").err()).contains("made no progress");
             assertThat(waiting).isNotDone();
             producer.commit();
 

@@ -63,19 +63,18 @@ class ProduceInputTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            "timestampMs":1767225600            | 3 | in seconds
-            "timestampMs":1767225600.25         | 3 | in seconds
-            "timestampMs":1767225600000000      | 3 | in microseconds or nanoseconds
-            "timestampMs":1767225600000         | 0 |
-            "timestampMs":1000                  | 0 |
-            "timestampMs":1767225600,"offset":7 | 0 |
+            "timestampMs":1767225600            | in seconds
+            "timestampMs":1767225600.25         | in seconds
+            "timestampMs":1767225600000000      | in microseconds or nanoseconds
+            "timestampMs":1767225600000         |
+            "timestampMs":1000                  |
+            "timestampMs":1767225600,"offset":7 |
             """)
-    void aTimestampInAnotherUnitIsReportedOnceUnlessItIsAStoredRecords(String fields, int exitCode, String unit)
-            throws IOException {
+    void aTimestampInAnotherUnitIsReportedOnceUnlessItIsAStoredRecords(String fields, String unit) throws IOException {
         CommandRun run = produce(("{\"value\":\"a\"," + fields + "}\n").repeat(2), "UTF-8", "--input", "json");
 
-        assertThat(run.exitCode()).isEqualTo(exitCode);
-        assertThat(run.err().lines()).hasSize(exitCode == 0 ? 0 : 1).allMatch(line -> line.contains(unit));
+        assertThat(run.exitCode()).isZero();
+        assertThat(run.err().lines()).hasSize(unit == null ? 0 : 1).allMatch(line -> line.contains(unit));
         assertThat(stored()).hasSize(2);
     }
 
