@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Adds up the table of sizes, and keeps the manual's figures true. Rewrite those with {@code -Dgolden.rewrite=true}. */
 class BudgetTableTest {
-    private static final Path PAGE = Path.of("../docs/operations/memory.md");
+    private static final Path PAGE = Path.of("../docs/reference/memory-budgets.md");
     private static final List<Profile> SHOWN =
             List.of(new Profile(96 << 20, 64 << 20), new Profile(1 << 30, 512 << 20));
 
