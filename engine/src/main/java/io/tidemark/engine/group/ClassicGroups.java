@@ -94,7 +94,7 @@ final class ClassicGroups {
             writes.answerHeartbeat(request.groupId(), new GroupEffect.Answer(token, reply), out);
         } else if (request instanceof KafkaGroupRequest.CommitOffsets commit) {
             GroupError error = rebalance.checkCommit(commit.caller());
-            rebalance.answer(token, outcome(error == GroupError.NONE ? commit(commit, topics) : error));
+            rebalance.answer(token, error == GroupError.NONE ? commit(commit, topics) : outcome(error));
         } else if (request instanceof KafkaGroupRequest.RemoveMembers remove) {
             List<GroupError> errors = new ArrayList<>();
             remove.members().forEach(member -> errors.add(rebalance.leave(member)));
@@ -174,14 +174,15 @@ final class ClassicGroups {
         return isNew ? GroupError.NONE : group.classic().identify(request.memberId(), member.instanceId());
     }
 
-    private GroupError commit(KafkaGroupRequest.CommitOffsets request, GroupTopics topics) {
+    private GroupReply commit(KafkaGroupRequest.CommitOffsets request, GroupTopics topics) {
         GroupDraft draft = writes.draft(request.groupId());
-        OffsetChanges.store(draft, request, topics);
+        GroupReply reply = OffsetChanges.store(draft, request, topics);
         GroupError error = writes.check(draft);
-        if (error == GroupError.NONE) {
-            writes.decide(draft);
+        if (error != GroupError.NONE) {
+            return outcome(error);
         }
-        return error;
+        writes.decide(draft);
+        return reply;
     }
 
     private static GroupReply outcome(GroupError error) {

@@ -31,6 +31,14 @@ final class ForkedCommits {
     }
 
     /**
+     * Whether a mark keeps the group below the offset that was sent. A member is not told, because it merely repeats records. Anyone else
+     * may be an operator, and a transaction would commit output without its input.
+     */
+    static boolean isHeldBack(PartitionKey key, CommittedOffset sent, Group group, GroupTopics topics) {
+        return loweredIfMarked(key, sent, group, topics).offset() != sent.offset();
+    }
+
+    /**
      * The offset to store for a commit that may have a {@link LogForks#isMark mark}. A marked one never takes its group past the last
      * fork, and an unread one does not advance it beyond that either.
      */

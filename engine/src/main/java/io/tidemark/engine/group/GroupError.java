@@ -46,5 +46,7 @@ public enum GroupError {
     /** The KIP-848 member must retry with the epoch of its next heartbeat. */
     STALE_MEMBER_EPOCH,
     /** The granted transaction ended before its offsets arrived. A retry asks the transaction coordinator again. */
-    TRANSACTION_ENDED
+    TRANSACTION_ENDED,
+    /** After a failover, the sender has not shown that it read up to the offset in this cluster. */
+    POSITION_NOT_READ
 }

@@ -186,8 +186,7 @@ final class KafkaConsumers {
                         member.isClassic() ? GroupError.ILLEGAL_GENERATION : GroupError.STALE_MEMBER_EPOCH);
             }
         }
-        OffsetChanges.store(draft, request, topics);
-        return new GroupReply.Done();
+        return OffsetChanges.store(draft, request, topics);
     }
 
     static GroupReply remove(

@@ -60,6 +60,9 @@ final class OffsetChanges {
                                 ForkedCommits.lowered(key, offset, group, topics),
                                 request.leaderEpochs().get(key))));
                 committed.add(key);
+                if (request.memberId().isEmpty() && ForkedCommits.isHeldBack(key, offset, group, topics)) {
+                    errors.put(key, GroupError.POSITION_NOT_READ);
+                }
             }
         });
         TransactionalOffsets.supersede(draft, committed);
@@ -98,13 +101,19 @@ final class OffsetChanges {
         });
     }
 
-    /** Stores the offsets of a Kafka client that has passed its protocol's checks. */
-    static void store(GroupDraft draft, KafkaGroupRequest.CommitOffsets request, GroupTopics topics) {
+    /** Stores the offsets of a Kafka client that has passed its protocol's checks. The reply names those that a non-member did not get. */
+    static GroupReply store(GroupDraft draft, KafkaGroupRequest.CommitOffsets request, GroupTopics topics) {
         Group group = draft.group();
-        request.offsets()
-                .forEach((key, offset) -> draft.emit(new GroupRecord.Offset(
-                        request.groupId(), key, ForkedCommits.lowered(key, offset, group, topics))));
+        SortedMap<PartitionKey, GroupError> errors = new TreeMap<>();
+        request.offsets().forEach((key, offset) -> {
+            draft.emit(
+                    new GroupRecord.Offset(request.groupId(), key, ForkedCommits.lowered(key, offset, group, topics)));
+            if (request.caller().memberId().isEmpty() && ForkedCommits.isHeldBack(key, offset, group, topics)) {
+                errors.put(key, GroupError.POSITION_NOT_READ);
+            }
+        });
         TransactionalOffsets.supersede(draft, request.offsets().keySet());
+        return errors.isEmpty() ? new Done() : new PerPartition(errors);
     }
 
     static GroupReply delete(GroupDraft draft, GroupRequest.DeleteOffsets request, GroupTopics topics) {

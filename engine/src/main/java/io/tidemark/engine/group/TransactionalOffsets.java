@@ -44,6 +44,9 @@ final class TransactionalOffsets {
                 : checkMember(group, request, sessions);
         if (error != GroupError.NONE) {
             return Membership.failed(error);
+        } else if (request.offsets().entrySet().stream()
+                .anyMatch(each -> ForkedCommits.isHeldBack(each.getKey(), each.getValue(), group, topics))) {
+            return Membership.failed(GroupError.POSITION_NOT_READ);
         }
         if (open == null || open.transaction().number() < transaction.number()) {
             // An older transaction is open only if its coordinator lost it, so it counts as aborted.

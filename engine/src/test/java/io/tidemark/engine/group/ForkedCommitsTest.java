@@ -87,6 +87,20 @@ class ForkedCommitsTest {
         assertThat(commit(602, LogForks.UNREAD_EPOCH, 0)).isEqualTo(602);
     }
 
+    @ParameterizedTest
+    @CsvSource({"'',610,true", "'',600,false", "member,610,false"})
+    void aNonMemberIsToldOfALoweredCommit(String memberId, long offset, boolean isTold) {
+        var sent = new KafkaGroupRequest.CommitOffsets(
+                "g",
+                new KafkaGroupRequest.Identity(memberId, "", -1),
+                new TreeMap<>(Map.of(KEY, new CommittedOffset(offset, LogForks.UNCHECKED_EPOCH, "", 0))));
+        assertThat(OffsetChanges.store(new GroupDraft(group, any -> true), sent, TOPICS))
+                .isEqualTo(
+                        isTold
+                                ? new GroupReply.PerPartition(new TreeMap<>(Map.of(KEY, GroupError.POSITION_NOT_READ)))
+                                : new GroupReply.Done());
+    }
+
     @Test
     void aGroupThatBeginsAfterTheForkIsNeverSentBackToIt() {
         assertThat(commit(900, 0, 0)).isEqualTo(900);

@@ -315,16 +315,19 @@ class OneClusterTest {
                 KafkaConsumer<byte[], byte[]> fresh = consumer(west, "fresh");
                 KafkaConsumer<byte[], byte[]> running = consumer(west, "running")) {
             rejoined.committed(Set.of(lost));
-            rejoined.commitSync(Map.of(lost, new OffsetAndMetadata(30)));
+            assertThatThrownBy(() -> rejoined.commitSync(Map.of(lost, new OffsetAndMetadata(30))))
+                    .hasMessageContaining("policy");
             assertThat(committed(admin, "rejoined", lost))
                     .as("beyond the log end")
                     .isEqualTo(20);
 
             write(west, "lost", 30);
-            for (long offset : List.of(15L, 21L, 30L, 30L)) {
-                stale.commitSync(Map.of(lost, new OffsetAndMetadata(offset)));
-                assertThat(stale.committed(Set.of(lost)).get(lost))
-                        .isEqualTo(new OffsetAndMetadata(Math.min(offset, 20)));
+            stale.commitSync(Map.of(lost, new OffsetAndMetadata(15)));
+            assertThat(committed(admin, "stale", lost)).isEqualTo(15);
+            for (long offset : List.of(21L, 30L, 30L)) {
+                assertThatThrownBy(() -> stale.commitSync(Map.of(lost, new OffsetAndMetadata(offset))))
+                        .hasMessageContaining("policy");
+                assertThat(stale.committed(Set.of(lost)).get(lost)).isEqualTo(new OffsetAndMetadata(20));
             }
             readFrom(stale, lost, 20);
             stale.commitSync(Map.of(lost, new OffsetAndMetadata(22)));

@@ -24,6 +24,7 @@ import io.tidemark.v1.MirrorSwitch;
 import io.tidemark.v1.MirrorSwitchOptions;
 import io.tidemark.v1.SwitchMirrorRequest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,7 @@ import java.util.TreeMap;
 import org.apache.kafka.clients.admin.AdminClient;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -94,25 +96,21 @@ class UnredirectedClientsTest {
                         new ByteArraySerializer(),
                         new ByteArraySerializer())) {
             producer.initTransactions();
-            for (String group : List.of("plain-a", "plain-b", "plain-c", "transaction-a", "transaction-b")) {
+            for (String group : List.of("plain-a", "plain-b", "plain-c")) {
                 try (KafkaConsumer<byte[], byte[]> consumer = consumer(east, group)) {
                     consumer.committed(Set.of(gone));
-                    for (Map<String, Long> stored : List.of(unread, read)) {
-                        if (group.startsWith("plain")) {
-                            consumer.commitSync(position);
-                        } else {
-                            producer.beginTransaction();
-                            producer.sendOffsetsToTransaction(position, consumer.groupMetadata());
-                            producer.commitTransaction();
-                        }
-                        stored.put(
-                                group,
-                                consumer.committed(Set.of(gone)).get(gone).offset());
-                        readFrom(consumer, gone, 20);
-                    }
+                    assertThatThrownBy(() -> consumer.commitSync(position)).hasMessageContaining("policy");
+                    unread.put(group, committed(admin, group, gone));
+                    readFrom(consumer, gone, 20);
+                    consumer.commitSync(position);
+                    read.put(group, committed(admin, group, gone));
                 }
             }
-            unread.put("grpc", commitOverGrpc(admin, gone));
+            for (String group : List.of("transaction-a", "transaction-b")) {
+                read.put(group, commitInTransactionOnceRead(producer, group, gone));
+            }
+            assertThat(commitOverGrpc(gone)).singleElement().asString().contains("has not fetched up to it");
+            unread.put("grpc", committed(admin, "grpc", gone));
             try (Consumer consumer = Consumer.create(east.clientConfig().with("client.id", "worker"))) {
                 consumer.assign(List.of(own));
                 consumer.seek(own, 20);
@@ -121,7 +119,8 @@ class UnredirectedClientsTest {
                     assertThat(consumer.position(own)).isEqualTo(50);
                 });
             }
-            read.put("grpc", commitOverGrpc(admin, gone));
+            assertThat(commitOverGrpc(gone)).containsExactly("");
+            read.put("grpc", committed(admin, "grpc", gone));
             groups.alterGroupOffsets("reset-here", ownPosition);
             read.put("reset", committed(admin, "reset-here", gone));
         }
@@ -199,8 +198,28 @@ class UnredirectedClientsTest {
         write(east, "gone", 30);
     }
 
-    /** Only the coordinator accepts the requests. */
-    private static long commitOverGrpc(AdminClient admin, TopicPartition partition) throws Exception {
+    private static long commitInTransactionOnceRead(
+            KafkaProducer<byte[], byte[]> producer, String group, TopicPartition partition) {
+        var position = Map.of(partition, new OffsetAndMetadata(30));
+        try (KafkaConsumer<byte[], byte[]> consumer = consumer(east, group)) {
+            consumer.committed(Set.of(partition));
+            producer.beginTransaction();
+            assertThatThrownBy(() -> producer.sendOffsetsToTransaction(position, consumer.groupMetadata()))
+                    .isInstanceOf(CommitFailedException.class);
+            producer.abortTransaction();
+            assertThat(consumer.committed(Set.of(partition)).get(partition)).isNull();
+
+            readFrom(consumer, partition, 20);
+            producer.beginTransaction();
+            producer.sendOffsetsToTransaction(position, consumer.groupMetadata());
+            producer.commitTransaction();
+            return consumer.committed(Set.of(partition)).get(partition).offset();
+        }
+    }
+
+    /** Returns the partition's error message. Only the coordinator accepts the requests. */
+    private static List<String> commitOverGrpc(TopicPartition partition) {
+        List<String> messages = new ArrayList<>();
         var fetch = FetchOffsetsRequest.newBuilder().setGroupId("grpc").build();
         var commit = CommitOffsetsRequest.newBuilder().setGroupId("grpc");
         commit.addOffsetsBuilder().setTopic(partition.topic()).setOffset(30);
@@ -208,10 +227,12 @@ class UnredirectedClientsTest {
             for (NodeAddress node : east.clientConfig().get(ClientKeys.BOOTSTRAP_SERVERS)) {
                 var stub = GroupServiceGrpc.newBlockingStub(connections.channel(node, Lane.CONTROL));
                 stub.fetchOffsets(fetch);
-                stub.commitOffsets(commit.build());
+                stub.commitOffsets(commit.build())
+                        .getPartitionsList()
+                        .forEach(each -> messages.add(each.getErrorMessage()));
             }
         }
-        return committed(admin, "grpc", partition);
+        return messages;
     }
 
     private static void readFrom(KafkaConsumer<byte[], byte[]> consumer, TopicPartition partition, long offset) {

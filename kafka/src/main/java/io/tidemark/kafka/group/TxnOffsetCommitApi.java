@@ -122,6 +122,8 @@ final class TxnOffsetCommitApi {
         return switch (error) {
             case GROUP_MAX_SIZE_REACHED, INVALID_REQUEST -> Errors.INVALID_COMMIT_OFFSET_SIZE;
             case COORDINATOR_LOAD_IN_PROGRESS -> version < LOADING_VERSION ? Errors.COORDINATOR_NOT_AVAILABLE : error;
+            // Clients abort, and go back to their group's offsets. They take most other errors as fatal.
+            case POLICY_VIOLATION -> Errors.ILLEGAL_GENERATION;
             default -> error;
         };
     }

@@ -32,15 +32,20 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * After a failover, a commit without a leader epoch may name a position in the lost records. It counts only if a replica here has
- * served its sender up to that position. Otherwise it gets {@link LogForks#UNREAD_EPOCH}, and the coordinator lowers it. A sender that
- * has passed is not checked again. Thread-safe and non-blocking.
+ * served its sender up to that position. Otherwise it gets {@link LogForks#UNREAD_EPOCH}, and the coordinator lowers or refuses it.
+ * A sender that has passed is not checked again. Thread-safe and non-blocking.
  */
 public final class CommitChecks {
+    private static final Logger LOG = LoggerFactory.getLogger(CommitChecks.class);
     private static final long LOOKUP_MS = 2_000;
+    private static final long WARNING_PERIOD_MS = 10_000;
 
     private final int brokerId;
     private final DataPath path;
@@ -48,6 +53,7 @@ public final class CommitChecks {
     private final TransactionPeers peers;
     private final Clock clock;
     private final SenderHistory history = new SenderHistory();
+    private final AtomicLong nextWarningMs = new AtomicLong(Long.MIN_VALUE);
 
     /** Creates the checks for the coordinators of one broker. */
     public CommitChecks(int brokerId, DataPath path, GroupHost groups, TransactionPeers peers, Clock clock) {
@@ -170,13 +176,15 @@ public final class CommitChecks {
             Map<Position, List<Long>> doubts,
             Map<Long, Long> served) {
         SortedMap<PartitionKey, CommittedOffset> marked = new TreeMap<>(offsets);
+        boolean goesBack = sender.goesBack(history.hasReadOffsets(sender.context(), sender.groupId()));
         doubts.forEach((position, readers) -> {
-            long id = sender.id(position.ids());
             // Some applications commit with another client than they read with.
             if (readers.stream().anyMatch(reader -> served.getOrDefault(reader, -1L) >= position.offset())
-                    || history.keepsAdvancing(id, position.offset(), clock.monotonicMs())) {
-                history.trust(id);
+                    || history.keepsReading(
+                            sender.waitingId(position.ids()), position.offset(), goesBack, clock.monotonicMs())) {
+                history.trust(sender.id(position.ids()));
             } else {
+                warn(sender, position);
                 marked.computeIfPresent(
                         position.ids().key(),
                         (key, sent) -> new CommittedOffset(
@@ -188,5 +196,18 @@ public final class CommitChecks {
             }
         });
         return marked;
+    }
+
+    /** Kafka's protocol has no room for the reason. */
+    private void warn(CommitSender sender, Position position) {
+        long nowMs = clock.monotonicMs();
+        long dueMs = nextWarningMs.get();
+        if (nowMs >= dueMs && nextWarningMs.compareAndSet(dueMs, nowMs + WARNING_PERIOD_MS)) {
+            LOG.warn(
+                    "The client at {} commits offset {} after a failover, but has not fetched up to it here, so the commit does not"
+                            + " advance its group. To reset a group, use 'tidemark group reset', or put no-redirect into client.id",
+                    sender.context().peer(),
+                    position.offset());
+        }
     }
 }

@@ -54,6 +54,16 @@ public record CommitSender(RequestContext context, String groupId, String member
         return classic == null ? "" : classic.clientId();
     }
 
+    /** Whether a refusal makes the sender read the same records again, so that it cannot advance. */
+    boolean goesBack(boolean hasReadOffsets) {
+        return isInTransaction && (hasReadOffsets || !memberId.isEmpty());
+    }
+
+    /** Stands for this sender while no fetch supports it. A refused transaction can cost its consumer the member id. */
+    long waitingId(ReaderIds ids) {
+        return isInTransaction ? ReaderIds.mix(ids.ofClient(context.clientId(), true), groupId) : id(ids);
+    }
+
     /** Stands for this sender in one partition. */
     long id(ReaderIds ids) {
         return ReaderIds.mix(ReaderIds.mix(ids.ofClient(context.clientId(), true), groupId), memberId);

@@ -27,8 +27,11 @@ final class SenderHistory {
         put(sender, TRUSTED);
     }
 
-    /** Records a commit that no fetch supports, and returns whether its sender is still advancing after a poll interval. */
-    synchronized boolean keepsAdvancing(long sender, long offset, long nowMs) {
+    /**
+     * Records a commit that no fetch supports, and returns whether its sender is still reading after a poll interval. A higher offset shows
+     * that, and so does any offset of a sender that goes back to its group's offsets after each refusal.
+     */
+    synchronized boolean keepsReading(long sender, long offset, boolean goesBack, long nowMs) {
         Progress before = entries.get(sender);
         if (before == null) {
             put(sender, new Progress(nowMs, offset));
@@ -37,7 +40,7 @@ final class SenderHistory {
             return true;
         }
         put(sender, new Progress(before.firstMs, Math.max(offset, before.highestOffset)));
-        return offset > before.highestOffset && nowMs - before.firstMs >= POLL_INTERVAL_MS;
+        return (goesBack || offset > before.highestOffset) && nowMs - before.firstMs >= POLL_INTERVAL_MS;
     }
 
     void onOffsetsRead(RequestContext context, String groupId) {

@@ -87,11 +87,29 @@ class PositionTest {
     @Test
     void aSenderWithoutFetchesPassesOnlyByAdvancingAfterAPollInterval() {
         SenderHistory history = new SenderHistory();
-        assertThat(history.keepsAdvancing(1, 25, 0)).isFalse();
-        assertThat(history.keepsAdvancing(1, 30, 1)).isFalse();
-        assertThat(history.keepsAdvancing(1, 30, SenderHistory.POLL_INTERVAL_MS))
+        assertThat(history.keepsReading(1, 25, false, 0)).isFalse();
+        assertThat(history.keepsReading(1, 30, false, 1)).isFalse();
+        assertThat(history.keepsReading(1, 30, false, SenderHistory.POLL_INTERVAL_MS))
                 .isFalse();
-        assertThat(history.keepsAdvancing(1, 31, SenderHistory.POLL_INTERVAL_MS))
+        assertThat(history.keepsReading(1, 31, false, SenderHistory.POLL_INTERVAL_MS))
                 .isTrue();
+    }
+
+    @Test
+    void aRefusedTransactionPassesAfterAPollIntervalWithoutAdvancingEvenAsAnotherMember() {
+        SenderHistory history = new SenderHistory();
+        CommitSender first = new CommitSender(IDS.context(), "g", "first", true);
+        CommitSender second = new CommitSender(IDS.context(), "g", "second", true);
+        assertThat(history.keepsReading(first.waitingId(IDS), 30, first.goesBack(false), 0))
+                .isFalse();
+        assertThat(history.keepsReading(second.waitingId(IDS), 30, second.goesBack(false), 1))
+                .isFalse();
+        assertThat(history.keepsReading(
+                        second.waitingId(IDS), 30, second.goesBack(false), SenderHistory.POLL_INTERVAL_MS))
+                .isTrue();
+        assertThat(new CommitSender(IDS.context(), "g", "", true).goesBack(false))
+                .isFalse();
+        assertThat(new CommitSender(IDS.context(), "g", "first", false).goesBack(true))
+                .isFalse();
     }
 }
