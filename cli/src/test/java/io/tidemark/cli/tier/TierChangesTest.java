@@ -4,10 +4,13 @@ package io.tidemark.cli.tier;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,6 +56,39 @@ class TierChangesTest {
         restartWith(store.toString());
         site.awaitRemote("orders", 0, 100);
         assertThat(site.read("orders")).hasSize(120);
+    }
+
+    @Test
+    void theOnlyReplicaRepairsItsDiskFromTheStoreAndThenDoesWithoutIt() {
+        site.run(0, "topic create orders --config remote.storage.enable=true --config segment.bytes=65536");
+        site.write("orders", "a", 30);
+        List<String> written = site.read("orders");
+        Site.eventually(() -> assertThat(site.objects(store, "orders")).hasSizeGreaterThan(1));
+
+        site.whileStopped(() -> corruptFirstSegment("orders"));
+
+        assertThat(site.read("orders")).isEqualTo(written);
+        site.run(0, "topic alter orders --set remote.storage.enable=false --set remote.log.delete.on.disable=true");
+        Site.eventually(() -> assertThat(site.objects(store, "orders")).isEmpty());
+        site.whileStopped(() -> {});
+        assertThat(site.read("orders")).isEqualTo(written);
+    }
+
+    private void corruptFirstSegment(String topic) throws IOException {
+        try (Stream<Path> files = Files.walk(site.cluster.dataDirectory(1))) {
+            Path segment = files.filter(file -> file.toString().matches(".*/" + topic + "-0\\..*\\.cq4"))
+                    .sorted()
+                    .findFirst()
+                    .orElseThrow();
+            byte[] bytes = Files.readAllBytes(segment);
+            bytes[
+                    new String(bytes, StandardCharsets.ISO_8859_1)
+                            .indexOf(new String(
+                                    Objects.requireNonNull(
+                                            Site.record(topic, 0, "a2").value()),
+                                    StandardCharsets.ISO_8859_1))] ^= 1;
+            Files.write(segment, bytes);
+        }
     }
 
     private void restartWith(String url) {

@@ -132,8 +132,11 @@ public final class PartitionEngine {
                 new PartitionDirectory.Lifetime(
                         parts.clock(), new RemovedReplicas(parts.identity().brokerId())),
                 topic -> configOf(topic, topics, settings.replication()));
-        directory.useTiers(new TierService(parts.identity(), metadata, topics, parts.clock()));
-        damaged.repairs().attach(new LogRepairs.Broker(brokerId, metadata::image, logs::find, this::onRepairAttempt));
+        TierService tiers = new TierService(parts.identity(), metadata, topics, parts.clock());
+        directory.useTiers(tiers);
+        damaged.repairs()
+                .attach(new LogRepairs.Broker(
+                        brokerId, metadata::image, logs::find, new UploadedBatches(tiers), this::onRepairAttempt));
         store.onDamage((log, detail) -> onDamage(log.topicId(), log.partition(), detail));
         store.onRestWanted(log -> directory.rest(new PartitionKey(log.topicId(), log.partition())));
         tracker = new AssignmentTracker(parts.identity().brokerId(), directory, parts.metrics());

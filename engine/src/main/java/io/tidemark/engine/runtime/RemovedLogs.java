@@ -5,6 +5,7 @@ import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.internal.Shortage;
 import io.tidemark.engine.replication.PartitionReplica;
 import io.tidemark.engine.replication.ReplicationConfig;
+import io.tidemark.engine.runtime.internal.replica.LogRepairs.Remaining;
 import io.tidemark.engine.runtime.internal.replica.RemovedReplicas;
 import io.tidemark.engine.runtime.internal.shard.KeyedTasks;
 import io.tidemark.engine.runtime.internal.tier.TierService;
@@ -17,6 +18,7 @@ import io.tidemark.v1.TierRecord;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -25,7 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the logs of the replicas that a reassignment has taken away. A tiered one passes {@link LocalDeletion} first, because its
+ * Deletes the logs of the replicas that a reassignment has taken away, once an in-sync replica says that it knows of no corruption. Until
+ * then, that replica can repair its log from them. A tiered one also passes {@link LocalDeletion}, because its
  * successors have copied only what is not uploaded. Its objects are read in full at once, since the broker may be about to stop
  * permanently, and their footers again before the deletion. Thread-safe; a log is used only in its partition's tasks.
  */
@@ -35,6 +38,8 @@ final class RemovedLogs {
     private static final long LAST_PASS_MS = RemovedReplicas.DELAY_MS - 10_000;
 
     private final Map<PartitionKey, Tiered> tiered = new ConcurrentHashMap<>();
+    private final Map<PartitionKey, Remaining> remaining = new ConcurrentHashMap<>();
+    private final Set<PartitionKey> asking = ConcurrentHashMap.newKeySet();
     private final RemovedReplicas removed;
     private final Map<PartitionKey, Assigned> assignments;
     private final HostPorts ports;
@@ -82,6 +87,7 @@ final class RemovedLogs {
     void forget(PartitionKey key) {
         removed.forget(key);
         tiered.remove(key);
+        remaining.remove(key);
     }
 
     /** Deletes the logs for which the image still shows the removal, and another copy. */
@@ -99,7 +105,41 @@ final class RemovedLogs {
             tasks.run(key, () -> delete(key));
         }
         tiered.keySet().removeIf(key -> !removed.has(key) || Tiers.of(image, key) == null);
-        removed.forEach(nowMs, this::checkTier);
+        remaining.keySet().removeIf(key -> !removed.has(key));
+        removed.forEach(nowMs, (key, ageMs) -> {
+            checkTier(key, ageMs);
+            if (ageMs >= LAST_PASS_MS) {
+                askRemaining(image, key);
+            }
+        });
+    }
+
+    private void askRemaining(ClusterImage image, PartitionKey key) {
+        if (asking.add(key)) {
+            var unused = ports.damaged().repairs().askRemaining(image, key).whenComplete((found, failure) -> {
+                Remaining last = remaining.put(key, failure == null ? found : Remaining.UNKNOWN);
+                asking.remove(key);
+                if (found == Remaining.CORRUPT && last != found) {
+                    tasks.run(key, () -> openForRepairs(key));
+                }
+            });
+        }
+    }
+
+    private void openForRepairs(PartitionKey key) {
+        TopicImage topic = ports.image().get().topics().get(key.topicId());
+        if (topic == null || !removed.has(key) || !logs.has(key)) {
+            return;
+        }
+        LOG.warn(
+                "Keeping the log of the removed replica {}-{}, because the remaining replicas are corrupt",
+                topic.name(),
+                key.partition());
+        try {
+            logs.take(key, topic).rest();
+        } catch (IOException failed) {
+            LOG.warn("Failed to read the log of the removed replica {}", key, failed);
+        }
     }
 
     /** In a task of the partition. */
@@ -117,6 +157,9 @@ final class RemovedLogs {
     }
 
     private boolean isUnneeded(ClusterImage image, PartitionKey key) {
+        if (ports.damaged().repairs().isEnabled() && remaining.get(key) != Remaining.INTACT) {
+            return false;
+        }
         Tiered log = tiered.get(key);
         return tiers == null || Tiers.of(image, key) == null || (log != null && log.mayDelete);
     }

@@ -9,12 +9,15 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.chronicle.ChronicleLogStore;
+import io.tidemark.engine.log.internal.LogRepair.Copy;
+import io.tidemark.engine.log.internal.LogRepair.Range;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.FetchInput;
 import io.tidemark.engine.replication.ProduceInput;
 import io.tidemark.engine.replication.ReplicaState.Role;
 import io.tidemark.engine.replication.ReplicationConfig;
+import io.tidemark.engine.runtime.internal.replica.LogRepairs;
 import io.tidemark.engine.runtime.internal.replica.RemovedReplicas;
 import io.tidemark.metadata.command.ClusterCommand.ReportFailedReplicas;
 import io.tidemark.metadata.image.ClusterImage;
@@ -34,8 +37,12 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -159,6 +166,67 @@ class LostFilesTest {
         deleteRemoved();
         assertThat(logDirectory()).doesNotExist();
         assertThat(names(root.resolve("topics"))).noneMatch(name -> name.endsWith(".stray"));
+    }
+
+    @Test
+    void aReassignedReplicaOffersItsRecordsUntilARemainingOneIsIntact() throws IOException {
+        AtomicBoolean isIntact = new AtomicBoolean();
+        repairs().usePeers((broker, key, range) -> Optional.of(new Copy(isIntact.get(), List.of())));
+        follow(TestCluster.movedTo(2, 1, List.of(2, 3)));
+        follow(elsewhere(List.of(3), 2, -1));
+
+        poll(() -> {
+            deleteRemoved();
+            assertThat(segment()).exists();
+            return offer(new Range(3, 4))
+                    .filter(copy -> copy.batches().size() == 1)
+                    .isPresent();
+        });
+        deleteRemoved();
+        assertThat(segment()).exists();
+
+        isIntact.set(true);
+        poll(() -> {
+            deleteRemoved();
+            return !Files.exists(logDirectory());
+        });
+    }
+
+    @Test
+    void theOnlyReplicaScansItsLogForARemovedOneAndRepairsFromIt() throws IOException {
+        AtomicReference<Optional<Copy>> removed = new AtomicReference<>(Optional.empty());
+        repairs()
+                .usePeers((broker, key, range) ->
+                        broker.brokerId() == 2 ? requireNonNull(removed.get()) : Optional.empty());
+        Optional<Copy> intact = offer(new Range(3, 4));
+        follow(TestCluster.movedTo(1, 1, List.of(1)));
+        corrupt("record-3");
+
+        poll(() -> offer(Range.WHOLE_LOG).isPresent());
+        assertThat(offer(Range.WHOLE_LOG).map(Copy::isIntact)).contains(false);
+
+        removed.set(intact);
+        awaitRepair();
+    }
+
+    private void awaitRepair() {
+        poll(() -> {
+            repair();
+            return offer(Range.WHOLE_LOG).filter(Copy::isIntact).isPresent();
+        });
+        assertThat(read(0)).isEqualTo("up to 10");
+    }
+
+    private static void poll(Callable<Boolean> condition) {
+        await().pollInSameThread().until(condition);
+    }
+
+    private LogRepairs repairs() {
+        return directory().part(LogRepairs.class);
+    }
+
+    private Optional<Copy> offer(Range range) {
+        return repairs().read(KEY, range).toCompletableFuture().join();
     }
 
     @Test

@@ -40,7 +40,10 @@ public interface LogRepair {
     }
 
     /** Half-open offsets. The range is empty if the corrupt bytes held no batch. */
-    record Range(long fromOffset, long toOffset) {}
+    record Range(long fromOffset, long toOffset) {
+        /** Asks another broker for no batches, but whether it knows of corruption anywhere in its log. */
+        public static final Range WHOLE_LOG = new Range(-1, -1);
+    }
 
     /** A whole batch and its arrival stamp. */
     record Stamped(ByteBuffer batch, long stamp) {}

@@ -2,6 +2,7 @@
 package io.tidemark.engine.tier.internal;
 
 import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.record.StampedBatch;
 import io.tidemark.v1.TierContent;
 import io.tidemark.v1.TierExtent;
 import io.tidemark.v1.TierExtentKind;
@@ -118,6 +119,23 @@ public final class TierTree {
             level = children(level.get(0), offset);
         }
         throw TierException.corrupt(key, "it does not list offset " + offset);
+    }
+
+    /** The batches between two offsets of the content. It reads no further block once it has {@code maxBytes}. */
+    public List<StampedBatch> batches(TierContent content, long fromOffset, long toOffset, int maxBytes)
+            throws TierException {
+        List<StampedBatch> found = new ArrayList<>();
+        long bytes = 0;
+        long offset = fromOffset;
+        while (offset < toOffset && bytes < maxBytes) {
+            TierExtent extent = blocksFrom(content, offset).get(0);
+            for (StampedBatch each : block(extent).batches(offset, Integer.MAX_VALUE, toOffset)) {
+                found.add(each);
+                bytes += each.batch().remaining();
+            }
+            offset = extent.getEndOffset();
+        }
+        return found;
     }
 
     /** The bytes of the extents' data objects that have records at or above the offset. */

@@ -56,6 +56,15 @@ class TierObjectsTest {
     private int refusals;
 
     @Test
+    void aRangeIsReadAcrossBlocksAndObjectsUpToItsLimit() throws TierException {
+        commit(4);
+
+        assertThat(tree.batches(row.getContent(), 2, 10, 1 << 20))
+                .containsExactly(batchAt(2), batchAt(4), batchAt(6), batchAt(8));
+        assertThat(tree.batches(row.getContent(), 2, 10, 1)).containsExactly(batchAt(2));
+    }
+
+    @Test
     void everyOffsetAndTimeIsFoundThroughPages() throws TierException {
         commit(RootWriter.PAGE_OBJECTS);
         commit(RootWriter.PAGE_OBJECTS + 5);

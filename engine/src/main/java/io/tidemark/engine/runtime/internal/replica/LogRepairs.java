@@ -5,15 +5,19 @@ import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.internal.LogRepair;
 import io.tidemark.engine.log.internal.LogRepair.Copy;
 import io.tidemark.engine.log.internal.LogRepair.Range;
+import io.tidemark.engine.log.internal.LogRepair.Stamped;
 import io.tidemark.engine.runtime.internal.replica.RepairAttempt.Outcome;
 import io.tidemark.engine.runtime.internal.replica.RepairAttempt.Verdict;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -50,6 +54,12 @@ public final class LogRepairs {
     private final ExecutorService attempts = thread("tidemark-repair", new LinkedBlockingQueue<>());
 
     private final ExecutorService reads = thread("tidemark-repair-read", new ArrayBlockingQueue<>(WAITING_READS_MAX));
+    /** One question about each removed log is queued at most. */
+    private final ExecutorService questions = thread("tidemark-repair-ask", new LinkedBlockingQueue<>());
+
+    /** The leader epoch in which each log was last scanned because it had become the only replica. */
+    private final Map<PartitionKey, Integer> scannedInEpoch = new HashMap<>();
+
     private volatile @Nullable Broker broker;
     private volatile @Nullable Peers peers;
 
@@ -57,6 +67,21 @@ public final class LogRepairs {
     public interface Peers {
         /** Blocks for a limited time. Empty if the broker did not respond. One that predates the request counts as intact. */
         Optional<Copy> read(BrokerImage broker, PartitionKey key, Range range);
+    }
+
+    /** Reads batches from the tier. */
+    public interface Uploads {
+        /** Blocks. Those of the range that the store has; empty if it did not respond. */
+        Optional<List<Stamped>> read(ClusterImage image, PartitionKey key, Range range);
+    }
+
+    /** What the in-sync replicas say about their logs. */
+    public enum Remaining {
+        /** One of them knows of no corruption. */
+        INTACT,
+        /** All that have responded are corrupt. */
+        CORRUPT,
+        UNKNOWN
     }
 
     /**
@@ -69,6 +94,7 @@ public final class LogRepairs {
             int id,
             Supplier<ClusterImage> image,
             Function<PartitionKey, @Nullable PartitionLog> logs,
+            Uploads uploads,
             BiConsumer<PartitionKey, Boolean> onAttempt) {}
 
     /** The state of one open log's repair. */
@@ -145,6 +171,7 @@ public final class LogRepairs {
     /** The log was closed. */
     synchronized void forget(PartitionKey key) {
         repairs.remove(key);
+        scannedInEpoch.remove(key);
     }
 
     /** Repeats the attempts that are due. Called every second. */
@@ -186,7 +213,7 @@ public final class LogRepairs {
         repair.isRunning = true;
         attempts.execute(() -> {
             if (!attempts.isShutdown()) {
-                Outcome outcome = new RepairAttempt(key, repair.log, others)
+                Outcome outcome = new RepairAttempt(key, repair.log, others, local.uploads())
                         .run(local.image().get(), local.id());
                 finish(local, key, repair, outcome);
             }
@@ -218,6 +245,9 @@ public final class LogRepairs {
     /** Reads for another replica's repair. Empty if the log is not open, or too many reads wait. */
     public CompletionStage<Optional<Copy>> read(PartitionKey key, Range range) {
         LogRepair log = logOf(key);
+        if (log != null && range.equals(Range.WHOLE_LOG)) {
+            return CompletableFuture.completedFuture(judge(key));
+        }
         try {
             return log == null
                     ? CompletableFuture.completedFuture(Optional.empty())
@@ -225,6 +255,46 @@ public final class LogRepairs {
         } catch (RejectedExecutionException busy) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
+    }
+
+    /** Empty during a scan. The only replica starts one, since nothing could repair what it finds later. */
+    private synchronized Optional<Copy> judge(PartitionKey key) {
+        PartitionImage partition = Objects.requireNonNull(broker).image().get().partition(key);
+        if (partition != null
+                && partition.replicas().size() == 1
+                && !Objects.equals(scannedInEpoch.put(key, partition.leaderEpoch()), partition.leaderEpoch())) {
+            started(key);
+        }
+        Repair repair = repairs.get(key);
+        boolean isIntact = problemOf(key) == null;
+        return isIntact && repair != null && repair.isRunning
+                ? Optional.empty()
+                : Optional.of(new Copy(isIntact, List.of()));
+    }
+
+    /** Asks the in-sync replicas of a partition that has left this broker. The caller waits for the result before it asks again. */
+    public synchronized CompletionStage<Remaining> askRemaining(ClusterImage image, PartitionKey key) {
+        Peers others = peers;
+        PartitionImage partition = image.partition(key);
+        if (others == null || partition == null || questions.isShutdown()) {
+            return CompletableFuture.completedFuture(Remaining.UNKNOWN);
+        }
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    Remaining found = Remaining.UNKNOWN;
+                    for (int id : partition.isr()) {
+                        BrokerImage other = image.brokers().get(id);
+                        Optional<Copy> copy = other == null || questions.isShutdown()
+                                ? Optional.empty()
+                                : others.read(other, key, Range.WHOLE_LOG);
+                        if (copy.isPresent() && copy.get().isIntact()) {
+                            return Remaining.INTACT;
+                        }
+                        found = copy.isPresent() ? Remaining.CORRUPT : found;
+                    }
+                    return found;
+                },
+                questions);
     }
 
     private static Optional<Copy> read(LogRepair log, Range range) {
@@ -239,5 +309,6 @@ public final class LogRepairs {
     public synchronized void stop() {
         attempts.shutdown();
         reads.shutdown();
+        questions.shutdown();
     }
 }

@@ -20,7 +20,7 @@ import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Locates the corrupt ranges of one log, and rewrites each with the batches of the other replicas. Blocks; used once. */
+/** Locates the corrupt ranges of one log, and rewrites each with the batches of other brokers or the tier. Blocks; used once. */
 final class RepairAttempt {
     private static final Logger LOG = LoggerFactory.getLogger(RepairAttempt.class);
     private static final int NAMED_RANGES_MAX = 5;
@@ -29,10 +29,16 @@ final class RepairAttempt {
     private final PartitionKey key;
     private final LogRepair log;
     private final LogRepairs.Peers peers;
+    private final LogRepairs.Uploads uploads;
     private final List<BrokerImage> others = new ArrayList<>();
+    /** They have no replica, but may still have the log of a removed one. */
+    private final List<BrokerImage> unassigned = new ArrayList<>();
+
     private final Set<Integer> silent = new TreeSet<>();
     /** The brokers whose batches were not enough for a range. */
     private final Set<Integer> offering = new TreeSet<>();
+
+    private boolean isStoreSilent;
 
     /** What follows for the replica. Of several ranges, the one with the latest verdict in this order decides. */
     enum Verdict {
@@ -41,7 +47,7 @@ final class RepairAttempt {
         REFETCH,
         /** No replica has the records, so a refetch would stop at them and lose the copy of those behind them. */
         LOST,
-        /** Only a replica that has not responded may have the records. */
+        /** Only a replica or a store that has not responded may have the records. */
         WAITING
     }
 
@@ -56,7 +62,8 @@ final class RepairAttempt {
         }
     }
 
-    RepairAttempt(PartitionKey key, LogRepair log, LogRepairs.Peers peers) {
+    RepairAttempt(PartitionKey key, LogRepair log, LogRepairs.Peers peers, LogRepairs.Uploads uploads) {
+        this.uploads = uploads;
         this.key = key;
         this.log = log;
         this.peers = peers;
@@ -70,8 +77,11 @@ final class RepairAttempt {
                 others.add(other);
             }
         }
+        image.brokers().values().stream()
+                .filter(other -> other.brokerId() != brokerId && !other.fenced() && !others.contains(other))
+                .forEach(unassigned::add);
         try {
-            return repairAll(ROUNDS_MAX);
+            return repairAll(image, ROUNDS_MAX);
         } catch (IOException | RuntimeException failed) {
             return new Outcome(
                     Shortage.caused(failed) ? Verdict.WAITING : Verdict.REFETCH,
@@ -80,12 +90,12 @@ final class RepairAttempt {
         }
     }
 
-    private Outcome repairAll(int roundsLeft) throws IOException {
+    private Outcome repairAll(ClusterImage image, int roundsLeft) throws IOException {
         Survey survey = log.survey();
         Verdict verdict = survey.lostFile().isEmpty() ? Verdict.INTACT : Verdict.REFETCH;
         List<Range> left = new ArrayList<>();
         for (Range range : survey.ranges()) {
-            Verdict own = repair(range);
+            Verdict own = repair(image, range);
             if (own == Verdict.INTACT) {
                 LOG.info("Repaired offsets [{}, {}) of {} in place", range.fromOffset(), range.toOffset(), key);
             } else {
@@ -96,7 +106,7 @@ final class RepairAttempt {
         if (left.size() < survey.ranges().size()) {
             // The next survey reads back what was written.
             return roundsLeft > 0
-                    ? repairAll(roundsLeft - 1)
+                    ? repairAll(image, roundsLeft - 1)
                     : new Outcome(Verdict.REFETCH, "it is still corrupt after it was rewritten", false);
         }
         return verdict == Verdict.INTACT
@@ -104,7 +114,7 @@ final class RepairAttempt {
                 : new Outcome(verdict, describe(verdict, left, survey.lostFile()), false);
     }
 
-    private Verdict repair(Range range) throws IOException {
+    private Verdict repair(ClusterImage image, Range range) throws IOException {
         List<Stamped> offered = new ArrayList<>();
         if (log.rewrite(range, offered)) {
             return Verdict.INTACT;
@@ -126,11 +136,27 @@ final class RepairAttempt {
                 return Verdict.INTACT;
             }
         }
-        offering.addAll(holders);
+        Optional<List<Stamped>> uploaded = isStoreSilent ? Optional.empty() : uploads.read(image, key, range);
+        isStoreSilent = uploaded.isEmpty();
+        if (offered.addAll(uploaded.orElse(List.of())) && log.rewrite(range, offered)) {
+            return Verdict.INTACT;
+        }
         if (isIntactElsewhere) {
             return Verdict.REFETCH;
         }
-        return silent.isEmpty() ? Verdict.LOST : Verdict.WAITING;
+        for (BrokerImage other : List.copyOf(unassigned)) {
+            Optional<Copy> copy = peers.read(other, key, range);
+            if (copy.isEmpty()) {
+                unassigned.remove(other);
+            } else if (offered.addAll(copy.get().batches())) {
+                holders.add(other.brokerId());
+                if (log.rewrite(range, offered)) {
+                    return Verdict.INTACT;
+                }
+            }
+        }
+        offering.addAll(holders);
+        return silent.isEmpty() && !isStoreSilent ? Verdict.LOST : Verdict.WAITING;
     }
 
     private String describe(Verdict verdict, List<Range> left, String lostFile) {
@@ -154,7 +180,9 @@ final class RepairAttempt {
                                 ? "no other replica has them intact"
                                 : "brokers " + offering
                                         + " have some or all of them, possibly in *.damaged files, but those do not fit its file";
-                    case WAITING -> "brokers " + silent + ", which may have them, did not respond";
+                    case WAITING ->
+                        (silent.isEmpty() ? "the tier's store" : "brokers " + silent)
+                                + ", which may have them, did not respond";
                     default -> "the copies of the other replicas do not fit its file";
                 };
         return "offsets " + String.join(", ", named) + more + " are unreadable, and " + cause;
