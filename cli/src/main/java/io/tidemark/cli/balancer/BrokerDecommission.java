@@ -47,14 +47,16 @@ final class BrokerDecommission implements Callable<Integer> {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final Session session;
-    private final Set<Integer> warnedBrokerIds = new HashSet<>();
+    /** The brokers that have no log whose uploaded records the tier's store has yet to confirm. */
+    private final Set<Integer> confirmedIds = new HashSet<>();
 
     @Parameters(paramLabel = "ID", arity = "1..*", description = "Broker ids.")
     private List<Integer> brokerIds = new ArrayList<>();
 
     @Option(
             names = "--wait",
-            description = "Wait until the brokers are empty. Exits with 3 and prints why if they are not.")
+            description =
+                    "Wait until the brokers are empty. Exits with 3 and prints why if they are not, or if they could not check their records in the tier.")
     private boolean wait;
 
     @Option(
@@ -102,6 +104,12 @@ final class BrokerDecommission implements Callable<Integer> {
                         .addAllRecommission(brokerIds)
                         .build());
                 return done("cancelled", "are not decommissioned.");
+            }
+            if (unregister) {
+                // The last step of a removal: the run that emptied these brokers has reported on their logs.
+                admin.describeCluster().getBrokersList().stream()
+                        .filter(BrokerDescription::getDecommissioned)
+                        .forEach(broker -> confirmedIds.add(broker.getBrokerId()));
             }
             long index = admin.alterBalancer(AlterBalancerRequest.newBuilder()
                     .addAllDecommission(brokerIds)
@@ -157,6 +165,7 @@ final class BrokerDecommission implements Callable<Integer> {
                         + " is no longer decommissioned: it was cancelled, or the broker has registered again");
             }
             if (broker.getReplicas() > 0) {
+                confirmedIds.remove(broker.getBrokerId());
                 left.add("broker " + broker.getBrokerId() + " has " + broker.getReplicas() + " replica(s)");
             } else if (!broker.getDown()) {
                 String unconfirmed = unconfirmedLogs(admin, broker.getBrokerId());
@@ -185,24 +194,23 @@ final class BrokerDecommission implements Callable<Integer> {
             try {
                 report = admin.describeReplicas(broker, List.of());
             } catch (TidemarkException e) {
-                boolean hasTier = admin.describeTopics(List.of()).stream().anyMatch(topic -> topic.getTiersCount() > 0);
-                return hasTier ? " has not reported its tiered logs: " + e.getMessage() : "";
+                return hasTier(admin) ? " has not reported its tiered logs: " + e.getMessage() : "";
             }
             // An outage is no sign of a loss, and must not keep a broker in the cluster.
             long unreachable = report.getRemovedTierReplicasList().stream()
                     .filter(RemovedTierReplica::getStoreUnavailable)
                     .count();
-            if (unreachable > 0 && warnedBrokerIds.add(brokerId)) {
-                session.terminal()
-                        .warn("broker " + brokerId + " cannot reach the tier's store to check that it has the"
-                                + " records of its logs; keep its disk until 'tidemark tier verify' passes");
-            }
             // Its metadata may not show the last moves yet.
             long count = report.getRemovedTierReplicasCount()
                     - unreachable
                     + report.getReplicasList().stream()
                             .filter(ReplicaDescription::hasTier)
                             .count();
+            if (count + unreachable == 0) {
+                confirmedIds.add(brokerId);
+            } else {
+                confirmedIds.remove(brokerId);
+            }
             String cause = report.getRemovedTierReplicasList().stream()
                     .filter(log -> !log.getError().isEmpty())
                     .map(log -> " (" + log.getTopic() + "-" + log.getPartition() + ": " + log.getError() + ")")
@@ -211,6 +219,10 @@ final class BrokerDecommission implements Callable<Integer> {
             return count == 0 ? "" : " is checking that the tier has the records of " + count + " log(s)" + cause;
         }
         return "";
+    }
+
+    private static boolean hasTier(Admin admin) {
+        return admin.describeTopics(List.of()).stream().anyMatch(topic -> topic.getTiersCount() > 0);
     }
 
     private List<BalancerBroker> named(DescribeBalancerResponse status) {
@@ -229,11 +241,24 @@ final class BrokerDecommission implements Callable<Integer> {
                     .warn("nodes " + voters + " still vote, so the metadata quorum may fail without them;"
                             + " run 'tidemark quorum remove' for each");
         }
-        if (!unregister) {
-            return done("empty", voters.isEmpty() ? "are empty and can be stopped." : "are empty.");
+        List<Integer> unconfirmed = named(status).stream()
+                .map(BalancerBroker::getBrokerId)
+                .filter(id -> !confirmedIds.contains(id))
+                .toList();
+        boolean isSafe = unconfirmed.isEmpty() || !hasTier(admin);
+        if (unregister) {
+            named(status).forEach(broker -> admin.unregisterBroker(broker.getBrokerId()));
+            done("unregistered", "are empty and unregistered.");
+        } else {
+            done("empty", voters.isEmpty() && isSafe ? "are empty and can be stopped." : "are empty.");
         }
-        named(status).forEach(broker -> admin.unregisterBroker(broker.getBrokerId()));
-        return done("unregistered", "are empty and unregistered.");
+        if (!isSafe) {
+            session.terminal()
+                    .warn("brokers " + unconfirmed + " have not checked that the tier's store has their records,"
+                            + " because they are down or cannot reach it; keep their disks until 'tidemark tier verify'"
+                            + " passes");
+        }
+        return isSafe ? ExitCode.OK : ExitCode.UNHEALTHY;
     }
 
     private int timedOut(BalancerReport report, String left) {

@@ -13,6 +13,8 @@ import io.tidemark.v1.BalancerSettings;
 import io.tidemark.v1.BalancerWait;
 import io.tidemark.v1.DescribeBalancerResponse;
 import io.tidemark.v1.MoveGoal;
+import io.tidemark.v1.TierRecord;
+import io.tidemark.v1.TopicDescription;
 import org.junit.jupiter.api.Test;
 
 class BalancerCommandTest {
@@ -55,6 +57,23 @@ class BalancerCommandTest {
         assertThat(CommandRun.of(cluster, "broker", "decommission", "3", "--wait")
                         .exitCode())
                 .isEqualTo(1);
+    }
+
+    @Test
+    void aBrokerThatIsDownHasNotConfirmedItsTieredRecords() {
+        cluster.balancer.add(status(broker(0).setDown(true)).build());
+        TopicDescription orders = cluster.create("orders", 1, 1);
+        assertThat(CommandRun.of(cluster, "broker", "decommission", "3", "--wait")
+                        .exitCode())
+                .isZero();
+        cluster.topics.put(
+                "orders",
+                orders.toBuilder().addTiers(TierRecord.getDefaultInstance()).build());
+
+        CommandRun run = CommandRun.of(cluster, "broker", "decommission", "3", "--wait");
+
+        assertThat(run.exitCode()).isEqualTo(3);
+        assertThat(run.err()).contains("brokers [3]", "tidemark tier verify");
     }
 
     @Test

@@ -51,7 +51,8 @@ class TierCrossingsTest {
 
             Path away = Files.move(store, directory.resolve("away"));
             for (int id : List.of(2, 3)) {
-                site.run(0, "broker decommission " + id + " --wait --timeout 90");
+                assertThat(site.run(3, "broker decommission " + id + " --wait --timeout 90"))
+                        .contains("are empty", "tidemark tier verify");
                 site.run(0, "broker decommission " + id + " --cancel");
             }
             site.write("jobs", "b", 10);
@@ -88,6 +89,8 @@ class TierCrossingsTest {
 
             site.run(0, "tier verify kept");
             assertThat(site.read("kept")).isEqualTo(written);
+            site.cluster.stop(2);
+            site.run(0, "broker decommission 2 --wait --unregister --timeout 90");
         }
     }
 
