@@ -4,6 +4,7 @@ package io.tidemark.diagnostics;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.v1.BrokerDescription;
+import io.tidemark.v1.CorruptReplica;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeReplicasResponse;
 import io.tidemark.wire.ReservedNames;
@@ -41,13 +42,30 @@ final class DiskCheckup {
     static List<Finding> corruptLogs(DescribeReplicasResponse report, List<String> topics) {
         return report.getCorruptReplicasList().stream()
                 .filter(replica -> topics.isEmpty() || topics.contains(replica.getTopic()))
-                .map(replica -> new Finding(
-                        FindingCode.PARTITION_CORRUPT,
-                        Resource.partition(replica.getTopic(), replica.getPartition()),
-                        "is corrupt on broker " + report.getBrokerId() + ": " + replica.getProblem(),
-                        "bring its other replicas back; if none has the records, move consumers past them, and restore"
-                                + " the topic from a backup or trim it past them"))
+                .map(replica -> replica.getLossFile().isEmpty()
+                        ? corrupt(report.getBrokerId(), replica)
+                        : lost(report.getBrokerId(), replica))
                 .toList();
+    }
+
+    private static Finding corrupt(int brokerId, CorruptReplica replica) {
+        return new Finding(
+                FindingCode.PARTITION_CORRUPT,
+                Resource.partition(replica.getTopic(), replica.getPartition()),
+                "is corrupt on broker " + brokerId + ": " + replica.getProblem(),
+                "bring its other replicas back. If none has the records, move each group that has stopped to the end of"
+                        + " the range with 'tidemark group reset'; read_committed stops at the first transaction that was"
+                        + " open there. Then restore the topic from a backup, or run 'tidemark topic trim NAME"
+                        + " --partition N --before END', which also deletes every earlier record");
+    }
+
+    private static Finding lost(int brokerId, CorruptReplica replica) {
+        return new Finding(
+                FindingCode.PARTITION_RECORDS_LOST,
+                Resource.partition(replica.getTopic(), replica.getPartition()),
+                "has lost records on broker " + brokerId + ": " + replica.getProblem(),
+                "restore the topic from a backup or resend the records, and keep any *.damaged files until then; to"
+                        + " acknowledge the loss, delete " + replica.getLossFile() + " on that broker");
     }
 
     static Set<Resource> fullBrokers(List<Finding> findings) {

@@ -31,7 +31,7 @@ public enum FindingCode {
     PARTITION_UNDER_MIN_ISR(Severity.ERROR),
     /** A replica of a partition is out of sync. */
     PARTITION_UNDER_REPLICATED(Severity.WARNING),
-    /** A partition has had an unclean leader election. */
+    /** A partition has had an unclean leader election, or its only replica may have lost records in a restart. */
     PARTITION_UNCLEAN_ELECTION(Severity.WARNING),
     /** A topic has a partition with one replica. */
     TOPIC_SINGLE_REPLICA(Severity.WARNING),
@@ -128,7 +128,9 @@ public enum FindingCode {
     /** A broker cannot delete objects that no topic uses any more, so the store keeps deleted records. */
     TIER_DELETIONS_FAILING(Severity.WARNING),
     /** A replica has corrupt or missing records that its broker has failed to repair. */
-    PARTITION_CORRUPT(Severity.ERROR);
+    PARTITION_CORRUPT(Severity.ERROR),
+    /** A replica lost records, no complete one could replace it, and no operator has acknowledged that. */
+    PARTITION_RECORDS_LOST(Severity.ERROR);
 
     private final Severity severity;
 

@@ -128,10 +128,13 @@ final class TopicCheckup {
         for (PartitionRecord partition : topic.getPartitionsList()) {
             new PartitionHealth(partition).problem(topic.getName()).ifPresent(findings::add);
             if (partition.getLastUncleanLeaderEpoch() > 0) {
+                String cause = partition.getReplicasCount() == 1
+                        ? "resumed on a possibly incomplete log"
+                        : "had an unclean election";
                 findings.add(new Finding(
                         FindingCode.PARTITION_UNCLEAN_ELECTION,
                         Resource.partition(topic.getName(), partition.getPartition()),
-                        "had an unclean election in leader epoch " + partition.getLastUncleanLeaderEpoch()
+                        cause + " in leader epoch " + partition.getLastUncleanLeaderEpoch()
                                 + ": acknowledged records may have been lost",
                         "compare the partition with its source and resend missing records"));
             }

@@ -458,7 +458,8 @@ final class BrokerRole {
                 totalBytes,
                 snapshots(),
                 TierPort.of(engine.directory()).deletionFailures(),
-                TierPort.of(engine.directory()).removedReplicas());
+                TierPort.of(engine.directory()).removedReplicas(),
+                engine.unacknowledgedLosses());
     }
 
     /** Runs the controlled shutdown, and returns when the broker may stop. */

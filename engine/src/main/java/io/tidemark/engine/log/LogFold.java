@@ -41,6 +41,16 @@ public interface LogFold {
         // The value ignores imports.
     }
 
+    /** Whether any batch so far belongs to a transaction. The log then withholds no batch that may still be repaired. */
+    default boolean hasTransactions() {
+        return false;
+    }
+
+    /** Takes the place of lost batches that may have included transaction markers. The offsets are half-open. */
+    default void onLostMarkers(long fromOffset, long toOffset) {
+        // The value ignores transactions.
+    }
+
     /**
      * The batches whose headers compaction must keep, so that a copy of the log has this value; null if the value says
      * nothing about producers.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.observe;
 
+import io.tidemark.v1.CorruptReplica;
 import io.tidemark.v1.RemovedTierReplica;
 import io.tidemark.v1.TierDeletionFailure;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.List;
  * @param partitions its partitions
  * @param tierDeletionFailures the topics whose unused objects it has failed to delete
  * @param removedTierReplicas its reassigned replicas whose uploaded records the store has not confirmed
+ * @param losses the losses of records that no operator has acknowledged
  */
 public record BrokerSnapshot(
         long wallMs,
@@ -21,9 +23,10 @@ public record BrokerSnapshot(
         long diskTotalBytes,
         List<PartitionSnapshot> partitions,
         List<TierDeletionFailure> tierDeletionFailures,
-        List<RemovedTierReplica> removedTierReplicas) {
+        List<RemovedTierReplica> removedTierReplicas,
+        List<CorruptReplica> losses) {
     /** For a broker without a store. */
     public BrokerSnapshot(long wallMs, long diskUsableBytes, long diskTotalBytes, List<PartitionSnapshot> partitions) {
-        this(wallMs, diskUsableBytes, diskTotalBytes, partitions, List.of(), List.of());
+        this(wallMs, diskUsableBytes, diskTotalBytes, partitions, List.of(), List.of(), List.of());
     }
 }

@@ -23,10 +23,21 @@ public record MarkerIndex(long endOffset, MarkerRuns all, MarkerRuns aborts) {
         return new MarkerIndex(batchEndOffset, all, aborts);
     }
 
-    MarkerIndex withMarker(ClosedTransaction closed, long position) {
+    /** With offsets that may hold any markers of the transactions from {@code firstOffset} on. The range is half-open. */
+    public MarkerIndex withUnknown(long firstOffset, long fromOffset, long toOffset, long position) {
+        MarkerRuns.Run run = new MarkerRuns.Run(firstOffset, fromOffset, toOffset - 1, position);
+        return new MarkerIndex(toOffset, all.with(run, RUN_BYTES), aborts.with(run, ABORT_RUN_BYTES));
+    }
+
+    /** @param previousOffset of the producer's previous marker; -1 if there is none */
+    MarkerIndex withMarker(ClosedTransaction closed, long previousOffset, long position) {
         long offset = closed.markerOffset();
         if (!closed.hasRecords()) {
             return withBatch(offset + 1);
+        }
+        if (previousOffset > closed.firstOffset()) {
+            // The leader could not read an earlier marker, which still decides the records before it.
+            return withUnknown(closed.firstOffset(), closed.firstOffset(), offset + 1, position);
         }
         return new MarkerIndex(
                 offset + 1,

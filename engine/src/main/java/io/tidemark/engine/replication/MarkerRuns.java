@@ -71,10 +71,18 @@ public final class MarkerRuns {
     }
 
     MarkerRuns with(long firstOffset, long markerOffset, long position, long runBytes) {
-        boolean joins = last != null && position - last.position < runBytes;
+        return with(new Run(firstOffset, markerOffset, markerOffset, position), runBytes);
+    }
+
+    MarkerRuns with(Run next, long runBytes) {
+        boolean joins = last != null && next.position - last.position < runBytes;
         Run run = joins && last != null
-                ? new Run(Math.min(firstOffset, last.firstOffset), last.firstMarkerOffset, markerOffset, last.position)
-                : new Run(firstOffset, markerOffset, markerOffset, position);
+                ? new Run(
+                        Math.min(next.firstOffset, last.firstOffset),
+                        Math.min(next.firstMarkerOffset, last.firstMarkerOffset),
+                        next.lastMarkerOffset,
+                        last.position)
+                : next;
         return new MarkerRuns(joins ? earlier : all(), run, Math.max(longest, run.length()));
     }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
+import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.OffsetOutOfRangeException;
 import io.tidemark.engine.log.PartitionLog;
@@ -179,9 +180,10 @@ final class HostReads {
         }
         boolean isPlain = index.endOffset() <= effect.fetchOffset();
         MarkerRuns needed = isPlain ? null : reply.neededMarkers(index);
+        int maxBytes = effect.maxBytes();
         while (true) {
             long compactedBefore = needed == null ? 0 : log.compactedEndOffset();
-            LogSlice slice = reader.read(effect.fetchOffset(), effect.maxBytes(), effect.upperOffset());
+            LogSlice slice = reader.read(effect.fetchOffset(), maxBytes, effect.upperOffset());
             if (needed == null) {
                 return new Read(effect, slice, isPlain ? null : Outcomes.NONE);
             }
@@ -193,6 +195,12 @@ final class HostReads {
                 if (isTaken) {
                     return new Read(effect, slice, outcomes);
                 }
+            } catch (DamagedLogException unknownOutcome) {
+                // The batches before that transaction are still readable.
+                if (slice.buffers().size() <= 1) {
+                    throw unknownOutcome;
+                }
+                maxBytes = slice.sizeBytes() / 2;
             } finally {
                 if (!isTaken) {
                     slice.close();

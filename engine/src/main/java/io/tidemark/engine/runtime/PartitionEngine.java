@@ -3,6 +3,7 @@ package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.health.Progress;
 import io.tidemark.engine.log.LogStore;
+import io.tidemark.engine.log.internal.LogRepair;
 import io.tidemark.engine.memory.ThreadCounts;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.replication.ReplicationConfig;
@@ -11,6 +12,7 @@ import io.tidemark.engine.runtime.internal.replica.FailureReports;
 import io.tidemark.engine.runtime.internal.replica.HighWatermarkHints;
 import io.tidemark.engine.runtime.internal.replica.LogEndReports;
 import io.tidemark.engine.runtime.internal.replica.LogRepairs;
+import io.tidemark.engine.runtime.internal.replica.LostRecords;
 import io.tidemark.engine.runtime.internal.replica.RemovedReplicas;
 import io.tidemark.engine.runtime.internal.shard.KeyedTasks;
 import io.tidemark.engine.runtime.internal.tier.TierService;
@@ -21,6 +23,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.v1.CorruptReplica;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,6 +35,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -59,6 +63,9 @@ public final class PartitionEngine {
     private final long retentionCheckMs;
     private final ExecutorService blocking;
     private final @Nullable Helpers helpers;
+
+    /** Null without a data directory. */
+    private @Nullable LostRecords losses;
 
     /** The engine's external dependencies. */
     public record Parts(
@@ -88,6 +95,7 @@ public final class PartitionEngine {
                 parts,
                 HintFile.at(dataDirectory.resolve("high-watermarks")),
                 EngineThreads.own(helpers, ThreadCounts.ofJvm().workers(settings.shardCount())));
+        losses = new LostRecords(dataDirectory, brokerId);
     }
 
     /** Creates a stopped engine on the given executors. */
@@ -203,9 +211,32 @@ public final class PartitionEngine {
         List<RecoveredPartition> found = logs.recoverAll(metadata.image(), blocking);
         // A log that could not be opened is counted when it is assigned.
         found.stream().filter(log -> log.damaged() && log.logEndOffset() >= 0).forEach(log -> metrics.damageFound());
-        return Stream.concat(found.stream(), vanished())
-                .map(this::checkedAgainstHint)
-                .toList();
+        List<RecoveredPartition> all = Stream.concat(found.stream(), vanished()).toList();
+        if (losses != null) {
+            losses.start(
+                    all.stream()
+                            .filter(this::lacksRecords)
+                            .collect(Collectors.toMap(RecoveredPartition::key, RecoveredPartition::logEndOffset)),
+                    metadata.image());
+        }
+        return all.stream().map(this::checkedAgainstHint).toList();
+    }
+
+    private boolean lacksRecords(RecoveredPartition found) {
+        LogRepair log = LogRepair.of(logs.find(found.key()));
+        return found.logEndOffset() >= 0
+                && (hints.isAbove(found.key(), found.logEndOffset()) || (log != null && log.wasShortened()));
+    }
+
+    /** The losses of records that a start has found and no operator has acknowledged. Blocks on the disk if there are any. */
+    public List<CorruptReplica> unacknowledgedLosses() {
+        return losses == null ? List.of() : losses.unacknowledged(metadata.image());
+    }
+
+    private void forgetSettledLosses(ClusterImage image) {
+        if (losses != null && !blocking.isShutdown()) {
+            losses.takeSettled(image).forEach(file -> blocking.execute(() -> LostRecords.delete(file)));
+        }
     }
 
     /** The replicas whose log is gone although it had committed records. It would be created again, empty. */
@@ -249,6 +280,9 @@ public final class PartitionEngine {
         }
         tracker.activate(metadata.image());
         metadata.addListener(tracker);
+        if (losses != null) {
+            metadata.addListener((before, after, delta) -> forgetSettledLosses(after));
+        }
         logs.setStraysAside(metadata.image());
         logs.quarantineForgotten(metadata.image(), directory.assigned());
         hints.retain(key -> metadata.image().topics().containsKey(key.topicId()) || logs.has(key));

@@ -137,6 +137,24 @@ public final class ProducerFold implements LogFold {
     }
 
     @Override
+    public boolean hasTransactions() {
+        return states.markers().endOffset() > 0;
+    }
+
+    /** Readers of the open transactions then look for their markers there, and fail instead of assuming an outcome. */
+    @Override
+    public void onLostMarkers(long fromOffset, long toOffset) {
+        states.stream()
+                .map(Snapshot::transaction)
+                .filter(ProducerTransaction::isOpen)
+                .mapToLong(ProducerTransaction::openOffset)
+                .min()
+                .ifPresent(firstOffset -> states.restoreMarkers(
+                        states.markers().withUnknown(firstOffset, fromOffset, toOffset, states.position()),
+                        states.position()));
+    }
+
+    @Override
     public Predicate<ByteBuffer> neededHeaders() {
         return states()::remembers;
     }

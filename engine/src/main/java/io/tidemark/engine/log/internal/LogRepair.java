@@ -17,6 +17,9 @@ public interface LogRepair {
         return log instanceof Owner owner ? owner.repair() : null;
     }
 
+    /** Whether the log's recovery has dropped records, which no repair in place brings back. */
+    boolean wasShortened();
+
     /** Locates the corruption that was reported. If there is none above the log start, the log counts as intact again. */
     Survey survey() throws IOException;
 
@@ -28,8 +31,12 @@ public interface LogRepair {
      */
     boolean rewrite(Range range, List<Stamped> offered) throws IOException;
 
-    /** Lets the replay of producer state pass the corrupt ranges that are known now. Until then it fails at them. */
-    void giveUp();
+    /**
+     * Lets the replay of producer state pass the corrupt ranges that are known now. Until then it fails at them.
+     *
+     * @param isFinal whether no replica has their records; a log with transactions passes them only then
+     */
+    void giveUp(boolean isFinal);
 
     /** The intact batches in a range, from the log or else from its quarantined files. */
     Copy read(Range range) throws IOException;

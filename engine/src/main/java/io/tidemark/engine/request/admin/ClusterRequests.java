@@ -95,6 +95,9 @@ public final class ClusterRequests {
                         .setTopic(replica.topic())
                         .setPartition(replica.partition())
                         .setProblem(String.valueOf(replica.corruption()))));
+        snapshot.losses().stream()
+                .limit(CORRUPT_REPLICAS_MAX - response.getCorruptReplicasCount())
+                .forEach(response::addCorruptReplicas);
         snapshot.partitions().stream()
                 .filter(replica ->
                         request.getTopicsCount() == 0 || request.getTopicsList().contains(replica.topic()))

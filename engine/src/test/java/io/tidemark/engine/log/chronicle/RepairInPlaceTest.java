@@ -241,7 +241,7 @@ class RepairInPlaceTest {
         restart(Stop.CRASH);
 
         assertThatThrownBy(() -> own.log().fold(new BatchCount())).isInstanceOf(DamagedLogException.class);
-        repair(own).giveUp();
+        repair(own).giveUp(false);
         assertThat(own.log().fold(new BatchCount())).isTrue();
     }
 

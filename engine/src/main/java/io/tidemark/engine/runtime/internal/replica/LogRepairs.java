@@ -152,7 +152,7 @@ public final class LogRepairs {
             return false;
         }
         // The start that failed may have begun just before the ranges were given up.
-        repair.wasOpenRetried = repair.isGivenUp;
+        repair.wasOpenRetried = repair.isGivenUp && repair.outcome.verdict() != Verdict.WAITING;
         return true;
     }
 
@@ -237,7 +237,7 @@ public final class LogRepairs {
         repair.isGivenUp =
                 !isIntact && (outcome.verdict() != Verdict.WAITING || repair.failures == ATTEMPTS_BEFORE_GIVING_UP);
         if (repair.isGivenUp) {
-            repair.log.giveUp();
+            repair.log.giveUp(outcome.verdict() == Verdict.LOST);
         }
         local.onAttempt().accept(key, isIntact);
     }

@@ -30,11 +30,18 @@ public final class SegmentRepair implements LogRepair {
     private final LogPlace place;
     private final LogState state;
     private final PartitionLog log;
+    private final boolean wasShortened;
 
-    public SegmentRepair(LogPlace place, LogState state, PartitionLog log) {
+    public SegmentRepair(LogPlace place, LogState state, PartitionLog log, boolean wasShortened) {
         this.place = place;
         this.state = state;
         this.log = log;
+        this.wasShortened = wasShortened;
+    }
+
+    @Override
+    public boolean wasShortened() {
+        return wasShortened;
     }
 
     /** Scans the segments in which an operation has met corruption, or all of them if that explains nothing. */
@@ -105,8 +112,9 @@ public final class SegmentRepair implements LogRepair {
     }
 
     @Override
-    public void giveUp() {
-        state.view().spans().forEach(span -> span.segment().giveUpCorruptRanges());
+    public void giveUp(boolean isFinal) {
+        CorruptRange.Fate fate = isFinal ? CorruptRange.Fate.LOST : CorruptRange.Fate.OVERDUE;
+        state.view().spans().forEach(span -> span.segment().giveUpCorruptRanges(fate));
     }
 
     @Override

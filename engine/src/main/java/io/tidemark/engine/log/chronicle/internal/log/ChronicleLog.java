@@ -74,7 +74,7 @@ public final class ChronicleLog implements PartitionLog, LogRepair.Owner {
         this.place = place;
         this.state = state;
         this.scrub = new LogScrub(state);
-        this.repair = new SegmentRepair(place, state, this);
+        this.repair = new SegmentRepair(place, state, this, recovery.outcome().mayLackRecords());
         BaseSnapshots bases = new BaseSnapshots(place);
         this.folds = new ProducerReplay(place, bases);
         this.digests = bases.digests();

@@ -3,6 +3,7 @@ package io.tidemark.engine.log.chronicle.internal.producer;
 
 import io.tidemark.engine.log.LogFold;
 import io.tidemark.engine.log.chronicle.internal.log.LogPlace;
+import io.tidemark.engine.log.chronicle.internal.segment.CorruptRange;
 import io.tidemark.engine.log.chronicle.internal.segment.LogView;
 import io.tidemark.engine.log.chronicle.internal.segment.SegmentCursor;
 import io.tidemark.engine.log.chronicle.internal.segment.SegmentSpan;
@@ -60,7 +61,7 @@ public final class ProducerReplay {
             }
         }
         for (SegmentSpan span : spans.subList(from, spans.size())) {
-            walk(span, upperOffset, fold);
+            walk(span, view.logStartOffset(), upperOffset, fold);
         }
         return saved == null ? view.baseOffset() == 0 : saved.whole();
     }
@@ -122,15 +123,17 @@ public final class ProducerReplay {
         }
     }
 
-    private static void walk(SegmentSpan span, long upperOffset, LogFold fold) throws IOException {
+    private void walk(SegmentSpan span, long logStartOffset, long upperOffset, LogFold fold) throws IOException {
         if (!span.reachesAbove(span.baseOffset())) {
             return;
         }
         SegmentCursor cursor = SegmentCursor.at(span, 0, 0);
-        cursor.passGivenUp();
+        cursor.passIf(range -> range.fromOffset() >= upperOffset || passes(range, logStartOffset, fold));
+        TransactionCheck check = new TransactionCheck(place.identity());
         try {
             MappedReads.run(() -> {
                 while (cursor.next() && cursor.batchEndOffset() <= upperOffset) {
+                    check.verify(cursor);
                     if (ArrivalStamp.isImported(cursor.stamp())) {
                         fold.onImported(cursor.batch(), cursor.stamp());
                     } else {
@@ -141,5 +144,16 @@ public final class ProducerReplay {
         } finally {
             cursor.release();
         }
+    }
+
+    /** Whether the replay continues without a range. If so, the fold learns what it may have missed. */
+    private static boolean passes(CorruptRange range, long logStartOffset, LogFold fold) {
+        if (range.fate() != CorruptRange.Fate.LOST && range.toOffset() > logStartOffset) {
+            return range.fate() == CorruptRange.Fate.OVERDUE && !fold.hasTransactions();
+        }
+        if (TransactionCheck.mayHoldMarker(range)) {
+            fold.onLostMarkers(range.fromOffset(), range.toOffset());
+        }
+        return true;
     }
 }

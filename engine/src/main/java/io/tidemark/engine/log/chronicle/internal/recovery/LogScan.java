@@ -359,6 +359,8 @@ public final class LogScan {
                 asClosed,
                 spans.isEmpty() ? lastNumber < 0 : tailIsCompleted,
                 isDamaged(asClosed),
+                isDamaged(asClosed)
+                        && (hole || tailInDoubt || logEndOffset < promisedOffset || (mark == null && manifest == null)),
                 faults,
                 new ScannedLog.Leftovers(superseded, unreachable, dropped, shortened(asClosed)));
     }

@@ -40,9 +40,10 @@ public record Recovery(
      *
      * @param clean whether the log is unchanged since a clean close
      * @param damaged whether it is corrupt or has lost fsynced records
+     * @param mayLackRecords whether that has cost it records
      * @param detail what was found
      */
-    public record Outcome(boolean clean, boolean damaged, String detail) {}
+    public record Outcome(boolean clean, boolean damaged, boolean mayLackRecords, String detail) {}
 
     /**
      * Recovers a log, or creates it.
@@ -74,7 +75,8 @@ public record Recovery(
         state.mark(false);
         Manifest manifest = Manifest.of(place.identity(), place.topic(), empty);
         manifest.create(place.files().manifest());
-        return new Recovery(state, empty.lastNumber(), manifest.entries(), List.of(), new Outcome(true, false, ""));
+        return new Recovery(
+                state, empty.lastNumber(), manifest.entries(), List.of(), new Outcome(true, false, false, ""));
     }
 
     private static Recovery run(LogPlace place, MarkFile markFile, NewLog newLog, boolean keeps) throws IOException {
@@ -118,7 +120,7 @@ public record Recovery(
 
         setAside(scanned.leftovers());
         files.deleteOrphans();
-        Outcome outcome = new Outcome(clean, scanned.damaged(), detail(scanned));
+        Outcome outcome = new Outcome(clean, scanned.damaged(), scanned.mayLackRecords(), detail(scanned));
         report(place, scanned, outcome);
         return new Recovery(
                 state,

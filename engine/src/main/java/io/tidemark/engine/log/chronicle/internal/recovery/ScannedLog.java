@@ -19,6 +19,7 @@ import java.util.List;
  * @param asClosed whether the log is exactly as it was closed
  * @param betweenAppends whether no append has left a trace after the last record
  * @param damaged whether it is corrupt or has lost fsynced records
+ * @param mayLackRecords whether the corruption has cost it records that are in no corrupt range
  * @param faults inconsistencies found, one line each
  */
 public record ScannedLog(
@@ -31,6 +32,7 @@ public record ScannedLog(
         boolean asClosed,
         boolean betweenAppends,
         boolean damaged,
+        boolean mayLackRecords,
         List<String> faults,
         Leftovers leftovers) {
 
@@ -45,6 +47,7 @@ public record ScannedLog(
                 0,
                 false,
                 true,
+                false,
                 false,
                 List.of(),
                 new Leftovers(List.of(), List.of(), List.of(), List.of()));

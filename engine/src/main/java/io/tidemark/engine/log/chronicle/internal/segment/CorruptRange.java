@@ -6,14 +6,21 @@ package io.tidemark.engine.log.chronicle.internal.segment;
  *
  * @param fromPosition where the first corrupt record's header was
  * @param toPosition where the next intact record's header is, or the aligned end of the segment
- * @param isFramed whether it is one batch with an intact envelope, so that a cursor can step over it as usual
- * @param isGivenUp whether the replay of producer state may pass it
+ * @param isFramed whether it is one batch with an intact envelope
  */
 public record CorruptRange(
-        long fromPosition, long toPosition, long fromOffset, long toOffset, boolean isFramed, boolean isGivenUp) {
+        long fromPosition, long toPosition, long fromOffset, long toOffset, boolean isFramed, Fate fate) {
 
-    CorruptRange givenUp() {
-        return new CorruptRange(fromPosition, toPosition, fromOffset, toOffset, isFramed, true);
+    /** What the attempts to repair it have shown. */
+    public enum Fate {
+        PENDING,
+        /** Another replica may still have the records. */
+        OVERDUE,
+        LOST
+    }
+
+    CorruptRange with(Fate next) {
+        return new CorruptRange(fromPosition, toPosition, fromOffset, toOffset, isFramed, next);
     }
 
     public boolean covers(long position) {

@@ -137,12 +137,15 @@ public final class Segment {
     synchronized void setCorruptRanges(List<CorruptRange> ranges) {
         List<CorruptRange> known = corruptRanges;
         corruptRanges = ranges.stream()
-                .map(range -> known.contains(range.givenUp()) ? range.givenUp() : range)
+                .map(range -> known.stream()
+                        .filter(old -> old.with(range.fate()).equals(range))
+                        .findFirst()
+                        .orElse(range))
                 .toList();
     }
 
-    public synchronized void giveUpCorruptRanges() {
-        corruptRanges = corruptRanges.stream().map(CorruptRange::givenUp).toList();
+    public synchronized void giveUpCorruptRanges(CorruptRange.Fate fate) {
+        corruptRanges = corruptRanges.stream().map(range -> range.with(fate)).toList();
     }
 
     /** Records that an operation has met corruption here which has not been located. */

@@ -11,6 +11,7 @@ import io.tidemark.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +35,7 @@ public final class SegmentCursor {
     private int batchBytes;
     private boolean endsInGap;
     private long neededOffset;
-    private boolean passesGivenUp;
+    private Predicate<CorruptRange> passes = range -> false;
 
     /** Creates an unpositioned cursor. */
     public SegmentCursor() {}
@@ -69,9 +70,9 @@ public final class SegmentCursor {
         neededOffset = offset;
     }
 
-    /** Does not fail at corruption that no replica can repair. A batch with an intact envelope is then returned unverified. */
-    public void passGivenUp() {
-        passesGivenUp = true;
+    /** Skips the corrupt records that the caller accepts to do without. It is asked when the cursor reaches them. */
+    public void passIf(Predicate<CorruptRange> condition) {
+        passes = condition;
     }
 
     /** Moves to the next batch; false at the end of the span. */
@@ -94,11 +95,7 @@ public final class SegmentCursor {
     private boolean skipsCorruption() throws DamagedLogException {
         for (CorruptRange range : segment().corruptRanges()) {
             if (range.covers(headerPosition)) {
-                boolean isPassed = passesGivenUp && range.isGivenUp();
-                if (isPassed && range.isFramed()) {
-                    return false;
-                }
-                if (!isPassed && range.toOffset() > Math.max(neededOffset, range.fromOffset())) {
+                if (range.toOffset() > Math.max(neededOffset, range.fromOffset()) && !passes.test(range)) {
                     throw new DamagedLogException(segment().file().path() + ": " + range.describe());
                 }
                 headerPosition = range.toPosition();

@@ -159,7 +159,7 @@ public final class SegmentScan {
                 && DocumentHeader.next(from, header) == toPosition
                 && isRecord(from, header)
                 && endsAt(from, toOffset);
-        return new CorruptRange(from, toPosition, fromOffset, toOffset, isFramed, false);
+        return new CorruptRange(from, toPosition, fromOffset, toOffset, isFramed, CorruptRange.Fate.PENDING);
     }
 
     private boolean endsAt(long headerPosition, long endOffset) throws IOException {

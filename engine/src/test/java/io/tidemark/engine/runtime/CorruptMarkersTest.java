@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.runtime;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.engine.log.DamagedLogException;
+import io.tidemark.engine.log.LogConfig;
+import io.tidemark.engine.log.LogSlice;
+import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.chronicle.ChronicleLogStore;
+import io.tidemark.engine.log.internal.LogRepair;
+import io.tidemark.engine.replication.ProducerStates;
+import io.tidemark.record.BatchBuilder;
+import io.tidemark.record.Compression;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.record.TransactionMarker;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A transaction whose marker is corrupt has no outcome: its records are neither delivered nor skipped. */
+class CorruptMarkersTest {
+    private static final long PRODUCER = 7;
+
+    private final Path directory;
+    private final ChronicleLogStore store;
+    private final PartitionLog log;
+
+    /** A position relative to the marker's batch, and the bit that flips there. */
+    enum Fault {
+        ENVELOPE(-17, 1),
+        CONTROL_FLAG(22, 0x20),
+        PRODUCER_ID(50, 1),
+        OUTCOME(69, 1);
+
+        final int at;
+        final int bit;
+
+        Fault(int at, int bit) {
+            this.at = at;
+            this.bit = bit;
+        }
+    }
+
+    /** The store saves no snapshots, so every fold replays the log. */
+    CorruptMarkersTest(@TempDir Path directory) throws IOException {
+        this.directory = directory;
+        store = ChronicleLogStore.open(directory);
+        log = store.open("orders", new UUID(1, 1), 0, LogConfig.DEFAULT).log();
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        store.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aReplayWaitsWhileTheMarkerMayStillBeRepaired(Fault fault) throws IOException {
+        abortThenCommit(fault);
+
+        assertThatThrownBy(this::replay).isInstanceOf(DamagedLogException.class);
+        giveUp(false);
+        assertThatThrownBy(this::replay).isInstanceOf(DamagedLogException.class);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aLostMarkerMakesOnlyItsOwnTransactionUnreadable(Fault fault) throws IOException {
+        abortThenCommit(fault);
+        giveUp(true);
+
+        assertThatThrownBy(() -> isAborted(0)).isInstanceOf(DamagedLogException.class);
+        assertThat(isAborted(2)).isFalse();
+    }
+
+    @Test
+    void aLostBatchOfRecordsLeavesTheOutcomeKnown() throws IOException {
+        append(records(0));
+        ByteBuffer lost = append(records(1));
+        append(marker(1, true, 0));
+        corrupt(lost, Fault.OUTCOME);
+        giveUp(true);
+
+        assertThat(isAborted(0)).isFalse();
+    }
+
+    @Test
+    void aTrimmedMarkerDoesNotStopAReplay() throws IOException {
+        abortThenCommit(Fault.ENVELOPE);
+        log.trimTo(2);
+        repair().survey();
+
+        assertThat(isAborted(2)).isFalse();
+    }
+
+    /** A leader that has lost the commit ends the transaction again. */
+    @Test
+    void aSecondMarkerDoesNotChangeTheOutcome() throws IOException {
+        append(records(0));
+        append(marker(1, true, 0));
+        append(marker(2, false, 0));
+
+        assertThat(isAborted(0)).isFalse();
+    }
+
+    private void abortThenCommit(Fault fault) throws IOException {
+        append(records(0));
+        ByteBuffer abort = append(marker(1, false, 0));
+        append(records(1));
+        append(marker(2, true, 2));
+        corrupt(abort, fault);
+    }
+
+    private static ByteBuffer records(int sequence) {
+        BatchBuilder builder = new BatchBuilder(Compression.NONE);
+        builder.producer(PRODUCER, (short) 0, sequence);
+        builder.append(1000, null, new byte[200], List.of());
+        ByteBuffer batch = builder.build(0, 0);
+        RecordBatch.setTransactional(batch, true);
+        return batch;
+    }
+
+    private static ByteBuffer marker(long number, boolean isCommit, long firstOffset) {
+        return new TransactionMarker(PRODUCER, (short) 0, number, isCommit, 1000).toBatch(firstOffset);
+    }
+
+    private ByteBuffer append(ByteBuffer batch) throws IOException {
+        RecordBatch.setBaseOffset(batch, log.logEndOffset());
+        log.append(batch.duplicate(), log.logEndOffset());
+        return batch;
+    }
+
+    private void corrupt(ByteBuffer batch, Fault fault) throws IOException {
+        Path segment;
+        try (Stream<Path> all = Files.walk(directory)) {
+            segment = all.filter(path -> path.toString().endsWith(".cq4"))
+                    .sorted()
+                    .findFirst()
+                    .orElseThrow();
+        }
+        try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
+            byte[] head = new byte[(int) Math.min(file.length(), 1 << 20)];
+            file.readFully(head);
+            String wanted = StandardCharsets.ISO_8859_1.decode(batch).toString();
+            int at = new String(head, StandardCharsets.ISO_8859_1).indexOf(wanted) + fault.at;
+            file.seek(at);
+            file.write(head[at] ^ fault.bit);
+        }
+    }
+
+    private LogRepair repair() {
+        return requireNonNull(LogRepair.of(log));
+    }
+
+    private void giveUp(boolean isFinal) throws IOException {
+        repair().survey();
+        repair().giveUp(isFinal);
+    }
+
+    private ProducerStates replay() throws IOException {
+        return LogRecovery.producersOf(log, new ProducerFold());
+    }
+
+    private boolean isAborted(long offset) throws IOException {
+        ProducerStates states = replay();
+        try (LogSlice slice = log.readVerified(offset, 1, Long.MAX_VALUE)) {
+            return Outcomes.of(slice, states.markers().aborts(), log::readVerified)
+                    .isAborted(slice.buffers().get(0));
+        }
+    }
+}
