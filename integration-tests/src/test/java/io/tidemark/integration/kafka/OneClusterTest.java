@@ -37,9 +37,11 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.InvalidProducerEpochException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
@@ -49,6 +51,7 @@ import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -293,6 +296,38 @@ class OneClusterTest {
                     .toList();
             assertThat(created.stream().map(CompletableFuture::join)).containsExactlyInAnyOrder(true, false);
         }
+    }
+
+    @Test
+    void aDrainFailsATransactionOfStreamsWithAnErrorThatItSurvives() throws Exception {
+        eastAdmin.createTopic("drained", 1, 1, Map.of());
+        link("drained", "drained");
+        try (var producer = new KafkaProducer<>(
+                Map.<String, Object>of(
+                        "bootstrap.servers",
+                        east.kafkaBootstrap(),
+                        "transactional.id",
+                        "drained",
+                        "client.id",
+                        "app-StreamThread-1-producer"),
+                new ByteArraySerializer(),
+                new ByteArraySerializer())) {
+            var record = new org.apache.kafka.clients.producer.ProducerRecord<byte[], byte[]>("drained", new byte[1]);
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(record).get();
+            eventually(() -> westAdmin
+                    .mirrors()
+                    .submit(SwitchMirrorRequest.newBuilder()
+                            .setName("drained")
+                            .setKind(MirrorSwitch.MIRROR_SWITCH_SWITCHOVER)
+                            .setExecute(true)
+                            .build()));
+            eventually(() -> assertThatThrownBy(() -> producer.send(record).get())
+                    .hasCauseInstanceOf(InvalidProducerEpochException.class));
+            producer.abortTransaction();
+        }
+        westAdmin.mirrors().awaitSwitch("drained", Duration.ofSeconds(30));
     }
 
     @Test

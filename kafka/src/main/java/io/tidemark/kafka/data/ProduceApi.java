@@ -16,6 +16,7 @@ import io.tidemark.kafka.api.TransactionCalls;
 import io.tidemark.kafka.api.internal.ClientLibrary;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.SiteMoves;
 import io.tidemark.record.BatchFault;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.Acks;
@@ -24,6 +25,7 @@ import io.tidemark.v1.InitProducerIdResponse;
 import io.tidemark.v1.LeaderHint;
 import io.tidemark.v1.ProduceRequest;
 import io.tidemark.v1.ProduceResponse;
+import io.tidemark.v1.TopicState;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -136,6 +138,19 @@ final class ProduceApi {
         ClusterImage image = path.image().get();
         TopicImage topic = image.topic(name);
         return image.brokers().size() > 1 || (topic != null && topic.status().getForksCount() > 0);
+    }
+
+    /**
+     * Whether a switchover that clients follow is draining a topic of Kafka Streams. Streams stops at a policy violation, but after a
+     * stale epoch it aborts its transaction and starts again from its group's offsets.
+     */
+    private boolean interruptsStreams(KafkaCall call, String name) {
+        ClusterImage image = path.image().get();
+        TopicImage topic = image.topic(name);
+        return call.context().clientId().contains("-StreamThread-")
+                && topic != null
+                && topic.state() == TopicState.TOPIC_STATE_READ_ONLY
+                && SiteMoves.awaitsSwitch(image, topic);
     }
 
     private static boolean isTransactional(ByteBuffer batch) {
@@ -276,6 +291,9 @@ final class ProduceApi {
                                 : DataErrors.plain(answer.getError(), call.version(), partition.topic(), isLibrdkafka);
                 // Clients retry this error in order, with fresh metadata.
                 error = answer.getMoving() ? Errors.NOT_LEADER_OR_FOLLOWER : error;
+                if (isTransactional && error == Errors.POLICY_VIOLATION && interruptsStreams(call, partition.topic())) {
+                    error = Errors.INVALID_PRODUCER_EPOCH;
+                }
                 onOutcome(
                         sequence == null || startsAtZero ? error : refused.onOutcome(partition, sequence, error),
                         answer,
