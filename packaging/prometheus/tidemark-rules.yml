@@ -258,7 +258,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "A transaction has held back its readers for {{ $value | humanizeDuration }}"
+          summary: "A transaction has blocked its readers for {{ $value | humanizeDuration }}"
           runbook_url: docs/operations/alerts.md#tidemarktransactionopenlong
 
       - alert: TidemarkTransactionOrphaned

@@ -149,7 +149,7 @@ async function aStuckGroupNamesItsTransaction() {
   await see("billing");
   await check("groups-held");
   await follow("billing");
-  await see("holds back 51 offsets of orders-0 at 3");
+  await see("blocks 51 offsets of orders-0 at 3");
   await see("The group has no members, and");
   await check("group-stuck");
   await follow(HOSTILE);
@@ -171,7 +171,7 @@ async function aSearchPausesStopsAndCompletes() {
   await page.locator("[name=text]").fill("refunded");
   await see("Complete · 1 match in 3 records");
   await see("1 record could not be decoded");
-  await see("Open transactions hold back the newest records");
+  await see("Open transactions block the newest records");
   await see("Offsets after the last stable offset: 51.");
   await check("search-decoded");
 

@@ -32,10 +32,10 @@ const CAUSES = {
   ],
   TRANSACTION: (each) => [
     toneOfTransaction(each),
-    "Held back",
+    "Blocked",
     [
       transaction(each),
-      ` ${each.shared ? "is one of several that together hold" : "holds"} back ${offsets(each)} of `,
+      ` ${each.shared ? "is one of several that together block" : "blocks"} ${offsets(each)} of `,
       places(each),
       ".",
     ],
@@ -107,7 +107,7 @@ const CAUSES = {
 
 /** @param {Blocker[]} blockers */
 export function blockerCard(blockers) {
-  return blockers.length > 0 && card("What holds this group back", blockers.map(row));
+  return blockers.length > 0 && card("What blocks this group", blockers.map(row));
 }
 
 /** @param {Blocker} blocker */

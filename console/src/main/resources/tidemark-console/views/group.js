@@ -50,7 +50,7 @@ function render({ group: summary, members, offsets, blockers }) {
       ["Members", count(summary.members)],
       ["Coordinator", `Broker ${summary.coordinator}`],
       ["Lag in records", count(summary.lag)],
-      ["Held by transactions", count(summary.held)],
+      ["Blocked by transactions", count(summary.held)],
     ]),
     blockerCard(blockers),
     card("Offsets", offsetRows),

@@ -40,7 +40,7 @@ function render(page) {
     ["Members", ({ members }) => count(members), "number"],
     ["Partitions", ({ partitions }) => count(partitions), "number"],
     ["In flight", ({ inFlight }) => count(inFlight), "number"],
-    ["Held back", ({ held }) => (Number(held) > 0 ? badge("warn", count(held)) : count(held)), "number"],
+    ["Blocked", ({ held }) => (Number(held) > 0 ? badge("warn", count(held)) : count(held)), "number"],
     ["Lag in records", lagBar(page.items), "number"],
   ]);
   return card("", rows);

@@ -64,7 +64,7 @@ export function omissions(gaps, held) {
   const text = [`Offsets after the last stable offset: ${count(held)}. `, link, ", or ", all, "."];
   return [
     gaps.length > 0 && notice("warn", "Some records may be missing", gaps.join(" ")),
-    held !== "0" && notice("neutral", "Open transactions hold back the newest records", text),
+    held !== "0" && notice("neutral", "Open transactions block the newest records", text),
   ];
 }
 

@@ -67,7 +67,7 @@ public enum FindingCode {
     TOPIC_MIRROR_BEHIND(Severity.WARNING),
     /** A topic has a current copy outside the cluster that it is written to. */
     TOPIC_SURVIVES_SITE_LOSS(Severity.INFO),
-    /** The broker to stop holds a replica of an offline partition. */
+    /** The broker to stop has a replica of an offline partition. */
     STOP_BLOCKS_RECOVERY(Severity.ERROR),
     /** The broker to stop is a partition's only in-sync replica. */
     STOP_TAKES_PARTITION_OFFLINE(Severity.ERROR),
@@ -93,7 +93,7 @@ public enum FindingCode {
     NODE_SECURITY_UNKNOWN(Severity.WARNING),
     /** A broker is configured with the quorum role but is not one of the voters. */
     QUORUM_ROLE_NOT_VOTING(Severity.WARNING),
-    /** A node recently refused a user that had used up its share of a limit. */
+    /** A node recently refused a user that had used up its fair share of a limit. */
     USER_SHARE_EXHAUSTED(Severity.WARNING),
     /** The balancer is off although a spare broker could take over the replicas of a lost one. */
     BALANCER_OFF(Severity.INFO),

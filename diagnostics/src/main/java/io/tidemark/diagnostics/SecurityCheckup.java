@@ -74,7 +74,7 @@ final class SecurityCheckup {
         for (ShareRefusal refusal : node.getShareRefusalsList()) {
             checkup.add(
                     FindingCode.USER_SHARE_EXHAUSTED,
-                    "recently refused User:" + refusal.getUser() + " at its share of the " + refusal.getLimit(),
+                    "recently refused User:" + refusal.getUser() + " at its fair share of the " + refusal.getLimit(),
                     "correct that user's clients, or give the node more memory");
         }
         for (String listener : node.getPlaintextListenersList()) {

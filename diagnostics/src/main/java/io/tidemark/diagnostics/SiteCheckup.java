@@ -116,7 +116,7 @@ final class SiteCheckup {
             return new Finding(
                     FindingCode.TOPIC_NOT_MIRRORED,
                     Resource.topic(topic.getName()),
-                    "was set aside by a failback or resync, and may hold the only copy of its last records",
+                    "is a diverged topic of a failback or resync, and may have the only copy of its last records",
                     "copy the records that you need, then delete the topic");
         }
         if (topic.getStatus().getState() == TopicState.TOPIC_STATE_READ_ONLY

@@ -95,7 +95,7 @@ final class TierCheckup {
                 resource,
                 "is tiered: its leaders report " + size(topic.localBytes) + " local, " + size(topic.remoteBytes)
                         + " remote and " + size(topic.backlogBytes)
-                        + " not uploaded; the store is no backup, and may hold"
+                        + " not uploaded; the store is no backup, and may have"
                         + " the only copy of older records",
                 ""));
         if (topic.overdueMs > OVERDUE_MAX_MS) {

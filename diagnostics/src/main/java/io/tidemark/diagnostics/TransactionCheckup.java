@@ -50,7 +50,7 @@ final class TransactionCheckup {
                         Resource.topic(ReservedNames.TRANSACTION_TOPIC),
                         "has " + old.size() + " old unfinished transaction(s): that of "
                                 + oldest.getTransactionalId().replaceAll("\\p{C}", "?")
-                                + " has held back consumers, backups and mirrors for "
+                                + " has blocked consumers, backups and mirrors for "
                                 + Duration.ofMillis(nowMs - oldest.getStartTimeMs())
                                         .toMinutes() + " minutes",
                         "run 'tidemark transaction list --older-than " + OLD.toMinutes()

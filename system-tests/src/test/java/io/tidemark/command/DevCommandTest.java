@@ -99,7 +99,8 @@ class DevCommandTest {
                 Distribution.built().run(directory, environment, List.of("server", "--format-if-empty"));
 
         assertThat(ended.exitCode()).isEqualTo(1);
-        assertThat(ended.err()).contains("Node 1 failed to start", "\tat io.tidemark.", "holds other files (photos)");
+        assertThat(ended.err())
+                .contains("Node 1 failed to start", "\tat io.tidemark.", "contains other files (photos)");
         assertThat(data.toFile().list()).containsExactly("photos");
     }
 

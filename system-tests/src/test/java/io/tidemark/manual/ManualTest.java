@@ -96,7 +96,7 @@ class ManualTest {
         Page page = page("docs/guide/testkit.md");
 
         assertThat(runJava(page, page.code("text")).lines())
-                .contains("held by 2 replicas", "alice sees 0 topics")
+                .contains("stored on 2 replicas", "alice sees 0 topics")
                 .hasSizeLessThan(50);
     }
 

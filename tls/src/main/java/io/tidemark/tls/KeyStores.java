@@ -57,8 +57,8 @@ final class KeyStores {
                 }
             }
             if (keys.size() != 1) {
-                throw new TlsException(file + " holds " + keys.size()
-                        + " private keys; it must hold exactly one, with its certificate");
+                throw new TlsException(file + " contains " + keys.size()
+                        + " private keys; it must contain exactly one, with its certificate");
             }
             return keys.get(0);
         } catch (GeneralSecurityException | RuntimeException e) {

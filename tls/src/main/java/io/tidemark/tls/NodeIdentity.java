@@ -44,7 +44,7 @@ public final class NodeIdentity {
                 Stream.of(text.split(",", -1)).map(String::strip).toList();
         if (!templates.stream().allMatch(TEMPLATE.asMatchPredicate())) {
             throw new IllegalArgumentException(
-                    "must be URIs that hold {id} once and not beside a digit, such as spiffe://example.org/tidemark/{id}");
+                    "must be URIs that contain {id} once and not beside a digit, such as spiffe://example.org/tidemark/{id}");
         }
         return new NodeIdentity(templates);
     }

@@ -66,7 +66,8 @@ public final class Pem {
     public static PrivateKey privateKey(Path file, @Nullable String password) throws TlsException {
         List<Block> keys = blocks(file, "PRIVATE KEY");
         if (keys.size() > 1) {
-            throw new TlsException(file + " holds " + keys.size() + " private keys; keep only the certificate's key");
+            throw new TlsException(
+                    file + " contains " + keys.size() + " private keys; keep only the certificate's key");
         }
         Block key = keys.get(0);
         boolean encrypted = key.label().startsWith("ENCRYPTED") || key.body().contains("Proc-Type:");
@@ -132,11 +133,11 @@ public final class Pem {
         if (labels.isEmpty()) {
             throw new TlsException(file
                     + (text.isBlank()
-                            ? " is empty; it must hold a " + kind + " in PEM format"
+                            ? " is empty; it must contain a " + kind + " in PEM format"
                             : " is not a PEM file; convert it with openssl"));
         }
         if (blocks.isEmpty()) {
-            throw new TlsException(file + " holds no " + kind + ", only " + String.join(" and ", labels)
+            throw new TlsException(file + " contains no " + kind + ", only " + String.join(" and ", labels)
                     + "; check which file each ssl.*.location setting names");
         }
         return blocks;

@@ -82,9 +82,9 @@ class PemTest {
     void explainsWhatIsWrongWithAFile() throws IOException {
         assertRejectsKey("", "is empty");
         assertRejectsKey("0\u0082\u0001", "is not a PEM file");
-        assertRejectsKey(USER.certificatePem(), "holds no PRIVATE KEY, only CERTIFICATE");
+        assertRejectsKey(USER.certificatePem(), "contains no PRIVATE KEY, only CERTIFICATE");
         assertRejectsKey(USER.keyPem().substring(0, 80), "is truncated");
-        assertRejectsKey(USER.keyPem().repeat(2), "holds 2 private keys");
+        assertRejectsKey(USER.keyPem().repeat(2), "contains 2 private keys");
         assertRejectsKey(block("ENCRYPTED PRIVATE KEY", new byte[8]), "is encrypted");
         assertRejectsKey("x".repeat(2 << 20), "1 MiB");
         assertThatThrownBy(() -> Pem.certificates(file(block("CERTIFICATE", new byte[8]))))

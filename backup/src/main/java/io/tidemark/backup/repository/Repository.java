@@ -303,7 +303,7 @@ public final class Repository {
                 catalog.timeline(chunk.timelineId()).map(catalog::nameOf).orElse("a pruned partition");
         return storage.corrupt(
                 pack.key(),
-                problem + ". It holds offsets " + chunk.startOffset() + " to " + (chunk.endOffset() - 1) + " of "
+                problem + ". It contains offsets " + chunk.startOffset() + " to " + (chunk.endOffset() - 1) + " of "
                         + partition + ". Run 'tidemark backup verify' to list all affected offsets");
     }
 }

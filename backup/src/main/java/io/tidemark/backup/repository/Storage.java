@@ -240,7 +240,7 @@ record Storage(ObjectStore store, RepositoryConfig config, Encryption encryption
                 BackupException.Kind.NOT_A_REPOSITORY,
                 firstKey(store, "")
                         .map(key -> store.location()
-                                + " is not a Tidemark backup repository: it holds other data, such as '" + key
+                                + " is not a Tidemark backup repository: it contains other data, such as '" + key
                                 + "'. Check the location; a new repository needs an empty one.")
                         .orElse("There is no backup repository at " + store.location()
                                 + ". Check the location, or create one with 'tidemark backup run'."));

@@ -21,7 +21,7 @@ final class FencedNames {
                 }
             } catch (TidemarkException refused) {
                 if (refused.code() == ErrorCode.ERROR_CODE_TOPIC_NOT_WRITABLE) {
-                    return List.of("A mirror link holds the name "
+                    return List.of("A mirror link reserves the name "
                             + topic.destination().name()
                             + ". Restore on the active site, or pass --rename with a name that the link does not"
                             + " select. The cluster refuses to " + refused.getMessage());

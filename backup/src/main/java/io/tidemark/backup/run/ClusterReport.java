@@ -51,7 +51,7 @@ final class ClusterReport {
                     + " If the earlier repository is not mounted, stop this backup and mount it.");
         } else if (!behind.isEmpty()) {
             listener.onWarning(
-                    "The repository " + location + " holds less of "
+                    "The repository " + location + " contains less of "
                             + catalog.topic(behind.get(0))
                                     .map(TopicHistory::name)
                                     .orElse("a topic")

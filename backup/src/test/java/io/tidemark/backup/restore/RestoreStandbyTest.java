@@ -61,7 +61,7 @@ class RestoreStandbyTest {
     void aFencedTopicIsNotReplacedByAWritableOne() {
         addFenced("orders");
 
-        assertThat(plan(REPLACE).problems()).singleElement().asString().contains("fenced", "west/dr");
+        assertThat(plan(REPLACE).problems()).singleElement().asString().contains("read-only", "west/dr");
     }
 
     @Test
@@ -69,7 +69,7 @@ class RestoreStandbyTest {
         addFenced("payments");
 
         assertThat(plan(REPLACE).problems()).isEmpty();
-        assertThat(plan(REPLACE).warnings()).singleElement().asString().contains("fenced", "west/dr");
+        assertThat(plan(REPLACE).warnings()).singleElement().asString().contains("read-only", "west/dr");
     }
 
     @Test

@@ -67,7 +67,7 @@ final class BackupRestore implements Callable<Integer> {
     @Option(
             names = "--by",
             paramLabel = "BASIS",
-            description = "arrival-time restores what the cluster held at TIME; record-time filters by the producers'"
+            description = "arrival-time restores what the cluster had at TIME; record-time filters by the producers'"
                     + " timestamps. Default: arrival-time.")
     private String by = "arrival-time";
 

@@ -77,7 +77,7 @@ public final class RepositoryOptions {
         String line = text.strip();
         if (line.lines().count() != 1) {
             throw CommandException.usage(origin + (line.isEmpty() ? " is empty" : " has several lines")
-                    + "; it must hold only the passphrase, on one line");
+                    + "; it must contain only the passphrase, on one line");
         }
         return line;
     }

@@ -74,7 +74,7 @@ final class DrainReport {
         } else if (state.isDone()) {
             terminal.line(
                     replicas
-                            ? "Broker " + brokerId + " leads nothing and holds no replica."
+                            ? "Broker " + brokerId + " leads nothing and has no replica."
                             : "Broker " + brokerId + " leads nothing.");
         } else {
             state.reasons().forEach(terminal::line);

@@ -114,11 +114,11 @@ final class SwitchRun {
     }
 
     private List<MirrorTail> failBack(KafkaApplication application) throws IOException {
-        narrator.tell("restart", "west returns, and is fenced");
+        narrator.tell("restart", "west returns, and becomes read-only");
         west.nodes().startAll();
         west.nodes().awaitReady();
         await(
-                "west to be fenced",
+                "west to become read-only",
                 () -> east.admin().mirrors().describe(LINK).getLink().getSourceFenced());
         load(application, 95);
         narrator.tell("failback", "west becomes the mirror again, under load");

@@ -230,7 +230,7 @@ final class LinkEdits {
                         case MIRROR_PHASE_DRAINING ->
                             " and leave its topics read-only on both clusters ('tidemark mirror abort' avoids that)";
                         case MIRROR_PHASE_FAILING_OVER, MIRROR_PHASE_FAILED_OVER ->
-                            ", which is needed to fence the old source and to fail back";
+                            ", which is needed to make the old source read-only and to fail back";
                         default -> "";
                     };
             tornWarning(mirror, mirror.getTopicsList()).ifPresent(terminal::warn);

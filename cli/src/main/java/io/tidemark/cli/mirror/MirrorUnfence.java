@@ -33,7 +33,8 @@ final class MirrorUnfence extends LinkCommand {
     @Override
     int run(MirrorAdmin mirrors) {
         boolean confirmed = consent.isGiven(
-                terminal, "lift the fence of mirror " + name + ", so that both clusters can take writes to its names");
+                terminal,
+                "free the names that mirror " + name + " reserves, so that both clusters can take writes to them");
         if (confirmed) {
             mirrors.alter(AlterMirrorRequest.newBuilder()
                     .setName(name)
@@ -44,7 +45,8 @@ final class MirrorUnfence extends LinkCommand {
         if (output.isJson()) {
             terminal.json(new Report(name, confirmed));
         } else if (confirmed) {
-            terminal.line("Lifted the fence of mirror " + name + ". Reopen a topic with 'tidemark topic set-state'.");
+            terminal.line(
+                    "Freed the reserved names of mirror " + name + ". Reopen a topic with 'tidemark topic set-state'.");
         }
         return ExitCode.OK;
     }

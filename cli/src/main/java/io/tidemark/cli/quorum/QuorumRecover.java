@@ -35,7 +35,7 @@ final class QuorumRecover implements Callable<Integer> {
     private static final List<String> RISKS = List.of(
             "Metadata changes after the last entry: topics, partitions, settings, reassignments and deletions.",
             "Records of topics, partitions and replicas added after it. Brokers keep those logs as *.stray.",
-            "Acknowledged records and group offsets that only the lost nodes held.");
+            "Acknowledged records and group offsets that only the lost nodes had.");
 
     private final Session session;
 

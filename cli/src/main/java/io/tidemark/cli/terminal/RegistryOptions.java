@@ -23,7 +23,7 @@ public final class RegistryOptions {
     @Option(
             names = "--schema-registry-credentials",
             paramLabel = "FILE",
-            description = "A file that holds USER:PASSWORD for the registry.")
+            description = "A file that contains USER:PASSWORD for the registry.")
     private @Nullable Path credentials;
 
     /** Checks the options without contacting the registry. */
@@ -43,7 +43,7 @@ public final class RegistryOptions {
         try {
             URI parsed = new URI(text);
             if (parsed.getRawUserInfo() != null) {
-                throw CommandException.usage("--schema-registry must not hold a user or password, which other users"
+                throw CommandException.usage("--schema-registry must not contain a user or password, which other users"
                         + " could see; pass --schema-registry-credentials");
             } else if (!text.matches("https?://[^?#,]+") || parsed.getHost() == null || parsed.getPort() > PORT_MAX) {
                 throw CommandException.usage(expected);
@@ -58,7 +58,7 @@ public final class RegistryOptions {
         try {
             String secret = SecretFile.read(file);
             if (!secret.contains(":")) {
-                throw CommandException.usage("--schema-registry-credentials: " + file + " must hold USER:PASSWORD");
+                throw CommandException.usage("--schema-registry-credentials: " + file + " must contain USER:PASSWORD");
             }
             return secret;
         } catch (IOException unreadable) {

@@ -52,8 +52,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "verify",
         description =
-                "Read every object that tiered topics need, and check that they hold every uploaded offset. Reads the store from this"
-                        + " machine, with its credentials. Exits with 3 if an object is missing or corrupt, or if the store holds records that a partition lacks.",
+                "Read every object that tiered topics need, and check that they contain every uploaded offset. Reads the store from this"
+                        + " machine, with its credentials. Exits with 3 if an object is missing or corrupt, or if the store preserves records that a partition lacks.",
         footer = {"", "Example:", "  tidemark tier verify orders --quick"})
 final class TierVerify implements Callable<Integer> {
     private static final int THREADS = 4;

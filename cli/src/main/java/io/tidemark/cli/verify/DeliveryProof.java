@@ -50,7 +50,7 @@ public final class DeliveryProof {
         String where = "partition " + partition + " offset " + recordOffset;
         if (line < 0 || line >= written.sentCount()) {
             wrong++;
-            example(where + " holds line " + line + ", which was never sent");
+            example(where + " contains line " + line + ", which was never sent");
             return false;
         }
         boolean isUnchanged = written.fingerprint(line) == fingerprint;

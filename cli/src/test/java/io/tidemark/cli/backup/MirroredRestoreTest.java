@@ -197,7 +197,7 @@ class MirroredRestoreTest {
 
         assertThat(run(east, 1, "backup restore --repo DIR/repo --rename fares=fares-copy --yes")
                         .err())
-                .contains("A mirror link holds the name fares-copy");
+                .contains("A mirror link reserves the name fares-copy");
         assertThat(run(east, 0, "topic list").out()).doesNotContain("fares-copy");
         run(east, 0, "backup restore --repo DIR/repo --rename fares=old-fares --yes");
     }
@@ -223,7 +223,7 @@ class MirroredRestoreTest {
 
         assertThat(run(east, 1, "backup restore --repo DIR/repo --replace --yes")
                         .err())
-                .contains("fenced");
+                .contains("made read-only by link");
 
         run(west, 0, "mirror failback ledger --yes");
         assertThat(run(east, 1, "backup restore --repo DIR/repo --replace --yes")

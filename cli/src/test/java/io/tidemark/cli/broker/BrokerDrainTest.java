@@ -103,7 +103,7 @@ class BrokerDrainTest {
     @Test
     void aBrokerWithoutAnythingIsDrainedAtOnce() {
         CommandRun run = CommandRun.of(cluster, "broker", "drain", "1", "--replicas", "--wait");
-        assertThat(run.out()).isEqualTo("Broker 1 leads nothing and holds no replica.\n");
+        assertThat(run.out()).isEqualTo("Broker 1 leads nothing and has no replica.\n");
         assertThat(run.exitCode()).isZero();
     }
 

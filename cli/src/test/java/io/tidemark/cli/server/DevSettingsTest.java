@@ -64,7 +64,7 @@ class DevSettingsTest {
         assertThat(DevDirectory.at(own.path())).isEqualTo(own);
         assertThatThrownBy(() -> DevDirectory.at(directory.resolve("real")))
                 .hasMessageContaining("belongs to cluster production");
-        assertThatThrownBy(() -> DevDirectory.at(documents).claim()).hasMessageContaining("holds other files");
+        assertThatThrownBy(() -> DevDirectory.at(documents).claim()).hasMessageContaining("contains other files");
         assertThat(documents.toFile().list()).containsExactly("letters");
     }
 }

@@ -127,7 +127,7 @@ public final class ClientKeys {
             "transactional.id",
             "",
             ValueType.TEXT,
-            "Identifies a TransactionalProducer across restarts. A new producer with the same id fences the old one.");
+            "Identifies a TransactionalProducer across restarts. A new producer with the same id replaces the old one.");
 
     /** Time from a transaction's first write until the cluster aborts it. */
     public static final ConfigKey<Integer> TRANSACTION_TIMEOUT_MS = define(

@@ -18,7 +18,7 @@ public final class SecretFile {
         String line = TextFiles.read(file).strip();
         if (line.lines().count() != 1) {
             throw new IOException(file + (line.isEmpty() ? " is empty" : " has several lines")
-                    + "; it must hold only the password or token, on one line");
+                    + "; it must contain only the password or token, on one line");
         }
         return line;
     }

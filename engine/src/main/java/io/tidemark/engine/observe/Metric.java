@@ -93,7 +93,7 @@ public enum Metric {
     NODE_READY(Section.NODE, "tidemark_node_ready", "1 while /ready returns 200"),
     METADATA_INDEX(Section.NODE, "tidemark_metadata_index", "Last metadata log index in this node's image"),
     BROKER_LEASE_VALID(
-            Section.NODE, "tidemark_broker_lease_valid", "1 while the broker holds a lease from the controller"),
+            Section.NODE, "tidemark_broker_lease_valid", "1 while the broker has a lease from the controller"),
     BROKER_STORAGE_STALLED(
             Section.NODE,
             "tidemark_broker_storage_stalled",
@@ -194,7 +194,7 @@ public enum Metric {
     SHARE_RECORDS_IN_FLIGHT(
             Section.GROUP,
             "tidemark_share_records_in_flight",
-            "Records that the members of a share group hold, in a partition that this broker leads",
+            "Records that the members of a share group have locked, in a partition that this broker leads",
             "group",
             "partition",
             "topic"),
@@ -251,7 +251,7 @@ public enum Metric {
     TRANSACTION_MEMORY_USED_RATIO(
             Section.TRANSACTION,
             "tidemark_transaction_memory_used_ratio",
-            "Used part of the memory for transactional ids; new ids are refused at 1, or at a user's share"),
+            "Used part of the memory for transactional ids; new ids are refused at 1, or at a user's fair share"),
 
     PRODUCE_BYTES(Section.REQUEST, "tidemark_produce_bytes_total", "Batch bytes from producers"),
     FETCH_BYTES(Section.REQUEST, "tidemark_fetch_bytes_total", "Batch bytes to consumers"),
@@ -305,7 +305,7 @@ public enum Metric {
     SHARE_REFUSALS(
             Section.SECURITY,
             "tidemark_share_refusals_total",
-            "Requests and connections refused because their user had used up its share of a limit",
+            "Requests and connections refused because their user had used up its fair share of a limit",
             "limit",
             "user"),
     PLAINTEXT_REQUESTS(

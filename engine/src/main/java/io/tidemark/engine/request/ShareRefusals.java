@@ -12,6 +12,6 @@ public interface ShareRefusals {
 
     /** The text for the caller. */
     static String message(String user, String limit) {
-        return Principal.user(user) + " has used up its share of this node's " + limit;
+        return Principal.user(user) + " has used up its fair share of this node's " + limit;
     }
 }

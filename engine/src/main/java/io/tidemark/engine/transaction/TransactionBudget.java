@@ -21,7 +21,7 @@ public final class TransactionBudget {
     /** The result for a new id or participant that does not fit. */
     public static final TransactionResult FULL = Results.failed(
             ERROR_CODE_COORDINATOR_NOT_AVAILABLE,
-            "the coordinator's memory for transactional ids, or this user's share of it, is used up;"
+            "the coordinator's memory for transactional ids, or this user's fair share of it, is used up;"
                     + " reuse ids, wait until idle ones expire, or raise the broker's heap");
 
     // Estimates of the heap behind a record and a participant, with the coordinator's indexes and markers.

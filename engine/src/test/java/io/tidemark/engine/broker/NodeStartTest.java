@@ -76,7 +76,8 @@ class NodeStartTest {
     void neverFormatsADirectoryWithDataOrWithoutAClusterId() throws Exception {
         Files.createDirectory(directory.resolve("topics"));
 
-        assertRefused(config(Map.of("format.if.empty", "true", "cluster.id", "alone")), "holds other files (topics)");
+        assertRefused(
+                config(Map.of("format.if.empty", "true", "cluster.id", "alone")), "contains other files (topics)");
         assertThat(directory.toFile().list()).containsExactly("topics");
         assertThatThrownBy(() -> config(Map.of("format.if.empty", "true"))).hasMessageContaining("needs cluster.id");
     }

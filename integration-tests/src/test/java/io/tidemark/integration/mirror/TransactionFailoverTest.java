@@ -430,7 +430,7 @@ class TransactionFailoverTest {
         assertThat(west.mirrors
                         .submit(LinkSite.incrementalFailback("bank").build())
                         .getWarningsList())
-                .anyMatch(warning -> warning.contains("return to their offsets at the cut"));
+                .anyMatch(warning -> warning.contains("return to their offsets at the consistency point"));
         west.failBackIncrementally("bank");
         eventually(() -> assertThat(east.mirrors.describe("bank").getPartitionsList())
                 .hasSize(3)

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 final class RestoreCheck {
     private static final Pattern MISSING = Pattern.compile("Topic ([^ ,]+)(?:, later named (\\S+))? existed at ");
     private static final Pattern ROLLED_BACK = Pattern.compile(
-            "Partitions? (.+) may lack records that the cluster held at \\S+ and lost in a start from older data");
+            "Partitions? (.+) may lack records that the cluster had at \\S+ and lost in a start from older data");
 
     private static final String STOPPED = "The cluster has no record of running between ";
 
@@ -162,7 +162,7 @@ final class RestoreCheck {
 
     private void checkLog(Listing listing, int partition, Reading reading) {
         // The log may then be the one that replaced the tail.
-        boolean truncated = isNamed(listing.name(), "may lack records that it held");
+        boolean truncated = isNamed(listing.name(), "may lack records that it had");
         List<Topic> states = later.stream()
                 .flatMap(moment -> Stream.ofNullable(moment.topics().get(listing.id())))
                 .toList();

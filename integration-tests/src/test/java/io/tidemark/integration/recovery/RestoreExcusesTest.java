@@ -77,7 +77,7 @@ class RestoreExcusesTest extends InventedWorld {
 
         east.promises.add(pointMs);
         assertReported(() -> checkFirstPartition(pointMs, other, surviving, stopped));
-        String lost = " may lack records that the cluster held at T and lost in ";
+        String lost = " may lack records that the cluster had at T and lost in ";
         String named = "Partition h1-b-0" + lost + "a start from older data";
 
         checkFirstPartition(pointMs, other, surviving, named);
@@ -93,7 +93,7 @@ class RestoreExcusesTest extends InventedWorld {
     void anOmissionAboutAnotherTopicOrCauseExcusesNoRecord() {
         Reading whole = serving(logs.get(0), 0, 0, 1, 2);
         List<String> others =
-                List.of("Topic h1-b may lack records that it held at T", "Topic h1-a is backed up until T");
+                List.of("Topic h1-b may lack records that it had at T", "Topic h1-a is backed up until T");
 
         checkTopic(east, original, others, whole, serving(logs.get(1), 0, 0, 1, 2));
         faultsOf(logs.get(1)).forEach(fault -> assertReported(() -> checkTopic(east, original, others, whole, fault)));
@@ -102,7 +102,7 @@ class RestoreExcusesTest extends InventedWorld {
     @Test
     void aFailbackThatIsNamedExcusesOnlyAShorterLog() {
         Reading whole = serving(logs.get(0), 0, 0, 1, 2);
-        List<String> truncated = List.of("Topic h1-a may lack records that it held at T");
+        List<String> truncated = List.of("Topic h1-a may lack records that it had at T");
 
         checkTopic(east, original, truncated, whole, serving(logs.get(1), 0, 0));
         assertReported(() -> checkTopic(east, original, List.of(), whole, serving(logs.get(1), 0, 0)));

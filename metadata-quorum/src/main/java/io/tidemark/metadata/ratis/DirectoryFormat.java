@@ -121,7 +121,7 @@ public final class DirectoryFormat {
                     files.filter(file -> !isLeftByFormat(file)).findFirst().orElse(null);
             if (foreign != null) {
                 throw new DirectoryFormatException(
-                        dir + " holds other files (" + foreign.getFileName() + "): use an empty directory");
+                        dir + " contains other files (" + foreign.getFileName() + "): use an empty directory");
             }
         }
     }

@@ -82,7 +82,7 @@ final class QuorumBootstrap {
         } catch (IOException | UnsupportedOperationException e) {
             // A volume may be writable through its group only, and must keep opening.
             LOG.warn(
-                    "Failed to restrict {} to its owner; it holds secrets, so check who can read it: {}",
+                    "Failed to restrict {} to its owner; it contains secrets, so check who can read it: {}",
                     quorumDirectory,
                     e.toString());
         }
@@ -113,7 +113,7 @@ final class QuorumBootstrap {
         }
         if (!Files.exists(marker)) {
             throw new QuorumStartException(
-                    quorumDirectory + " holds no metadata log although this node has voted before:"
+                    quorumDirectory + " contains no metadata log although this node has voted before:"
                             + " restore the disk, or reformat the node and add it as a new voter");
         }
         clearHalfFounded();

@@ -162,7 +162,7 @@ public final class QuorumRebuild {
 
     private static QuorumStartException noMetadata(QuorumNodeConfig config) {
         return new QuorumStartException(config.directory().path()
-                + " holds no cluster metadata; run the recovery on a voter that has its disk");
+                + " contains no cluster metadata; run the recovery on a voter that has its disk");
     }
 
     private static Set<Integer> runningVoters(QuorumNodeConfig config, QuorumOrigin origin, LogReplay log)

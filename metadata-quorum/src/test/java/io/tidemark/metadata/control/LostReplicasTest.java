@@ -301,7 +301,7 @@ class LostReplicasTest {
             TestCluster alone = TestCluster.withPartition(1, 0);
             alone.fence(0);
             assertThat(alone.submit(new UnregisterBroker(alone.life(0))).message())
-                    .contains("holds the last recoverable replica");
+                    .contains("has the last recoverable replica");
             assertThat(alone.image.brokers()).containsKey(0);
         }
     }

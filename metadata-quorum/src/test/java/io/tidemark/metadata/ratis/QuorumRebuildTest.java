@@ -30,7 +30,7 @@ class QuorumRebuildTest {
             prepare(quorum).commit();
             assertThatThrownBy(() -> prepare(quorum)).hasMessageContaining("already the only voter");
             quorum.reformat(1);
-            assertThatThrownBy(() -> prepare(quorum)).hasMessageContaining("holds no cluster metadata");
+            assertThatThrownBy(() -> prepare(quorum)).hasMessageContaining("contains no cluster metadata");
         }
     }
 

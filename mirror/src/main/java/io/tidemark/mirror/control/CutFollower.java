@@ -158,7 +158,10 @@ final class CutFollower implements AutoCloseable {
                 close();
             }
         } catch (RuntimeException failure) {
-            LOG.debug("Failed to move the cut of mirror {}", opened.getSpec().getName(), failure);
+            LOG.debug(
+                    "Failed to advance the consistency point of mirror {}",
+                    opened.getSpec().getName(),
+                    failure);
         }
     }
 
@@ -173,7 +176,8 @@ final class CutFollower implements AutoCloseable {
             advance(link, holds);
         } catch (RuntimeException failure) {
             if (!(failure instanceof LinkException refused && refused.error() == ERROR_CODE_INVALID_UPDATE_VERSION)) {
-                holds.add(CutHolds.of(name, "the last attempt to move the cut failed: " + failure.getMessage()));
+                holds.add(CutHolds.of(
+                        name, "the last attempt to advance the consistency point failed: " + failure.getMessage()));
             }
             throw failure;
         } finally {
@@ -216,7 +220,7 @@ final class CutFollower implements AutoCloseable {
             holds.add(
                     CutHolds.of(
                             OffsetsTopic.NAME,
-                            "the group offsets of earlier times are no longer known; the cut moves once all partitions have caught up"));
+                            "the group offsets of earlier times are no longer known; the consistency point advances once all partitions have caught up"));
             return;
         }
         TopicSync sync = TopicSync.of(target.image(), link, SourceListing.known(source, link));
@@ -271,7 +275,7 @@ final class CutFollower implements AutoCloseable {
                 ? cut
                 : cut.toBuilder()
                         .clearOffsets()
-                        .setOffsetsProblem("they commit more offsets at a time than a cut can store")
+                        .setOffsetsProblem("they commit more offsets at a time than a consistency point can store")
                         .build();
     }
 

@@ -41,7 +41,7 @@ final class CutHolds {
                 .map(
                         copy -> of(
                                 label(copy),
-                                "the source deleted or compacted records that the cut needs; it moves once all partitions have caught up"));
+                                "the source deleted or compacted records that the consistency point needs; it advances once all partitions have caught up"));
         return Stream.concat(behind.limit(LISTED_MAX), torn.limit(LISTED_MAX)).toList();
     }
 

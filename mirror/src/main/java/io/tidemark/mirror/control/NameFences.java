@@ -37,7 +37,7 @@ final class NameFences {
         if (target.image().featureLevel() < FeatureLevel.OWNED_NAMES) {
             throw new LinkException(
                     ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
-                    "fencing names requires feature level " + FeatureLevel.OWNED_NAMES
+                    "reserving names requires feature level " + FeatureLevel.OWNED_NAMES
                             + "; run `tidemark features upgrade` first");
         }
         requireForeignLink(
@@ -98,7 +98,7 @@ final class NameFences {
         Links.require(
                 !fences.isEmpty(),
                 "no mirror with this name" + (clusterId.isEmpty() ? "" : " in cluster " + clusterId)
-                        + " has fenced this cluster; run the command on the mirror's old source");
+                        + " has reserved names on this cluster; run the command on the mirror's old source");
         Links.require(
                 fences.size() == 1,
                 "mirrors of several clusters have this name: "

@@ -195,7 +195,7 @@ final class SourceControl implements AutoCloseable {
                 throw refused;
             }
             LOG.debug(
-                    "The source of mirror {} refused its name fence",
+                    "The source of mirror {} refused to reserve its names",
                     link.getSpec().getName(),
                     refused);
             return false;
@@ -281,7 +281,7 @@ final class SourceControl implements AutoCloseable {
         try {
             sealedEnds(topics);
         } catch (TidemarkException failure) {
-            LOG.debug("Failed to read the log ends of a source before its fence", failure);
+            LOG.debug("Failed to read the log ends of a source before making it read-only", failure);
         }
     }
 

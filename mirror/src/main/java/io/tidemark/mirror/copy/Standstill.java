@@ -42,7 +42,7 @@ final class Standstill {
     /** Why the recovery point grows although the source responds; empty if that is not known. */
     String describe(long nowMs) {
         return heldOffset >= 0 && nowMs - heldSinceMs >= LIMIT_MS
-                ? "an open transaction of the source holds back the records from offset " + heldOffset
+                ? "an open transaction of the source blocks the records from offset " + heldOffset
                         + "; end or abort it there"
                 : "";
     }

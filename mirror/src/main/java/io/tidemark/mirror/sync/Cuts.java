@@ -244,7 +244,7 @@ public final class Cuts {
         List<String> removed = partitions(mirror, isNeeded.and(partition -> isTornAt(partition, cut.getTimeMs())));
         if (!removed.isEmpty()) {
             plan.addWarnings(AT_RISK + TORN + "the source deleted or compacted records of " + named(removed)
-                    + " that the cut needs, and the mirror has not caught up since.");
+                    + " that the consistency point needs, and the mirror has not caught up since.");
         }
         List<String> misdated = partitions(mirror, MirrorPartitionStatus::getCommitsMisdated);
         if (!misdated.isEmpty()) {

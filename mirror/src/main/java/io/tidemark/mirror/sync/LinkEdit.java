@@ -96,7 +96,7 @@ public final class LinkEdit {
                     next.selectsTopic(origin) || !current.selectsTopic(origin),
                     "topic " + topic.name() + " cannot leave the mirror before its source topic is read-only, or both"
                             + " clusters would accept writes; wait until `tidemark mirror describe "
-                            + link.getSpec().getName() + "` shows that the source is fenced");
+                            + link.getSpec().getName() + "` shows that the source is read-only");
         }
     }
 

@@ -273,8 +273,9 @@ public final class SwitchDecision {
                 plan.addWarnings(
                         "A group that has no offset here for a partition keeps the old source's, and would skip the"
                                 + " input of dropped transactions. Run it here, or reset it there, before you switch back.");
-                plan.addWarnings("Other groups there return to their offsets at the cut, unless they commit again. Stop"
-                        + " them first. One whose output was not mirrored will repeat its input since the cut.");
+                plan.addWarnings(
+                        "Other groups there return to their offsets at the consistency point, unless they commit again. Stop"
+                                + " them first. One whose output was not mirrored will repeat its input since then.");
             }
         } else {
             plan.addSteps("Keep each there as NAME.diverged.N, with retention and compaction suspended.");

@@ -95,8 +95,8 @@ final class Mounts {
             next(row, prefix).ifPresent(changed::add);
         }
         if (request.getHeldRoot() != 0 && changed.isEmpty()) {
-            throw new Commands.Refused("no partition of the source has a held root with the number "
-                    + request.getHeldRoot() + "; 'tidemark doctor' on the source names the held records");
+            throw new Commands.Refused("no partition of the source has preserved records with the number "
+                    + request.getHeldRoot() + "; 'tidemark doctor' on the source names them");
         }
         adopt(request.getTopicId(), changed);
         if (!doubts.isEmpty()) {

@@ -54,7 +54,7 @@ final class Failovers {
         for (TopicHistory.Version version : topic.versions()) {
             Window unread = version.truncatedUnread();
             if (unread != null && unread.contains(timeMs)) {
-                findings.omission("Topic " + name + " may lack records that it held at " + Times.format(timeMs)
+                findings.omission("Topic " + name + " may lack records that it had at " + Times.format(timeMs)
                         + ": a failback truncated it at " + Times.format(unread.lastMs())
                         + ", before the backup had reached that time. The failback kept them in " + name
                         + ".diverged.N.");

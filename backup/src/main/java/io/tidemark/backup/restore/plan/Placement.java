@@ -82,8 +82,9 @@ final class Placement {
                     .filter(topic -> !topic.getStatus().getOwner().equals(ReservedNames.DIVERGED_OWNER))
                     .flatMap(topic -> fenceOf(topic).stream())
                     .findFirst()
-                    .ifPresent(link -> findings.caveat("Link " + link + " has fenced topics of this cluster. If the"
-                            + " applications run at its site, they do not see what is restored here."));
+                    .ifPresent(link ->
+                            findings.caveat("Link " + link + " has made topics of this cluster read-only. If the"
+                                    + " applications run at its site, they do not see what is restored here."));
         }
         if (options.replicationFactor() > target.brokerCount()) {
             findings.problem("The replication factor " + options.replicationFactor()
@@ -156,10 +157,10 @@ final class Placement {
             findings.problem("Topic " + name + " is a mirror. Restore it on the link's source and then run"
                     + " 'tidemark mirror resync' here, or fail over first, or pass " + rename + ".");
         } else if (fenceOf(holder).isPresent()) {
-            findings.problem(
-                    "Topic " + name + " is fenced by link " + fenceOf(holder).orElseThrow()
-                            + ", and replacing it would make two sites writable. Restore it on the active site, or pass "
-                            + rename + " with a name that the link does not select.");
+            findings.problem("Topic " + name + " was made read-only by link "
+                    + fenceOf(holder).orElseThrow()
+                    + ", and replacing it would make two sites writable. Restore it on the active site, or pass "
+                    + rename + " with a name that the link does not select.");
         } else if (!options.has(RestoreOptions.Flag.REPLACE)) {
             findings.problem("Topic " + name + " already exists. Pass " + rename
                     + " to restore beside it, or --replace to rename it aside.");

@@ -188,7 +188,7 @@ final class SourceSelection {
         partitions.forEach((cause, names) -> findings.omission((names.size() == 1 ? "Partition " : "Partitions ")
                 + Names.brief(names) + " may lack "
                 + (name.equals(TopicSettings.GROUP_OFFSETS) ? "group offsets" : "records")
-                + " that the cluster held at " + Times.format(timeMs) + " and lost in " + cause.text()
+                + " that the cluster had at " + Times.format(timeMs) + " and lost in " + cause.text()
                 + ", before the backup had read them. 'tidemark backup list' shows the times that are exact."));
     }
 

@@ -162,7 +162,7 @@ final class ProtobufReader implements PayloadReader {
                 Descriptor packed = types.getDescriptorForTypeUrl(any.getTypeUrl());
                 if (packed == null) {
                     throw new UndecodableException(
-                            "it holds a " + any.getTypeUrl() + ", which the schema does not import");
+                            "it contains a " + any.getTypeUrl() + ", which the schema does not import");
                 }
                 check(packed, any.getValue().newCodedInput(), depth + 1);
             }

@@ -102,6 +102,6 @@ public record Heartbeat(String name, long writtenMs, long periodMs, long interva
                 : "the store has had a heartbeat that this cluster did not write, so a copy of it uses the same objects,"
                         + " or it runs on old disks or a recovered quorum; remove the object "
                         + sharedKey(known.getTierId())
-                        + " once no other copy will run again; later uploads that this cluster lacks stay under a hold of their own";
+                        + " once no other copy will run again; later uploads that this cluster lacks stay preserved";
     }
 }

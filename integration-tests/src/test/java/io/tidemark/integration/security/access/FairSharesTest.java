@@ -37,7 +37,7 @@ class FairSharesTest {
                         .call("GroupService/CommitOffsets", "group_id: 'billing-" + group + "' " + offsets);
             }
 
-            assertThat(response).contains("User:greedy has used up its share");
+            assertThat(response).contains("User:greedy has used up its fair share");
             assertThat(cluster.grpc("second").call("GroupService/CommitOffsets", "group_id: 'billing-new' " + offsets))
                     .doesNotContain("error");
             assertThat(admin.call("NodeService/DescribeNodeSecurity", ""))

@@ -81,7 +81,7 @@ public final class GroupConfigs {
             ValueType.millis(1_000, 3_600_000),
             15_000,
             60_000,
-            "Time for which a member of a share group holds a record before it is delivered again.");
+            "Time for which a member of a share group locks a record before it is delivered again.");
     public static final GroupConfigKey SHARE_DELIVERY_COUNT_LIMIT = bounded(
             "share.delivery.count.limit",
             5,

@@ -72,7 +72,7 @@ public final class LoginKeys {
         audiences = all.define(
                 "sasl.oauthbearer.expected.audience", "", LIST, "A token's aud claim must include one of these.");
         subjectClaim = all.define(
-                "sasl.oauthbearer.sub.claim.name", "sub", ValueType.TEXT, "The claim that holds the user name.");
+                "sasl.oauthbearer.sub.claim.name", "sub", ValueType.TEXT, "The claim that contains the user name.");
         clockSkewSeconds = all.define(
                 "sasl.oauthbearer.clock.skew.seconds",
                 "30",

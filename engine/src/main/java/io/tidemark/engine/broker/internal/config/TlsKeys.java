@@ -57,12 +57,12 @@ public final class TlsKeys {
                 FILE,
                 "The CAs that issue users' certificates. If empty, such certificates are refused.");
         keyPassword = all.define(
-                "ssl.key.password.file", "", FILE, "Holds the password of an encrypted key or of its store.");
+                "ssl.key.password.file", "", FILE, "Contains the password of an encrypted key or of its store.");
         trustStorePassword = all.define(
                 "ssl.truststore.password.file",
                 "",
                 FILE,
-                "Holds the password of CA files that are PKCS#12 or JKS stores.");
+                "Contains the password of CA files that are PKCS#12 or JKS stores.");
         revocations = all.define(
                 "ssl.crl.location",
                 "",

@@ -26,7 +26,7 @@ public final class StrayLogs {
         int count = count(dataDirectory);
         if (count > 0) {
             LOG.warn(
-                    "{} holds {} quarantined log(s) named *.stray, which are never deleted automatically. See"
+                    "{} contains {} quarantined log(s) named *.stray, which are never deleted automatically. See"
                             + " docs/operations/failures.md#stray-logs",
                     dataDirectory.resolve("topics"),
                     count);

@@ -90,7 +90,7 @@ final class ShareSessions {
             return Found.refused(
                     ERROR_CODE_SHARE_SESSION_LIMIT_REACHED,
                     "the broker's " + parts.settings().maxSessions()
-                            + " share sessions, or the user's share of them, are in use; raise group.share.max.share.sessions");
+                            + " share sessions, or the user's fair share of them, are in use; raise group.share.max.share.sessions");
         }
         ShareSession session = new ShareSession(key, user, connection);
         sessions.put(key, session);

@@ -50,7 +50,7 @@ public final class BrokerRemoval {
                 ? cluster.done()
                 : cluster.refused(
                         ErrorCode.ERROR_CODE_INVALID_REQUEST,
-                        "broker " + brokerId + " holds the last recoverable replica of partition " + last.partition()
+                        "broker " + brokerId + " has the last recoverable replica of partition " + last.partition()
                                 + " of topic id " + last.topicId()
                                 + "; restart it, run an unclean election, or delete the topic first");
     }

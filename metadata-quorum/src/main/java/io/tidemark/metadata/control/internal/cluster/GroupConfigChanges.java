@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** Changes the configs of a group, within the size of their table and each user's share of it. */
+/** Changes the configs of a group, within the size of their table and each user's fair share of it. */
 public final class GroupConfigChanges {
     private static final int GROUP_ID_MAX_CHARS = 255;
 
@@ -51,7 +51,7 @@ public final class GroupConfigChanges {
                     ErrorCode.ERROR_CODE_INVALID_CONFIG,
                     "the configs of all groups may take " + (GroupConfigs.TABLE_BYTES_MAX >> 20)
                             + " MiB, and that limit or"
-                            + " this user's share of it is reached; remove the configs of unused groups");
+                            + " this user's fair share of it is reached; remove the configs of unused groups");
         } else if (!after.equals(before)) {
             cluster.put(GroupConfigs.TABLE, after);
         }

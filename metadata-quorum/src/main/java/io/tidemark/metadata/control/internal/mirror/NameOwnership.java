@@ -119,7 +119,7 @@ public final class NameOwnership {
                 return wanted.getActive()
                         ? cluster.refused(
                                 ERROR_CODE_INVALID_REQUEST,
-                                FENCES_MAX + " mirrors have fenced this cluster already, which is the limit; run"
+                                FENCES_MAX + " mirrors reserve names on this cluster already, which is the limit; run"
                                         + " `tidemark mirror unfence` here for those that are gone")
                         : cluster.done();
             }
