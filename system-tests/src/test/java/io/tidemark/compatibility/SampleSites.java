@@ -83,7 +83,7 @@ final class SampleSites implements AutoCloseable {
                 .contains(FAILED_OVER));
         target.run("mirror failover old --yes");
         ProcessCluster.await("the source is fenced", SingleNode.LIMIT, () -> target.run("mirror describe old")
-                .matches("(?s).*Source (fenced: +yes|status: +read-only).*"));
+                .matches("(?s).*Source fenced: +yes.*"));
         target.run("mirror delete old --yes");
     }
 

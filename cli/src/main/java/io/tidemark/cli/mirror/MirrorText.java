@@ -26,7 +26,7 @@ final class MirrorText {
         field(terminal, "State", settings.state() + (link.healthy() ? "" : " (unhealthy)"));
         field(terminal, "Source", settings.source() + " (cluster " + settings.sourceClusterId() + ")");
         if (!settings.state().matches("mirroring|paused")) {
-            field(terminal, "Source status", settings.sourceFenced() ? "read-only" : "may accept writes");
+            field(terminal, "Source fenced", settings.sourceFenced() ? "yes" : "no");
         }
         field(
                 terminal,
@@ -118,7 +118,7 @@ final class MirrorText {
                     "Recovery point",
                     age + (link.lagRecords() == null ? "" : ", lag " + link.lagRecords() + " at the last contact"));
         }
-        link.cutHeldBy().forEach(hold -> field(terminal, "Delayed by", hold.subject() + ": " + hold.message()));
+        link.cutHeldBy().forEach(hold -> field(terminal, "Cut held by", hold.subject() + ": " + hold.message()));
     }
 
     private static void partitions(Terminal terminal, List<Partition> partitions) {

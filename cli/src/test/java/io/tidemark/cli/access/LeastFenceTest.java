@@ -27,8 +27,7 @@ class LeastFenceTest {
             west.await("mirror describe dr", text -> text.contains("copying"));
             west.admin("mirror failover dr --yes");
             west.await(
-                    "mirror describe dr",
-                    Pattern.compile("Source status: +read-only").asPredicate());
+                    "mirror describe dr", Pattern.compile("Source fenced: +yes").asPredicate());
 
             east.admin("topic create orders-new --partitions 1");
 

@@ -61,7 +61,7 @@ class IncompleteReversalTest {
     @Test
     void anOperatorLiftsTheFenceOfALostCluster() {
         run(west, 0, "mirror failover dr --yes");
-        await(west, "Source status: +read-only");
+        await(west, "Source fenced: +yes");
         west.kill(1);
         assertThat(run(east, 1, "topic set-state orders writable").err()).contains("tidemark mirror unfence dr");
         run(east, 1, "mirror unfence other --yes");

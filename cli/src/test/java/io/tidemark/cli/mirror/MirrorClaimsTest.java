@@ -64,7 +64,7 @@ class MirrorClaimsTest {
             run(west, "mirror create dr --source " + east.bootstrapServers());
             Polling.await().untilAsserted(() -> {
                 assertThat(run(west, "mirror describe dr").out())
-                        .contains("Delayed by:     ledger-0", "open transaction");
+                        .contains("Cut held by:    ledger-0", "open transaction");
                 assertThat(run(west, "mirror describe dr -o json").out()).contains("cutHeldBy", "readableEndOffset");
             });
 
