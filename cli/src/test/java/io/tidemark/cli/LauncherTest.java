@@ -129,6 +129,20 @@ class LauncherTest {
     }
 
     @Test
+    void theClassArchiveOutlastsAHardLinkToALibraryButNotAChange() throws Exception {
+        Path launcher = unpackedDistribution();
+        Path library = Files.writeString(launcher.toRealPath().resolveSibling("lib/library.jar"), "first");
+        Map<String, String> java17 = Map.of("JAVA_HOME", fakeJava("17.0.1").toString());
+        String before = run(launcher, java17, "--version").output();
+
+        Files.createLink(launcher.toRealPath().resolveSibling("snapshot.jar"), library);
+        assertThat(run(launcher, java17, "--version").output()).isEqualTo(before);
+
+        Files.writeString(library, "another");
+        assertThat(run(launcher, java17, "--version").output()).isNotEqualTo(before);
+    }
+
+    @Test
     void onlyBackupsAndDrillsGetTheCloudStores() throws Exception {
         Path launcher = unpackedDistribution();
         Map<String, String> java17 = Map.of("JAVA_HOME", fakeJava("17.0.1").toString());
