@@ -3,7 +3,6 @@ package io.tidemark.benchmarks;
 
 import io.tidemark.benchmarks.backup.BackupBenchmark;
 import io.tidemark.benchmarks.peer.DevStart;
-import io.tidemark.benchmarks.peer.ManyPartitions;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -19,8 +18,7 @@ import picocli.CommandLine.Command;
             ReportCommand.class,
             BackupBenchmark.class,
             MirrorCommand.class,
-            DevStart.class,
-            ManyPartitions.class
+            DevStart.class
         })
 public final class BenchmarksMain {
     private BenchmarksMain() {}

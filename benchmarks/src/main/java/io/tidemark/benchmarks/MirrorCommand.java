@@ -51,12 +51,6 @@ final class MirrorCommand implements Callable<Integer> {
     @Option(names = "--steady-s", defaultValue = "10", description = "Seconds at half load.")
     private int steadySeconds;
 
-    @Option(
-            names = "--transactions-s",
-            defaultValue = "0",
-            description = "Further seconds at half load, in transactions.")
-    private int transactionSeconds;
-
     @Option(names = "--mirrormaker", paramLabel = "KEY=VALUE", description = "Override a MirrorMaker property.")
     private Map<String, String> overrides = new TreeMap<>();
 
@@ -74,9 +68,8 @@ final class MirrorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (backlogMb < 1 || rounds < 1 || steadySeconds < 1 || transactionSeconds < 0) {
-            System.err.println(
-                    "--backlog-mb, --rounds and --steady-s must be at least 1, and --transactions-s at least 0");
+        if (backlogMb < 1 || rounds < 1 || steadySeconds < 1) {
+            System.err.println("--backlog-mb, --rounds and --steady-s must be at least 1");
             return CommandLine.ExitCode.USAGE;
         }
         SystemOptions options = new SystemOptions(Files.createDirectories(work.toAbsolutePath()), heap, profile);
@@ -92,10 +85,7 @@ final class MirrorCommand implements Callable<Integer> {
                 results.put(
                         system,
                         new MirrorScenario(pair, backlogMb, line -> System.err.println(system + " " + line))
-                                .run(
-                                        rounds,
-                                        Duration.ofSeconds(steadySeconds),
-                                        Duration.ofSeconds(transactionSeconds)));
+                                .run(rounds, Duration.ofSeconds(steadySeconds)));
             }
         }
         print(

@@ -28,36 +28,25 @@ final class RunOptions {
             names = "--scenarios",
             split = ",",
             paramLabel = "NAME",
-            description = "Scenarios, comma separated; cold start and idle memory are always measured.",
-            defaultValue = "throughput-1k,throughput-100b,throughput-16k,throughput-1m,latency-1k,"
-                    + "latency-10k,end-to-end,catch-up-warm,flushed,failover")
+            description = "Scenarios, comma separated; cold start and idle memory are always measured.")
     private List<String> scenarios = new ArrayList<>();
 
     @Option(names = "--work", paramLabel = "DIR", description = "Data, fetched libraries and results go here.")
     private Path work = Path.of("benchmarks", "target", "compare");
 
-    @Option(names = "--results", paramLabel = "FILE", description = "JSON lines; default results.jsonl under --work.")
+    @Option(names = "--results", paramLabel = "FILE", description = "JSON lines; default a new file under --work.")
     private @Nullable Path results;
 
     @Option(names = "--heap", description = "Heap of each node.", defaultValue = "1g")
     private String heap = "1g";
 
-    @Option(
-            names = "--visit-warm-up-s",
-            description = "Seconds of load on a fresh cluster before the first scenario; in a suite, the cap.",
-            defaultValue = "30")
-    private int visitWarmUpSeconds;
-
-    @Option(names = "--warm-up-s", description = "Seconds before anything counts.", defaultValue = "2")
+    @Option(names = "--warm-up-s", description = "Seconds before anything counts.")
     private double warmUpSeconds;
 
-    @Option(names = "--measure-s", description = "Seconds that count.", defaultValue = "6")
+    @Option(names = "--measure-s", description = "Seconds that count.")
     private int measureSeconds;
 
-    @Option(names = "--growth-mb", description = "What the growth scenario writes.", defaultValue = "1000")
-    private long growthMb;
-
-    @Option(names = "--catch-up-mb", description = "What the catch-up scenarios read.", defaultValue = "200")
+    @Option(names = "--catch-up-mb", description = "What the catch-up scenarios read.")
     private long catchUpMb;
 
     @Option(
@@ -137,32 +126,26 @@ final class RunOptions {
     RunTimes times() {
         return new RunTimes(
                 IDLE,
-                Duration.ofSeconds(visitWarmUpSeconds),
                 Duration.ofMillis(Math.round(warmUpSeconds * 1e3)),
                 Duration.ofSeconds(measureSeconds),
-                growthMb,
                 catchUpMb,
                 queueRecords,
                 tierMib);
     }
 
-    /** The same as arguments of {@code run} in another process, with these scenarios. */
-    List<String> arguments(List<String> names) {
+    /** The same as arguments of {@code run} in another process. */
+    List<String> arguments() {
         List<String> words = new ArrayList<>(List.of(
                 "--scenarios",
-                String.join(",", names),
+                String.join(",", scenarios),
                 "--work",
                 work.toString(),
                 "--heap",
                 heap,
-                "--visit-warm-up-s",
-                String.valueOf(visitWarmUpSeconds),
                 "--warm-up-s",
                 String.valueOf(warmUpSeconds),
                 "--measure-s",
                 String.valueOf(measureSeconds),
-                "--growth-mb",
-                String.valueOf(growthMb),
                 "--catch-up-mb",
                 String.valueOf(catchUpMb),
                 "--queue-records",

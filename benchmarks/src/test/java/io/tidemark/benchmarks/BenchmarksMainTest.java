@@ -33,13 +33,10 @@ class BenchmarksMainTest {
     }
 
     @Test
-    void scenariosRunInTheirOwnOrderAndTheOneThatBreaksTheClusterLast() {
-        assertThat(Scenarios.named(List.of("failover", "latency-1k", "throughput-1k")))
+    void scenariosRunInTheirOwnOrder() {
+        assertThat(Scenarios.named(List.of("failover", "latency-10k", "throughput-1k")))
                 .extracting(Scenario::name)
-                .containsExactly("throughput-1k", "latency-1k", "failover");
-        assertThat(Scenarios.named(Scenarios.names())
-                        .subList(0, Scenarios.names().size() - 1))
-                .noneMatch(Scenario::breaksCluster);
+                .containsExactly("throughput-1k", "latency-10k", "failover");
     }
 
     @Test
@@ -50,7 +47,7 @@ class BenchmarksMainTest {
 
     @Test
     void unknownNamesAreRefused() {
-        assertThatThrownBy(() -> Scenarios.named(List.of("latency-1k", "latency-1")))
+        assertThatThrownBy(() -> Scenarios.named(List.of("latency-10k", "latency-1")))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("latency-1");
         assertThatThrownBy(() -> Systems.open("pulsar", new SystemOptions(directory, "1g", null)))
@@ -104,7 +101,7 @@ class BenchmarksMainTest {
 
     @Test
     void aMissingReleaseIsAUsageError() {
-        assertThat(BenchmarksMain.commandLine().execute("compare", "--suite=release", "--release-home=" + directory))
+        assertThat(BenchmarksMain.commandLine().execute("compare", "--suite=builds", "--release-home=" + directory))
                 .isEqualTo(CommandLine.ExitCode.USAGE);
     }
 

@@ -53,7 +53,7 @@ final class Background implements AutoCloseable {
         List<FutureTask<Boolean>> ending = List.copyOf(tasks);
         tasks.clear();
         for (FutureTask<Boolean> task : ending) {
-            ThroughputScenario.await(task);
+            Waiting.forResult(task);
         }
     }
 

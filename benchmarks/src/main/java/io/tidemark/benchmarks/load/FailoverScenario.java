@@ -30,13 +30,8 @@ final class FailoverScenario implements Scenario {
     }
 
     @Override
-    public boolean breaksCluster() {
-        return !isFrozen;
-    }
-
-    @Override
     public void repair(LogSystem system) throws IOException, InterruptedException {
-        if (breaksCluster()) {
+        if (!isFrozen) {
             system.start();
             awaitReplicasAndDelete(system);
         }
@@ -71,7 +66,7 @@ final class FailoverScenario implements Scenario {
             boolean isBack = isFrozen ? freeze(leader, clock) : kill(leader, clock);
             LockSupport.parkNanos(AFTER_NANOS);
             loop.stop();
-            ThroughputScenario.await(sending);
+            Waiting.forResult(sending);
             if (isFrozen) {
                 producer.flush();
                 awaitReplicasAndDelete(system);

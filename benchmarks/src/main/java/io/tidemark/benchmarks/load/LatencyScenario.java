@@ -64,7 +64,7 @@ final class LatencyScenario implements Scenario {
             thread.setDaemon(true);
             thread.start();
             Outcome outcome = drive(system, producer, window);
-            ThroughputScenario.await(reading);
+            Waiting.forResult(reading);
             arrivals.giveUp(window.times, System.nanoTime());
             arrivals.report("endToEnd", outcome.metrics());
             outcome.curves().put("endToEnd", arrivals.curve());

@@ -15,9 +15,6 @@ public interface LoadProducer extends AutoCloseable {
      */
     void send(String topic, int partition, byte[] value, Completion completion);
 
-    /** Like {@link #send}, for a record whose key determines its partition. */
-    void sendKeyed(String topic, byte[] key, byte[] value, Completion completion);
-
     /** Waits until everything sent is done. */
     void flush();
 

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalDouble;
 
 /**
  * A cluster of three nodes on loopback as the load sees it. One thread at a time, but producers and consumers have their
@@ -35,16 +34,6 @@ public interface LogSystem extends AutoCloseable {
 
     /** A consumer of all partitions of a topic; the caller closes it. */
     LoadConsumer consumer(TopicSpec topic, StartAt startAt);
-
-    /**
-     * Writes to a topic with the system's own load tool.
-     *
-     * @return the best rate in records per second; empty if the system has no such tool
-     */
-    default OptionalDouble runOwnTool(TopicSpec topic, ProducerSettings settings, int valueBytes, long recordCount)
-            throws IOException, InterruptedException {
-        return OptionalDouble.empty();
-    }
 
     /** The same nodes under the clients that ship with them. Closing this system closes the result too. */
     default LogSystem withOwnClients() {
@@ -90,9 +79,6 @@ public interface LogSystem extends AutoCloseable {
 
     /** From now on the nodes' processor use is sampled, if that was asked for. */
     void startProfile() throws IOException, InterruptedException;
-
-    /** Stops the processes gracefully and starts them again on their data; returns without waiting for them. */
-    void restart() throws IOException, InterruptedException;
 
     /** Ends every process and removes the data. */
     @Override

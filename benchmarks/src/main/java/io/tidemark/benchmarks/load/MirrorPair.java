@@ -12,22 +12,11 @@ public interface MirrorPair extends AutoCloseable {
     /** The mirrored topic, under the same name on both sides. */
     TopicSpec TOPIC = new TopicSpec("load", 6, false);
 
-    /** A producer for the source that commits its records in transactions. */
-    interface Transactions extends LoadProducer {
-        /** The time since the commit call of the last transaction that a consumer of the target has read. One thread. */
-        double recoveryPointMs();
-    }
-
     /** Starts all processes, and returns when the target has the topic. */
     void start() throws IOException, InterruptedException;
 
     /** A producer for the source; the caller closes it. */
     LoadProducer producer(ProducerSettings settings);
-
-    /** Begins to write in transactions; empty if the mirror does not keep them whole. The caller closes it. */
-    default Optional<Transactions> transactions(ProducerSettings settings) throws InterruptedException {
-        return Optional.empty();
-    }
 
     /** Stops or continues copying, without losing the compiled code of the process that copies. */
     void setPaused(boolean paused) throws IOException, InterruptedException;

@@ -25,7 +25,6 @@ public final class MirrorScenario {
     private static final int FAILOVER_PARTITIONS = 100;
     private static final long SAMPLE_MS = 25;
     private static final Duration ROUND_TRIP = Duration.ofMillis(100);
-    private static final Duration TRANSACTIONS_WARM_UP = Duration.ofSeconds(5);
     private static final Duration COPY_LIMIT = Duration.ofMinutes(5);
     private static final ProducerSettings PRODUCER = new ProducerSettings(128 << 10, 5);
 
@@ -47,12 +46,6 @@ public final class MirrorScenario {
 
     /** Returns the figures by name. After one round of warm-up, each backlog figure is that of the median round. */
     public Map<String, Double> run(int rounds, Duration steady) throws IOException, InterruptedException {
-        return run(rounds, steady, Duration.ZERO);
-    }
-
-    /** Then repeats the steady load in transactions, unless {@code transactional} is zero. */
-    public Map<String, Double> run(int rounds, Duration steady, Duration transactional)
-            throws IOException, InterruptedException {
         Map<String, Double> figures = new LinkedHashMap<>();
         try (LoadProducer producer = pair.producer(PRODUCER)) {
             round(producer, Duration.ZERO);
@@ -73,9 +66,6 @@ public final class MirrorScenario {
             double halfMbPerS = 0.5 / (1 / near.writeMbPerS() + 1 / near.copyMbPerS());
             figures.put("half load, MB/s", halfMbPerS);
             steady(producer, halfMbPerS, steady, figures);
-            if (!transactional.isZero()) {
-                inTransactions(halfMbPerS, transactional, figures);
-            }
         }
         pair.failOver(FAILOVER_PARTITIONS)
                 .ifPresent(time -> figures.put("failover of 100 partitions, ms", (double) time.toMillis()));
@@ -128,7 +118,7 @@ public final class MirrorScenario {
             throws InterruptedException {
         Deque<Sample> uncovered = new ArrayDeque<>();
         long[] coveredNanos = {System.nanoTime()};
-        figures.putAll(sample(producer, mbPerS, duration, "", () -> {
+        figures.putAll(sample(producer, mbPerS, duration, () -> {
             uncovered.addLast(new Sample(System.nanoTime(), pair.sourceEnds()));
             List<Long> copied = pair.targetEnds();
             while (!uncovered.isEmpty() && covers(copied, uncovered.getFirst().ends())) {
@@ -138,18 +128,8 @@ public final class MirrorScenario {
         }));
     }
 
-    private void inTransactions(double mbPerS, Duration duration, Map<String, Double> figures)
-            throws InterruptedException {
-        try (MirrorPair.Transactions producer = pair.transactions(PRODUCER).orElse(null)) {
-            if (producer != null) {
-                sample(producer, mbPerS, TRANSACTIONS_WARM_UP, "", producer::recoveryPointMs);
-                figures.putAll(sample(producer, mbPerS, duration, "in transactions: ", producer::recoveryPointMs));
-            }
-        }
-    }
-
     private Map<String, Double> sample(
-            LoadProducer producer, double mbPerS, Duration duration, String label, DoubleSupplier observedMs)
+            LoadProducer producer, double mbPerS, Duration duration, DoubleSupplier observedMs)
             throws InterruptedException {
         List<Double> observed = new ArrayList<>();
         List<Double> reported = new ArrayList<>();
@@ -168,9 +148,9 @@ public final class MirrorScenario {
         producer.flush();
         requireNone(load.failedCount());
         Map<String, Double> figures = new LinkedHashMap<>();
-        figures.put(label + "written at half load, MB/s", records * VALUE_BYTES / 1e6 / secondsSince(startNanos));
-        putP99(figures, label + "observed recovery point p99, ms", observed);
-        putP99(figures, label + "reported recovery point p99, ms", reported);
+        figures.put("written at half load, MB/s", records * VALUE_BYTES / 1e6 / secondsSince(startNanos));
+        putP99(figures, "observed recovery point p99, ms", observed);
+        putP99(figures, "reported recovery point p99, ms", reported);
         return figures;
     }
 

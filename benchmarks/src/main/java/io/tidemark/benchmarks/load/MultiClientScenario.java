@@ -2,7 +2,6 @@
 package io.tidemark.benchmarks.load;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +18,7 @@ import java.util.stream.Stream;
  * @param consumers how many consumers each read the whole topic during the writes. The producers wait for the slowest of them, so
  *     that no system gains write throughput by starving its consumers.
  */
-record MultiClientScenario(
-        String name, int producers, int consumers, int partitions, ProducerSettings settings, boolean isKeyed)
+record MultiClientScenario(String name, int producers, int consumers, int partitions, ProducerSettings settings)
         implements Scenario {
     private static final int VALUE_BYTES = 1024;
     private static final int LAG_CHECK_RECORDS = 256;
@@ -38,7 +36,6 @@ record MultiClientScenario(
             outcome.settings().put("producers", String.valueOf(producers));
             outcome.settings().put("consumers", String.valueOf(consumers));
             outcome.settings().put("partitions", String.valueOf(partitions));
-            outcome.settings().put("keyed", String.valueOf(isKeyed));
             return outcome;
         } finally {
             system.deleteTopic(name);
@@ -84,7 +81,7 @@ record MultiClientScenario(
                 isStopped = true;
             }
             for (FutureTask<Boolean> task : tasks) {
-                ThroughputScenario.await(task);
+                Waiting.forResult(task);
             }
             outcome.metrics().put("failedCount", failed.doubleValue());
             return outcome;
@@ -129,15 +126,7 @@ record MultiClientScenario(
                         awaitConsumers();
                     }
                     byte[] value = VALUES.get((int) (index % VALUES.size()));
-                    if (isKeyed) {
-                        producer.sendKeyed(
-                                name,
-                                ByteBuffer.allocate(Long.BYTES).putLong(index).array(),
-                                value,
-                                count);
-                    } else {
-                        producer.send(name, LoadProducer.ANY_PARTITION, value, count);
-                    }
+                    producer.send(name, LoadProducer.ANY_PARTITION, value, count);
                 }
                 producer.flush();
             } finally {

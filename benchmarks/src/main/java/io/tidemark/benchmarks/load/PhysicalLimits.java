@@ -102,7 +102,7 @@ public final class PhysicalLimits {
                 }
                 left -= read;
             }
-            ThroughputScenario.await(sending);
+            Waiting.forResult(sending);
             return mbPerSecond(TOTAL_BYTES * 2, startNanos);
         }
     }

@@ -7,34 +7,19 @@ import java.time.Duration;
  * How long runs take.
  *
  * @param idle how long a fresh cluster is observed while idle
- * @param visitWarmUp load on a fresh cluster before the first scenario, so that JIT compilation finishes on its nodes
  * @param warmUp unmeasured time at the start of each scenario
  * @param measured measured time of each scenario
- * @param growthMb how much the growth scenario writes, in 10^6 bytes of values
  * @param catchUpMb how much the catch-up scenarios read, in 10^6 bytes of values
  * @param queueRecords the backlog of the queue scenarios
  * @param tierMib the size of the tiered partition
  */
 public record RunTimes(
-        Duration idle,
-        Duration visitWarmUp,
-        Duration warmUp,
-        Duration measured,
-        long growthMb,
-        long catchUpMb,
-        int queueRecords,
-        int tierMib) {
+        Duration idle, Duration warmUp, Duration measured, long catchUpMb, int queueRecords, int tierMib) {
     /** Time within which the cluster must complete an operation. */
     public static final Duration LIMIT = Duration.ofMinutes(2);
 
-    /** For scenarios without a queue or a tier. */
-    public RunTimes(
-            Duration idle, Duration visitWarmUp, Duration warmUp, Duration measured, long growthMb, long catchUpMb) {
-        this(idle, visitWarmUp, warmUp, measured, growthMb, catchUpMb, 0, 0);
-    }
-
     /** A copy with other times for one scenario. */
     public RunTimes with(Duration newWarmUp, Duration newMeasured) {
-        return new RunTimes(idle, visitWarmUp, newWarmUp, newMeasured, growthMb, catchUpMb, queueRecords, tierMib);
+        return new RunTimes(idle, newWarmUp, newMeasured, catchUpMb, queueRecords, tierMib);
     }
 }

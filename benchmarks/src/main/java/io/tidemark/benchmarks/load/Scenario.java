@@ -36,12 +36,7 @@ public interface Scenario {
         return false;
     }
 
-    /** Whether the cluster is unusable afterwards, until {@link #repair}. */
-    default boolean breaksCluster() {
-        return false;
-    }
-
-    /** Makes the cluster usable again after a run that broke it. */
+    /** Makes the cluster usable again after a run that killed a node. */
     default void repair(LogSystem system) throws IOException, InterruptedException {}
 
     /**
@@ -58,18 +53,17 @@ public interface Scenario {
      *
      * @param weight its share of the time, roughly the seconds that it needs for each system
      * @param hasShortTurns whether turns can be discarded as warm-up, and at least two are measured
-     * @param warmUpFactor multiplies the unmeasured time at the start of a turn
      */
-    record Timing(int weight, boolean hasShortTurns, int warmUpFactor) {
+    record Timing(int weight, boolean hasShortTurns) {
         /** That of most scenarios. */
         public static final Timing SHORT = shortTurns(22);
 
         static Timing shortTurns(int weight) {
-            return new Timing(weight, true, 1);
+            return new Timing(weight, true);
         }
 
         static Timing longTurns(int weight) {
-            return new Timing(weight, false, 1);
+            return new Timing(weight, false);
         }
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.benchmarks.load;
 
-import io.tidemark.benchmarks.load.ThroughputScenario.Variant;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,42 +55,18 @@ public final class Scenarios {
     }
 
     private static List<Scenario> loads() {
-        ProducerSettings usual = ProducerSettings.KAFKA_DEFAULT;
         ProducerSettings tuned = ProducerSettings.tuned(256 * KIB, "none");
         return List.of(
-                ThroughputScenario.of("throughput-1k", 6, KIB, usual, Variant.PLAIN),
-                sustained(ThroughputScenario.of("throughput-1k-sustained", 6, KIB, usual, Variant.PLAIN)),
-                new OwnToolScenario(),
-                ThroughputScenario.of(
-                        "throughput-1k-batch-64k", 6, KIB, new ProducerSettings(64 * KIB, 5), Variant.PLAIN),
-                ThroughputScenario.of("throughput-100b", 6, 100, usual, Variant.PLAIN),
-                ThroughputScenario.of("throughput-16k", 6, 16 * KIB, new ProducerSettings(128 * KIB, 5), Variant.PLAIN),
-                ThroughputScenario.of("throughput-1m", 6, KIB * KIB, new ProducerSettings(KIB * KIB, 5), Variant.PLAIN),
-                new MultiClientScenario(
-                        "keyed",
-                        4,
-                        0,
-                        48,
-                        ProducerSettings.tuned(64 * KIB, "none").withRoomFor(48),
-                        true),
-                BestScenario.of("best-1k", "none"),
-                BestScenario.of("best-1k-lz4", "lz4"),
-                new MultiClientScenario("read-write", 2, 2, 12, tuned, false),
-                weighted(new MultiClientScenario("tuned-1k", 1, 0, 6, tuned, false)),
+                new MultiClientScenario("throughput-1k", 1, 0, 6, ProducerSettings.KAFKA_DEFAULT),
+                weighted(new MultiClientScenario("tuned-1k", 1, 0, 6, tuned)),
                 new SteadyScenario(),
-                weighted(new MultiClientScenario("fan-out", 1, 5, 6, tuned, false)),
-                new LatencyScenario("latency-1k", 1_000, false),
+                weighted(new MultiClientScenario("fan-out", 1, 5, 6, tuned)),
                 new LatencyScenario("latency-10k", 10_000, false),
                 new LatencyScenario("end-to-end", 1_000, true),
                 new CatchUpScenario("catch-up-warm", false),
                 new TransactionScenario(false),
                 new Retimed(new TransactionScenario(true), Scenario.Timing.shortTurns(180), Duration.ofSeconds(4)),
-                new IdleScenario(),
-                ThroughputScenario.of("flushed", 6, KIB, usual, Variant.FLUSHED),
-                ThroughputScenario.of("partitions-1", 1, KIB, usual, Variant.ROUND_ROBIN),
-                ThroughputScenario.of("partitions-6", 6, KIB, usual, Variant.ROUND_ROBIN),
-                ThroughputScenario.of("partitions-100", 100, KIB, usual, Variant.ROUND_ROBIN),
-                ThroughputScenario.of("partitions-1000", 1000, KIB, usual, Variant.ROUND_ROBIN));
+                new IdleScenario());
     }
 
     private static List<Scenario> features() {
@@ -103,18 +78,14 @@ public final class Scenarios {
                 new TieredWritesScenario(),
                 new TierHistoryScenario(false),
                 new TierHistoryScenario(true),
-                new GrowthScenario(),
                 new MicroScenario("jmh-append", "tidemarkAppend", "kafkaAppend"),
                 new MicroScenario("jmh-fetch", "tidemarkReadCopied", "kafkaReadCopied"));
     }
 
     private static List<Scenario> restarts() {
         return List.of(
-                new RecoveryScenario(100),
                 new RecoveryScenario(1_000),
-                new RecoveryScenario(10_000),
                 new ScaleScenario(10),
-                new ScaleScenario(2_000),
                 new ScaleScenario(3_000),
                 new ScaleScenario(10_000),
                 new ScaleScenario(30_000),
@@ -129,11 +100,6 @@ public final class Scenarios {
     /** Gets as much of a suite's time as the warm catch-up read. */
     private static Scenario weighted(Scenario load) {
         return new Retimed(load, Scenario.Timing.shortTurns(45), Duration.ZERO);
-    }
-
-    /** Measures long enough to include the periodic fsync and the kernel's writeback, which a short turn can miss. */
-    private static Scenario sustained(Scenario load) {
-        return new Retimed(load, Scenario.Timing.longTurns(36), Duration.ofSeconds(10));
     }
 
     /** A scenario with another schedule, whose measurement is longer by {@code extension}. */

@@ -2,6 +2,8 @@
 package io.tidemark.benchmarks.load;
 
 import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /** Tries again until it works or the time is up. */
@@ -33,5 +35,14 @@ public final class Waiting {
             TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
         }
         throw new IllegalStateException(what + " did not come about in " + limit.toSeconds() + " s", last);
+    }
+
+    /** Waits for a load's thread, and passes on its failure. */
+    static void forResult(Future<?> task) throws InterruptedException {
+        try {
+            task.get();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("the load broke", e.getCause());
+        }
     }
 }

@@ -3,7 +3,6 @@ package io.tidemark.benchmarks.micro;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.concurrent.ThreadLocalRandom;
 import org.openjdk.jmh.annotations.Level;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
@@ -39,11 +38,6 @@ public class FilledState {
         return tidemarkOffset >= count ? 0 : tidemarkOffset;
     }
 
-    /** A random offset with at least one full read after it. */
-    long any() {
-        return ThreadLocalRandom.current().nextLong(count - perRead + 1);
-    }
-
     void reached(long endOffset) {
         tidemarkOffset = endOffset;
     }
@@ -57,9 +51,5 @@ public class FilledState {
     ByteBuffer readKafka(long offset, int maxBytes) throws IOException {
         logs.kafka.read(offset, maxBytes, out.clear());
         return out;
-    }
-
-    long findKafka(long offset) throws IOException {
-        return logs.kafka.find(offset, 1);
     }
 }

@@ -25,19 +25,10 @@ final class KafkaLog {
                 .lastOffset();
     }
 
-    void flush() {
-        log.flush(false);
-    }
-
     /** Deletes the segments beyond the retention limit. */
     void retain() throws IOException {
         log.updateHighWatermark(log.logEndOffset());
         log.deleteOldSegments();
-    }
-
-    /** Locates the data for a read from an offset, without touching any record. */
-    long find(long offset, int maxBytes) throws IOException {
-        return slice(offset, maxBytes).sizeInBytes();
     }
 
     /** Reads into a buffer from an offset on. */

@@ -25,7 +25,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** Both logs, a plain file and one batch. Appended data stays until {@link #retain}, which is not measured. */
+/** Both logs and one batch. Appended data stays until {@link #retain}, which is not measured. */
 @State(Scope.Benchmark)
 public class LogsState {
     static final long SEGMENT_BYTES = 128L << 20;
@@ -34,18 +34,16 @@ public class LogsState {
     private static final RetentionPolicy RETENTION = new RetentionPolicy(KEPT_BYTES, -1);
 
     /** Size of the batch, bytes. */
-    @Param({"1024", "16384", "262144", "1048576"})
+    @Param({"1024", "16384", "262144"})
     int batchBytes;
 
     ByteBuffer batch = ByteBuffer.allocate(0);
-    ByteBuffer copy = ByteBuffer.allocate(0);
     PartitionLog tidemark;
     KafkaLog kafka;
 
     private Path directory = Path.of(".");
     private ChronicleLogStore store;
     private KafkaStore kafkaStore;
-    private PlainFile file;
 
     /** Opens everything, empty. */
     @Setup(Level.Trial)
@@ -64,9 +62,7 @@ public class LogsState {
                         String.valueOf(KEPT_BYTES),
                         "file.delete.delay.ms",
                         "0"));
-        file = new PlainFile(directory.resolve("plain"), SEGMENT_BYTES, KEPT_BYTES);
         batch = batch(batchBytes);
-        copy = ByteBuffer.allocateDirect(batch.remaining());
     }
 
     static ByteBuffer batch(int sizeBytes) {
@@ -93,16 +89,11 @@ public class LogsState {
         return appendToTidemark();
     }
 
-    long writeToFile() throws IOException {
-        return file.append(batch);
-    }
-
-    /** Deletes whole segments of all three down to the same number of bytes; brokers do it on threads of their own. */
+    /** Deletes whole segments of both logs down to the same number of bytes; brokers do it on threads of their own. */
     @TearDown(Level.Iteration)
     public void retain() throws IOException {
         kafka.retain();
         tidemark.trimTo(tidemark.retainedStart(RETENTION, System.currentTimeMillis(), tidemark.logEndOffset()));
-        file.retain();
     }
 
     /** Closes and removes everything. */
@@ -113,7 +104,6 @@ public class LogsState {
         // The scheduler first, or its pending flushes fail on the closed log and print errors.
         kafkaStore.close();
         kafka.close();
-        file.close();
         TemporaryDirectory.delete(directory);
     }
 }

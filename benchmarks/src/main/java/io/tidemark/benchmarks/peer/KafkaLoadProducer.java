@@ -24,12 +24,6 @@ final class KafkaLoadProducer implements LoadProducer {
     }
 
     @Override
-    public void sendKeyed(String topic, byte[] key, byte[] value, Completion completion) {
-        Future<?> unused =
-                producer.send(new ProducerRecord<>(topic, key, value), (metadata, failure) -> completion.done(failure));
-    }
-
-    @Override
     public void flush() {
         producer.flush();
     }

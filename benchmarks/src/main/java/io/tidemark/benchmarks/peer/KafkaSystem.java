@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
@@ -177,20 +176,6 @@ final class KafkaSystem implements LogSystem {
         return new KafkaLoadConsumer(clientConfig(Map.of()), topic, startAt);
     }
 
-    @Override
-    public OptionalDouble runOwnTool(TopicSpec topic, ProducerSettings settings, int valueBytes, long recordCount)
-            throws IOException, InterruptedException {
-        if (encryption.isEnabled()) {
-            return OptionalDouble.empty();
-        }
-        List<String> words = new ArrayList<>(libraries.java(List.of("-Xms1g", "-Xmx1g")));
-        words.add(KafkaPerfTool.CLASS);
-        words.addAll(KafkaPerfTool.arguments(bootstrap(), topic.name(), settings, valueBytes, recordCount));
-        Path log = processes.directory().resolve("perf-tool.log");
-        NodeProcesses.run(words, log);
-        return KafkaPerfTool.bestRate(Files.readString(log));
-    }
-
     private Map<String, Object> clientConfig(Map<String, String> more) {
         Map<String, Object> config = new TreeMap<>(timeouts.client());
         config.putAll(more);
@@ -247,12 +232,6 @@ final class KafkaSystem implements LogSystem {
     @Override
     public void startProfile() throws IOException, InterruptedException {
         Profiler.start(options.profileDirectory(), name(), nodes());
-    }
-
-    @Override
-    public void restart() throws IOException, InterruptedException {
-        processes.stopAll();
-        start();
     }
 
     @Override

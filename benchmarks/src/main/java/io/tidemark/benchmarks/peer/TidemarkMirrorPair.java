@@ -62,7 +62,7 @@ public final class TidemarkMirrorPair implements MirrorPair {
             Waiting.until("a ready broker", LIMIT, () -> admin.describeCluster().getBrokersList().stream()
                     .anyMatch(broker -> !broker.getFenced()));
         }
-        mirror(TOPIC.name(), TOPIC.partitionCount(), MirroredTransactions.TIMES.topic());
+        mirror(TOPIC.name(), TOPIC.partitionCount());
         Profiler.start(options.profileDirectory(), "tidemark", processes());
     }
 
@@ -80,13 +80,12 @@ public final class TidemarkMirrorPair implements MirrorPair {
         processes.startTidemark(side, TidemarkHome.installed(), config, options.tidemarkJvmOptions());
     }
 
-    private void mirror(String topic, int partitions, String... laterTopics) throws InterruptedException {
+    private void mirror(String topic, int partitions) throws InterruptedException {
         source.createTopic(topic, partitions, 1, Map.of());
         target.mirrors()
                 .create(MirrorSpec.newBuilder()
                         .setName(topic)
                         .addTopics(topic)
-                        .addAllTopics(List.of(laterTopics))
                         .setSource(proxy.address())
                         .setReplicationFactor(1)
                         .build());
@@ -103,16 +102,6 @@ public final class TidemarkMirrorPair implements MirrorPair {
     @Override
     public LoadProducer producer(ProducerSettings settings) {
         return new TidemarkProducer(Producer.create(producerConfig(settings)));
-    }
-
-    @Override
-    public Optional<Transactions> transactions(ProducerSettings settings) throws InterruptedException {
-        String times = MirroredTransactions.TIMES.topic();
-        source.createTopic(times, 1, 1, Map.of());
-        Waiting.until(
-                "a copy of " + times, LIMIT, () -> target.mirrors().describe(TOPIC.name()).getPartitionsList().stream()
-                        .anyMatch(status -> status.getTopic().equals(times) && status.getRecoveryPointMs() >= 0));
-        return Optional.of(new MirroredTransactions(producerConfig(settings), client(TARGET)));
     }
 
     private ClientConfig producerConfig(ProducerSettings settings) {

@@ -25,12 +25,6 @@ final class TidemarkProducer implements LoadProducer {
     }
 
     @Override
-    public void sendKeyed(String topic, byte[] key, byte[] value, Completion completion) {
-        Future<?> unused = producer.send(ProducerRecord.of(topic, key, value))
-                .whenComplete((metadata, failure) -> completion.done(failure));
-    }
-
-    @Override
     public void flush() {
         producer.flush();
     }

@@ -268,12 +268,6 @@ public final class TidemarkSystem implements LogSystem {
     }
 
     @Override
-    public void restart() throws IOException, InterruptedException {
-        processes.stopAll();
-        start();
-    }
-
-    @Override
     public void close() {
         closeAdmins();
         processes.close();

@@ -53,11 +53,11 @@ record Findings(String title, List<String> lines) {
 
     /**
      * Leaves out counts, single extremes, duplicates and the metrics that describe the measurement itself. Memory carries over
-     * from earlier scenarios, so only the two that are about memory rank it.
+     * from earlier scenarios, so only the one that is about memory ranks it.
      */
     private static boolean isRanked(Comparison.Row row) {
         if (row.metric().equals("residentMb")) {
-            return row.scenario().matches("idle-memory|partitions-1000");
+            return row.scenario().equals("idle-memory");
         }
         if (row.metric().equals("cpuPercent")) {
             // Just after the start, it is mostly the JIT compilers'.

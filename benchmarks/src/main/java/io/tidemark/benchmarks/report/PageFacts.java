@@ -21,8 +21,7 @@ public record PageFacts(String command, Map<String, String> machine, List<String
                     + " interval in brackets. Latency counts from the moment a record was due, not from when it could be"
                     + " sent. CPU and memory are those of the three nodes together unless the name says client."
                     + " With fewer than six pairs, the brackets are only the range of the pairs. Batches of 16 KiB are"
-                    + " Kafka's default and favour Tidemark, most of all in flushed, partitions-1 and latency-10k; the"
-                    + " best-* scenarios tune each system's producers. Higher is better for the metrics that end in"
+                    + " Kafka's default and favour Tidemark. Higher is better for the metrics that end in"
                     + " PerSecond, and lower for all others.";
 
     /** Copies the map, in its order, and the list. */

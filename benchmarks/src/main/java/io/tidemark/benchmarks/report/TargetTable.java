@@ -42,9 +42,9 @@ final class TargetTable {
             new Target("small-producers", "recordsPerSecond", new Bound(true, true, 2)),
             new Target("small-producers-flushed", "recordsPerSecond", new Bound(true, true, 1.6)),
             new Target("jmh-.*", ".*Micros", null),
-            new Target("scale-(2000|10000)", "createAndWriteMs", new Bound(true, false, 0.4)),
-            new Target("scale-(2000|10000)", "rejoinMs", new Bound(true, false, 0.8)),
-            new Target("scale-(2000|10000)", "diskPerReplicaKib", new Bound(true, false, 1.5)),
+            new Target("scale-10000", "createAndWriteMs", new Bound(true, false, 0.4)),
+            new Target("scale-10000", "rejoinMs", new Bound(true, false, 0.8)),
+            new Target("scale-10000", "diskPerReplicaKib", new Bound(true, false, 1.5)),
             new Target("scale-(10|10000)", "idleCpuPercent", new Bound(true, false, 1)),
             new Target("scale-.*000", "liveHeapMib", null));
 

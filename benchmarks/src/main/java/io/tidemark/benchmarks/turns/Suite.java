@@ -5,12 +5,10 @@ import java.util.Map;
 
 /** The predefined comparisons. */
 public enum Suite {
-    /** Everything that is published. */
-    FULL(45, 150, 3),
     /** The loads that tuning most often changes. */
     QUICK(10, 90, 2),
-    /** Default throughput against the release, with as many pairs as possible. */
-    RELEASE(10, 130, 2),
+    /** Failovers, also against Kafka with its lowest timeouts, and the recovery of a killed node. */
+    OUTAGES(20, 100, 3),
     /** Kafka, and Tidemark under both kinds of client, on the loads where clusters spend their time. */
     CLIENTS(30, 100, 3),
     /** Six pairs of two distributions under both kinds of client, to judge a change of the data path. */
@@ -48,9 +46,8 @@ public enum Suite {
     /** This build runs between its peers, so that its turn is next to each of theirs. */
     private String systems() {
         return switch (this) {
-            case FULL -> "kafka,tidemark,tidemark-release,kafka-tuned";
             case QUICK -> "kafka,tidemark";
-            case RELEASE -> "tidemark,tidemark-release";
+            case OUTAGES -> "kafka,tidemark,kafka-tuned";
             case CLIENTS -> "tidemark,kafka,tidemark-kafka";
             case QUEUES, TIERING, PRODUCTION -> "tidemark-kafka,kafka";
             case BUILDS -> "tidemark,tidemark-release,tidemark-kafka-release,tidemark-kafka";
@@ -59,17 +56,13 @@ public enum Suite {
 
     private String scenarios() {
         return switch (this) {
-            case FULL ->
-                QUICK.scenarios() + ",throughput-1k-sustained,throughput-100b,throughput-16k,throughput-1m,keyed,"
-                        + "read-write,latency-1k,end-to-end,flushed,partitions-1,partitions-100,partitions-1000,"
-                        + "recovery-1000,failover-frozen,catch-up-cold,failover";
-            case QUICK -> "throughput-1k,best-1k,best-1k-lz4,latency-10k,catch-up-warm";
-            case RELEASE -> "throughput-1k";
+            case QUICK -> "throughput-1k,tuned-1k,latency-10k,end-to-end,catch-up-warm";
+            case OUTAGES -> "recovery-1000,failover-frozen,failover";
             case CLIENTS -> BUILDS.scenarios() + ",throughput-1k,transactions,idle,catch-up-cold";
             case QUEUES -> "queue-1,queue-16,failover-queue-leader,failover-queue-coordinator";
             case TIERING -> "tier-writes,tier-recovery";
             case PRODUCTION ->
-                "steady-1k,transactions-tuned,jmh-append,jmh-fetch,scale-10,scale-2000,scale-3000,scale-10000,"
+                "steady-1k,transactions-tuned,jmh-append,jmh-fetch,scale-10,scale-3000,scale-10000,"
                         + "scale-30000,small-producers,small-producers-flushed";
             case BUILDS -> "tuned-1k,fan-out,catch-up-warm";
         };

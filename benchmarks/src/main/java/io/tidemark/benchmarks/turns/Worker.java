@@ -65,9 +65,7 @@ public final class Worker {
     }
 
     private RunResult turn(Scenario scenario, LogSystem loaded) throws IOException, InterruptedException {
-        int factor = scenario.timing().warmUpFactor();
-        Scenario.Outcome outcome =
-                scenario.run(loaded, times.with(times.warmUp().multipliedBy(factor), times.measured()));
+        Scenario.Outcome outcome = scenario.run(loaded, times);
         scenario.repair(loaded);
         if (system.nodes().size() < TopicSpec.REPLICATION_FACTOR) {
             throw new IllegalStateException("a node exited during the turn");

@@ -104,11 +104,6 @@ class LoopsTest {
         }
 
         @Override
-        public void sendKeyed(String topic, byte[] key, byte[] value, Completion completion) {
-            send(topic, ANY_PARTITION, value, completion);
-        }
-
-        @Override
         public void flush() {}
 
         @Override

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.benchmarks.report.ResultFile;
 import io.tidemark.benchmarks.report.RunResult;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class VisitTest {
     private static final RunTimes AT_ONCE =
-            new RunTimes(Duration.ofMillis(1), Duration.ofMillis(1), Duration.ZERO, Duration.ofMillis(1), 1, 1);
+            new RunTimes(Duration.ofMillis(1), Duration.ZERO, Duration.ofMillis(1), 1, 0, 0);
 
     @TempDir
     private Path directory = Path.of("");
@@ -26,49 +25,20 @@ class VisitTest {
     private final List<String> messages = new ArrayList<>();
 
     @Test
-    void measuresTheStartAndThenEveryScenarioAlthoughOneFails() throws IOException {
+    void measuresTheStartAndTheIdleMemory() throws Exception {
         ResultFile results = new ResultFile(directory.resolve("results.jsonl"));
         Visit visit = new Visit(new IdleSystem(), 3, AT_ONCE, results, messages::add);
 
-        assertThatThrownBy(() -> visit.run(List.of(new Broken(), new Counting("second", false))))
-                .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("1 scenarios failed");
+        visit.start();
 
-        assertThat(results.read())
-                .extracting(RunResult::scenario)
-                .containsExactly("cold-start", "idle-memory", "second");
+        assertThat(results.read()).extracting(RunResult::scenario).containsExactly("cold-start", "idle-memory");
         assertThat(results.read()).extracting(RunResult::pair).containsOnly(3);
-        assertThat(messages).anyMatch(line -> line.contains("broken failed"));
-    }
-
-    @Test
-    void endsAfterTheScenarioThatBreaksTheCluster() throws Exception {
-        ResultFile results = new ResultFile(directory.resolve("results.jsonl"));
-
-        new Visit(new IdleSystem(), 1, AT_ONCE, results, messages::add)
-                .run(List.of(new Counting("breaking", true), new Counting("after", false)));
-
-        assertThat(results.read())
-                .extracting(RunResult::scenario)
-                .contains("breaking")
-                .doesNotContain("after");
-    }
-
-    @Test
-    void theFastestCandidateIsSearchedOnceAndThenMeasuredAgain() throws Exception {
-        List<String> runs = new ArrayList<>();
-        Scenario best = new BestScenario(
-                "best", List.of(new Rated("a", 1, runs), new Rated("b", 3, runs), new Rated("c", 2, runs)));
-
-        best.run(new IdleSystem(), AT_ONCE);
-        best.run(new IdleSystem(), AT_ONCE);
-
-        assertThat(runs).containsExactly("a", "b", "c", "c", "b", "a", "b", "b");
+        assertThat(messages).anyMatch(line -> line.contains("cold-start"));
     }
 
     @Test
     void aFailedClientFailsItsScenario() {
-        Scenario withConsumer = new MultiClientScenario("t", 2, 1, 3, ProducerSettings.KAFKA_DEFAULT, true);
+        Scenario withConsumer = new MultiClientScenario("t", 2, 1, 3, ProducerSettings.KAFKA_DEFAULT);
 
         assertThatThrownBy(() -> withConsumer.run(new IdleSystem(), AT_ONCE)).hasRootCauseMessage("nobody reads here");
     }
@@ -78,8 +48,7 @@ class VisitTest {
         ProducerSettings oneMib = new ProducerSettings(16_384, 5, "none", false, 1 << 20);
         IdleSystem stalled = new ReadableSystem(1);
 
-        new MultiClientScenario("t", 1, 2, 3, oneMib, false)
-                .run(stalled, AT_ONCE.with(Duration.ZERO, Duration.ofMillis(50)));
+        new MultiClientScenario("t", 1, 2, 3, oneMib).run(stalled, AT_ONCE.with(Duration.ZERO, Duration.ofMillis(50)));
 
         assertThat(stalled.sent.get()).isBetween(3L, 2_000L);
     }
@@ -131,35 +100,6 @@ class VisitTest {
         }
     }
 
-    private record Rated(String name, double rate, List<String> runs) implements Scenario {
-        @Override
-        public Outcome run(LogSystem system, RunTimes times) {
-            runs.add(name);
-            Outcome outcome = Outcome.empty();
-            outcome.metrics().put("mbPerSecond", rate);
-            return outcome;
-        }
-    }
-
-    private record Counting(String name, boolean breaksCluster) implements Scenario {
-        @Override
-        public Outcome run(LogSystem system, RunTimes times) {
-            return Outcome.empty();
-        }
-    }
-
-    private static final class Broken implements Scenario {
-        @Override
-        public String name() {
-            return "broken";
-        }
-
-        @Override
-        public Outcome run(LogSystem system, RunTimes times) {
-            throw new IllegalStateException("no");
-        }
-    }
-
     /** A cluster without nodes that takes everything at once. */
     private static class IdleSystem implements LogSystem {
         final AtomicLong sent = new AtomicLong();
@@ -188,11 +128,6 @@ class VisitTest {
                 }
 
                 @Override
-                public void sendKeyed(String topic, byte[] key, byte[] value, Completion completion) {
-                    send(topic, ANY_PARTITION, value, completion);
-                }
-
-                @Override
                 public void flush() {}
 
                 @Override
@@ -217,9 +152,6 @@ class VisitTest {
 
         @Override
         public void startProfile() {}
-
-        @Override
-        public void restart() {}
 
         @Override
         public LogSystem singleNode() {

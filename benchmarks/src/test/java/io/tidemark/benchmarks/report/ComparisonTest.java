@@ -60,9 +60,9 @@ class ComparisonTest {
                         .orElseThrow()
                         .isReachedBy(2.0))
                 .isTrue();
-        assertThat(Goal.of("latency-1k", "ackP99Micros", "kafka").orElseThrow().isReachedBy(0.41))
+        assertThat(Goal.of("latency-10k", "ackP99Micros", "kafka").orElseThrow().isReachedBy(0.41))
                 .isFalse();
-        assertThat(Goal.of("latency-1k", "ackP99Micros", "kafka").orElseThrow().isReachedBy(0.4))
+        assertThat(Goal.of("latency-10k", "ackP99Micros", "kafka").orElseThrow().isReachedBy(0.4))
                 .isTrue();
     }
 

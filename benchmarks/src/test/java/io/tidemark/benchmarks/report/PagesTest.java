@@ -101,7 +101,7 @@ class PagesTest {
     @Test
     void thePlotsAreWellFormed() {
         String ratios = RatioPlot.picture(COMPARISON.rows());
-        String curves = LatencyPlot.picture(COMPARISON.of("latency-1k"), "ack");
+        String curves = LatencyPlot.picture(COMPARISON.of("latency-10k"), "ack");
 
         assertThatCode(() -> parse(ratios)).doesNotThrowAnyException();
         assertThatCode(() -> parse(curves)).doesNotThrowAnyException();
@@ -115,7 +115,7 @@ class PagesTest {
     private static RunResult latency(String system, double micros) {
         return new RunResult(
                 system,
-                "latency-1k",
+                "latency-10k",
                 1,
                 new TreeMap<>(Map.of("ackP50Micros", micros)),
                 new TreeMap<>(Map.of("linger.ms", "0")),

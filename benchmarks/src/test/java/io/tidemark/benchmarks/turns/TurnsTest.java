@@ -23,35 +23,35 @@ class TurnsTest {
 
     @Test
     void turnsAlternateAndWarmUpIsNotRecorded() throws Exception {
-        assertThat(run(1_000, 3, 100, "keyed")).isTrue();
+        assertThat(run(1_000, 3, 100, "latency-10k")).isTrue();
 
-        assertThat(systemsOf("keyed")).containsExactly("a", "b", "b", "a", "a", "b");
+        assertThat(systemsOf("latency-10k")).containsExactly("a", "b", "b", "a", "a", "b");
         assertThat(systemsOf("throughput-1k")).isEmpty();
-        assertThat(page()).contains("keyed").doesNotContain("Warnings");
+        assertThat(page()).contains("latency-10k").doesNotContain("Warnings");
     }
 
     @Test
     void scenariosShareTheTimeLimit() throws Exception {
-        assertThat(run(300, 200, 100, "keyed", "read-write")).isTrue();
+        assertThat(run(300, 200, 100, "latency-10k", "end-to-end")).isTrue();
 
-        assertThat(systemsOf("keyed")).hasSizeBetween(20, 24);
-        assertThat(systemsOf("read-write")).hasSizeBetween(20, 24);
+        assertThat(systemsOf("latency-10k")).hasSizeBetween(20, 24);
+        assertThat(systemsOf("end-to-end")).hasSizeBetween(20, 24);
     }
 
     @Test
     void thePageNamesTheCapAndWhatWasNotMeasured() throws Exception {
-        assertThat(run(55, 200, 10, "keyed", "read-write")).isFalse();
+        assertThat(run(55, 200, 10, "latency-10k", "end-to-end")).isFalse();
 
-        assertThat(page()).contains("a hit the warm-up cap of 10 s", "were measured: read-write");
+        assertThat(page()).contains("a hit the warm-up cap of 10 s", "were measured: end-to-end");
     }
 
     @Test
     void aSystemThatFailsOneScenarioRunsTheNext() throws Exception {
-        assertThat(run(1_000, 1, 100, "flushed", "failover")).isFalse();
+        assertThat(run(1_000, 1, 100, "idle", "failover")).isFalse();
 
-        assertThat(systemsOf("flushed")).containsExactly("a");
+        assertThat(systemsOf("idle")).containsExactly("a");
         assertThat(systemsOf("failover")).containsExactly("a", "b", "kafka-tuned");
-        assertThat(page()).contains("flushed failed on b: broken");
+        assertThat(page()).contains("idle failed on b: broken");
     }
 
     private boolean run(int seconds, int pairs, int cap, String... scenarios) throws Exception {
@@ -91,7 +91,7 @@ class TurnsTest {
             if (secondsLeft < 0) {
                 throw new TimeoutException();
             }
-            if (scenario.equals("flushed") && system.equals("b")) {
+            if (scenario.equals("idle") && system.equals("b")) {
                 throw new IOException("broken");
             }
             return new RunResult(
