@@ -24,7 +24,7 @@ final class KafkaApplication implements AutoCloseable {
     private static final int CLOSE_WAIT_MS = 5_000;
 
     private final DemoPlan plan;
-    private final SwitchLedger ledger;
+    private final SwitchAccount account;
     private final IntSupplier clockMs;
     private final KafkaProducer<byte[], byte[]> producer;
     private final KafkaConsumer<byte[], byte[]> consumer;
@@ -32,9 +32,9 @@ final class KafkaApplication implements AutoCloseable {
     private final Thread writer = new Thread(this::write, "demo-producer");
     private final Thread reader = new Thread(this::read, "demo-consumer");
 
-    KafkaApplication(DemoPlan plan, String bootstrap, SwitchLedger ledger, IntSupplier clockMs) {
+    KafkaApplication(DemoPlan plan, String bootstrap, SwitchAccount account, IntSupplier clockMs) {
         this.plan = plan;
-        this.ledger = ledger;
+        this.account = account;
         this.clockMs = clockMs;
         this.producer = new KafkaProducer<>(
                 Map.of("bootstrap.servers", bootstrap), new ByteArraySerializer(), new ByteArraySerializer());
@@ -73,21 +73,21 @@ final class KafkaApplication implements AutoCloseable {
         } catch (InterruptedException | InterruptException closed) {
             Thread.currentThread().interrupt();
         } catch (IOException | RuntimeException failure) {
-            ledger.onFailure("the producer failed: " + failure);
+            account.onFailure("the producer failed: " + failure);
         }
     }
 
     private void send(int number, byte[] line) {
         int sentMs = clockMs.getAsInt();
-        ledger.onSent(number, line);
+        account.onSent(line);
         byte[] key = String.valueOf(number).getBytes(StandardCharsets.US_ASCII);
         var unused = producer.send(
-                new ProducerRecord<>(DemoPlan.TOPIC, SwitchLedger.partitionOf(number), key, line),
+                new ProducerRecord<>(DemoPlan.TOPIC, SwitchAccount.partitionOf(number), key, line),
                 (written, failure) -> {
                     if (failure == null) {
-                        ledger.onAcknowledged(number, sentMs, clockMs.getAsInt());
+                        account.onAcknowledged(number, clockMs.getAsInt() - sentMs);
                     } else {
-                        ledger.onFailure("record " + number + " failed: " + failure);
+                        account.onFailure("record " + number + " failed: " + failure);
                     }
                 });
     }
@@ -97,12 +97,12 @@ final class KafkaApplication implements AutoCloseable {
             consumer.subscribe(List.of(DemoPlan.TOPIC));
             while (true) {
                 consumer.poll(POLL)
-                        .forEach(record -> ledger.onProcessed(numberOf(Objects.requireNonNull(record.key()))));
+                        .forEach(record -> account.onProcessed(numberOf(Objects.requireNonNull(record.key()))));
             }
         } catch (WakeupException closed) {
             return;
         } catch (RuntimeException failure) {
-            ledger.onFailure("the consumer failed: " + failure);
+            account.onFailure("the consumer failed: " + failure);
         }
     }
 

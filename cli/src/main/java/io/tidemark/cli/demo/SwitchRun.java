@@ -37,7 +37,7 @@ final class SwitchRun {
     private final Narrator narrator;
     private final Site east;
     private final Site west;
-    private final SwitchLedger ledger;
+    private final SwitchAccount account;
     private final long startNanos = System.nanoTime();
     private int allowed;
     private long recoveryPointMs;
@@ -57,7 +57,7 @@ final class SwitchRun {
         this.narrator = narrator;
         this.east = east;
         this.west = west;
-        this.ledger = new SwitchLedger(plan.recordCount());
+        this.account = new SwitchAccount(plan.recordCount(), this::nowMs);
     }
 
     SwitchReport run() throws IOException {
@@ -72,23 +72,23 @@ final class SwitchRun {
                         .setRedirectClients(true)
                         .build());
         narrator.tell("load", "a Kafka producer and a consumer group start on east, and are never restarted");
-        try (KafkaApplication application = new KafkaApplication(plan, east.bootstrap(), ledger, this::nowMs)) {
+        try (KafkaApplication application = new KafkaApplication(plan, east.bootstrap(), account, this::nowMs)) {
             finish(application, 5);
             int pauseMs = switchOver(application);
             Failover failover = loseSite(application);
             List<MirrorTail> tails = failBack(application);
-            return account(pauseMs, failover, tails);
+            return report(pauseMs, failover, tails);
         }
     }
 
     private int switchOver(KafkaApplication application) {
         await("the link to copy", () -> isCopying(west));
-        ledger.takeSlowestMs();
+        account.takeSlowestMs();
         load(application, 35);
         narrator.tell("switch", "switchover to west, under load; east redirects the clients");
         west.admin().mirrors().switchover(LINK);
         finish(application, 40);
-        return ledger.takeSlowestMs();
+        return account.takeSlowestMs();
     }
 
     private Failover loseSite(KafkaApplication application) {
@@ -98,7 +98,7 @@ final class SwitchRun {
         load(application, 70);
         await("writes to west", () -> {
             recoveryPointMs = Math.max(recoveryPointMs, recoveryPointMs(east));
-            return ledger.acknowledged() >= killAt;
+            return account.acknowledged() >= killAt;
         });
         narrator.tell("kill", "kill -9 of every node of west, under load");
         west.nodes().kill(west.nodes().layout().nodes());
@@ -107,9 +107,9 @@ final class SwitchRun {
         long reportedMs = recoveryPointMs(east);
         east.admin().mirrors().failover(LINK);
         int promotionMs = nowMs() - startMs;
-        int firstNew = ledger.sent();
+        int firstNew = account.sent();
         allow(application, 75);
-        await("the group to read new records on east", () -> ledger.hasProcessedFrom(firstNew));
+        await("the group to read new records on east", () -> account.hasProcessedFrom(firstNew));
         return new Failover(startMs, reportedMs, promotionMs, nowMs() - startMs);
     }
 
@@ -127,24 +127,24 @@ final class SwitchRun {
         return after.getLink().getTailsList();
     }
 
-    private SwitchReport account(int pauseMs, Failover failover, List<MirrorTail> tails) {
+    private SwitchReport report(int pauseMs, Failover failover, List<MirrorTail> tails) {
         narrator.tell("verify", "reading the topic on east, and the unmirrored records on west");
         for (int partition = 0; partition < DemoPlan.PARTITION_COUNT; partition++) {
             read(
                     east,
                     new TopicPartition(DemoPlan.TOPIC, partition),
                     0,
-                    record -> ledger.onStored(numberOf(record), Objects.requireNonNull(record.value())));
+                    record -> account.onStored(numberOf(record), Objects.requireNonNull(record.value())));
         }
         for (MirrorTail tail : tails) {
             read(
                     west,
                     new TopicPartition(tail.getKeptAs(), tail.getPartition()),
                     tail.getForkOffset(),
-                    record -> ledger.onListed(numberOf(record)));
+                    record -> account.onListed(numberOf(record)));
         }
-        List<String> violations = new ArrayList<>(ledger.violations());
-        int oldestLostMs = ledger.oldestLostMs(failover.startMs());
+        List<String> violations = new ArrayList<>(account.violations());
+        int oldestLostMs = account.oldestLostMs(failover.startMs());
         if (oldestLostMs > failover.reportedMs() + ROUNDING_MS) {
             violations.add("a lost record was " + oldestLostMs + " ms old, but the link reported a recovery point of "
                     + failover.reportedMs() + " ms");
@@ -157,10 +157,10 @@ final class SwitchRun {
                 recoveryPointMs,
                 failover.reportedMs() < 0 ? null : failover.reportedMs(),
                 oldestLostMs,
-                ledger.acknowledged(),
-                ledger.lost(),
-                ledger.stored(),
-                ledger.reread(),
+                account.acknowledged(),
+                account.lost(),
+                account.stored(),
+                account.reread(),
                 violations);
     }
 
@@ -195,7 +195,7 @@ final class SwitchRun {
     private void load(KafkaApplication application, int percent) {
         int before = allowed;
         allow(application, percent);
-        await("the load to begin", () -> ledger.acknowledged() > before);
+        await("the load to begin", () -> account.acknowledged() > before);
     }
 
     /** As {@link #allow}, and returns once the group has processed those records. */
@@ -203,7 +203,8 @@ final class SwitchRun {
         allow(application, percent);
         await(
                 "the group to read every record",
-                () -> ledger.acknowledged() == allowed && ledger.hasProcessedFrom(allowed - DemoPlan.PARTITION_COUNT));
+                () -> account.acknowledged() == allowed
+                        && account.hasProcessedFrom(allowed - DemoPlan.PARTITION_COUNT));
     }
 
     private int share(int percent) {
@@ -230,14 +231,14 @@ final class SwitchRun {
 
     /** Fails if a client has, or if no record has been acknowledged for two minutes. */
     private void await(String goal, BooleanSupplier condition) {
-        int progress = ledger.acknowledged();
+        int progress = account.acknowledged();
         int deadlineMs = nowMs() + STALL_MS;
         while (!condition.getAsBoolean()) {
-            String failure = ledger.failure();
+            String failure = account.failure();
             if (failure != null) {
                 throw CommandException.failed(failure);
-            } else if (ledger.acknowledged() != progress) {
-                progress = ledger.acknowledged();
+            } else if (account.acknowledged() != progress) {
+                progress = account.acknowledged();
                 deadlineMs = nowMs() + STALL_MS;
             } else if (nowMs() > deadlineMs || Thread.currentThread().isInterrupted()) {
                 throw CommandException.failed("gave up waiting for " + goal);

@@ -26,7 +26,7 @@ final class Canary implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final List<TopicPartition> partitions;
-    private final CanaryLedger ledger;
+    private final CanaryLoad load;
     private final Producer producer;
     private final Consumer consumer;
     private final PacedWriter writer;
@@ -37,22 +37,22 @@ final class Canary implements AutoCloseable {
         partitions = IntStream.range(0, topic.getPartitionsCount())
                 .mapToObj(number -> new TopicPartition(topic.getName(), number))
                 .toList();
-        ledger = new CanaryLedger(partitions);
+        load = new CanaryLoad(partitions);
         producer = clients.producer(config.with("acks", "all").with("enable.idempotence", "true"));
         consumer = clients.consumer(config);
-        writer = new PacedWriter(producer, RECORDS_PER_PARTITION_PER_SECOND * partitions.size(), ledger.load());
+        writer = new PacedWriter(producer, RECORDS_PER_PARTITION_PER_SECOND * partitions.size(), load.recorded());
         reader = new ProofReader(
                 consumer,
                 partitions,
-                ledger.delivered(),
-                (record, number) -> ledger.onDelivered(record, number, MonotonicClock.nowMs()));
+                load.delivered(),
+                (record, number) -> load.onDelivered(record, number, MonotonicClock.nowMs()));
     }
 
-    CanaryLedger start() {
+    CanaryLoad start() {
         threads.execute(guarded(() -> writer.send(Long.MAX_VALUE)));
         Future<?> unused =
                 threads.scheduleWithFixedDelay(guarded(reader::poll), 0, READ_INTERVAL_MS, TimeUnit.MILLISECONDS);
-        return ledger;
+        return load;
     }
 
     private Runnable guarded(Runnable step) {
@@ -60,7 +60,7 @@ final class Canary implements AutoCloseable {
             try {
                 step.run();
             } catch (RuntimeException e) {
-                ledger.onFailed(e);
+                load.onFailed(e);
             }
         };
     }
@@ -77,9 +77,9 @@ final class Canary implements AutoCloseable {
     }
 
     /** Reads the topic again, which finds records that were delivered and then taken back. */
-    CanaryLedger.Result verify() {
-        new ProofReader(consumer, partitions, ledger.stored(), ledger::onRead).readToEnd(TIMEOUT);
-        return ledger.result();
+    CanaryLoad.Result verify() {
+        new ProofReader(consumer, partitions, load.stored(), load::onRead).readToEnd(TIMEOUT);
+        return load.result();
     }
 
     @Override

@@ -16,11 +16,11 @@ record LeaderLossReport(
         boolean activeController,
         long pauseMs,
         @Json.Inline OutageWatch.Timeline timeline,
-        @Json.Inline CanaryLedger.Result canary,
+        @Json.Inline CanaryLoad.Result canary,
         List<String> problems,
         @Nullable Boolean restarted) {
     static LeaderLossReport of(
-            DrillTarget target, OutageWatch.Timeline timeline, CanaryLedger.Result canary, long pauseMaxMs) {
+            DrillTarget target, OutageWatch.Timeline timeline, CanaryLoad.Result canary, long pauseMaxMs) {
         List<String> problems = new ArrayList<>();
         if (!canary.isIntact()) {
             problems.add("records were lost, duplicated or reordered; keep the brokers' logs and report this");

@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Starts the outage and follows it from outside, until the broker is back in sync. */
-record OutageWatch(Admin admin, Terminal terminal, DrillTarget target, CanaryLedger canary) {
+record OutageWatch(Admin admin, Terminal terminal, DrillTarget target, CanaryLoad canary) {
     private static final long POLL_MS = 25;
     private static final long WARM_UP_MS = 30_000;
 

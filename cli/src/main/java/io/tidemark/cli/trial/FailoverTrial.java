@@ -3,6 +3,7 @@ package io.tidemark.cli.trial;
 
 import io.tidemark.cli.terminal.Clients;
 import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.verify.Ledger;
 import io.tidemark.client.admin.MirrorAdmin;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.GroupConsumer;
@@ -31,13 +32,18 @@ import java.util.stream.Stream;
 public final class FailoverTrial {
     private static final int COMMIT_INTERVAL_MS = 100;
 
+    /** Each writer of a trial starts at partition 0, which can so get one more record than its share. */
+    private static final int WRITERS = 3;
+
     private final TrialPlan plan;
     private final Clients clients;
     private final MirrorAdmin mirrors;
     private final ClientConfig source;
     private final ClientConfig target;
     private final BiConsumer<String, String> events;
-    private final List<WriteLedger> ledgers;
+    /** By partition. The topic is new and has one idempotent writer, so a record's number is its offset. */
+    private final List<Ledger> ledgers;
+
     private final long startNanos = System.nanoTime();
     private final long[] mirroredOffsets;
     private int recoveryPointMs;
@@ -57,8 +63,10 @@ public final class FailoverTrial {
         this.source = configure(source, plan);
         this.target = configure(target, plan);
         this.events = events;
-        this.ledgers =
-                Stream.generate(WriteLedger::new).limit(plan.partitions()).toList();
+        int expected = (plan.recordsBefore() + plan.recordsAfter()) / plan.partitions() + WRITERS;
+        this.ledgers = Stream.generate(() -> new Ledger(expected, this::nowMs))
+                .limit(plan.partitions())
+                .toList();
         this.mirroredOffsets = new long[plan.partitions()];
     }
 
@@ -90,7 +98,7 @@ public final class FailoverTrial {
             load(group, copy, loseSource);
             int unsent = plan.recordsBefore()
                     + plan.recordsAfter()
-                    - ledgers.stream().mapToInt(WriteLedger::end).sum();
+                    - ledgers.stream().mapToInt(Ledger::sentCount).sum();
             return resume(promote(), group, copy, unsent);
         } finally {
             sourceGroup.close(Duration.ofSeconds(1));
@@ -162,7 +170,7 @@ public final class FailoverTrial {
         long acknowledged = 0;
         long lost = 0;
         for (int partition = 0; partition < forks.length; partition++) {
-            WriteLedger ledger = ledgers.get(partition);
+            Ledger ledger = ledgers.get(partition);
             oldestLostMs[partition] = ledger.ageMs(forks[partition], startMs);
             acknowledged += ledger.acknowledgedFrom(0);
             lost += ledger.acknowledgedFrom(forks[partition]);
@@ -249,7 +257,7 @@ public final class FailoverTrial {
     }
 
     private TrialLoad writer(ClientConfig cluster, int count) {
-        return new TrialLoad(clients.producer(cluster), plan, ledgers, this::nowMs, count);
+        return new TrialLoad(clients.producer(cluster), plan, ledgers, count);
     }
 
     private IntStream partitions() {

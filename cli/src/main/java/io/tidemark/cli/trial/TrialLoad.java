@@ -2,6 +2,7 @@
 package io.tidemark.cli.trial;
 
 import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.verify.Ledger;
 import io.tidemark.cli.verify.PacedWriter;
 import io.tidemark.cli.verify.WriteLoad;
 import io.tidemark.client.producer.Producer;
@@ -12,24 +13,21 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntSupplier;
 
 /** Writes to the partitions in turn on its own thread, so that the load continues while the source is being lost. */
 final class TrialLoad implements WriteLoad, AutoCloseable {
     private final Producer producer;
     private final TrialPlan plan;
-    private final List<WriteLedger> ledgers;
+    private final List<Ledger> ledgers;
     private final int[] firstOffsets;
-    private final IntSupplier clockMs;
     private final PacedWriter writer;
     private final CompletableFuture<Void> finished;
 
-    TrialLoad(Producer producer, TrialPlan plan, List<WriteLedger> ledgers, IntSupplier clockMs, int count) {
+    TrialLoad(Producer producer, TrialPlan plan, List<Ledger> ledgers, int count) {
         this.producer = producer;
         this.plan = plan;
         this.ledgers = ledgers;
-        this.firstOffsets = ledgers.stream().mapToInt(WriteLedger::end).toArray();
-        this.clockMs = clockMs;
+        this.firstOffsets = ledgers.stream().mapToInt(Ledger::sentCount).toArray();
         // The first record of each partition is not paced, as that would add to the recovery time.
         this.writer = new PacedWriter(producer, plan.recordsPerSecond(), this).withBurst(plan.partitions());
         this.finished = writer.start("trial-writer", count);
@@ -49,7 +47,7 @@ final class TrialLoad implements WriteLoad, AutoCloseable {
     public ProducerRecord next(long number) throws Exception {
         int partition = (int) (number % plan.partitions());
         byte[] value = plan.values().call();
-        ledgers.get(partition).sent(value);
+        ledgers.get(partition).sent(value, partition);
         return new ProducerRecord(plan.name(), OptionalInt.of(partition), OptionalLong.empty(), null, value, List.of());
     }
 
@@ -57,7 +55,7 @@ final class TrialLoad implements WriteLoad, AutoCloseable {
     public void onAcknowledged(long number, long sentNanos, RecordMetadata written) {
         int partition = (int) (number % plan.partitions());
         int offset = firstOffsets[partition] + (int) (number / plan.partitions());
-        ledgers.get(partition).acknowledged(offset, clockMs.getAsInt());
+        ledgers.get(partition).acknowledged(offset, partition, written.offset());
     }
 
     /** Abandons the records in flight. */

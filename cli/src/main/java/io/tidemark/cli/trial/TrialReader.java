@@ -2,6 +2,7 @@
 package io.tidemark.cli.trial;
 
 import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.verify.Ledger;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerRecord;
 import java.time.Duration;
@@ -13,12 +14,12 @@ final class TrialReader {
     private static final Duration POLL = Duration.ofMillis(2);
 
     private final Consumer consumer;
-    private final List<WriteLedger> ledgers;
+    private final List<Ledger> ledgers;
     private final long[] first;
     private final long[] next;
     private long count;
 
-    TrialReader(Consumer consumer, List<WriteLedger> ledgers) {
+    TrialReader(Consumer consumer, List<Ledger> ledgers) {
         this.consumer = consumer;
         this.ledgers = ledgers;
         this.first = new long[ledgers.size()];
@@ -56,7 +57,7 @@ final class TrialReader {
 
     boolean isAtEnd() {
         return IntStream.range(0, next.length)
-                .allMatch(partition -> next[partition] == ledgers.get(partition).end());
+                .allMatch(partition -> next[partition] == ledgers.get(partition).sentCount());
     }
 
     /** The age of the oldest acknowledged record that was not read yet. */

@@ -8,6 +8,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares a {@link Ledger} with one pass over the topic. It proves that every acknowledged record is there exactly once, unchanged
@@ -42,10 +43,10 @@ public final class DeliveryProof {
                 ? "(none) in partition " + record.partition()
                 : new String(record.key(), StandardCharsets.UTF_8);
         int number = Ledger.numberOf(record);
-        return read(key, number, Fingerprint.of(record.value()), record.partition(), record.offset()) ? number : -1;
+        return read(key, number, record.value(), record.partition(), record.offset()) ? number : -1;
     }
 
-    synchronized boolean read(String key, int line, long fingerprint, int partition, long recordOffset) {
+    synchronized boolean read(String key, int line, byte @Nullable [] value, int partition, long recordOffset) {
         readCount++;
         String where = "partition " + partition + " offset " + recordOffset;
         if (line < 0 || line >= written.sentCount()) {
@@ -53,7 +54,7 @@ public final class DeliveryProof {
             example(where + " contains line " + line + ", which was never sent");
             return false;
         }
-        boolean isUnchanged = written.fingerprint(line) == fingerprint;
+        boolean isUnchanged = written.matches(line, value);
         if (read.get(line)) {
             duplicates++;
             example("line " + line + " is duplicated at " + where);

@@ -8,25 +8,42 @@ import io.tidemark.client.producer.RecordMetadata;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.List;
+import java.util.function.IntSupplier;
+import java.util.stream.LongStream;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
-/** The fingerprint of each record of one writer, and where it was acknowledged. A record takes 20 bytes. Thread-safe. */
+/**
+ * The checksum of each record that one writer sent to a new topic, and where and when it was acknowledged. Records are numbered from 0,
+ * and take 16 bytes each. Thread-safe.
+ */
 public final class Ledger {
-    private static final String NUMBER_HEADER = "line";
-    private static final int UNKNOWN = -1;
+    /** A partition or offset that the ledger does not check. */
+    public static final int UNKNOWN = -1;
 
-    private final BitSet acknowledged = new BitSet();
-    private long[] fingerprints;
+    private static final String NUMBER_HEADER = "line";
+    private static final int UNACKNOWLEDGED = -1;
+
+    private final IntSupplier clockMs;
+    private int[] checksums;
     private int[] partitions;
-    private long[] offsets;
+    private int[] offsets;
+    private int[] acknowledgedMs;
     private int sentCount;
 
-    /** It grows if there are more records than {@code expected}. */
+    /** Without times. It grows if there are more records than {@code expected}. */
     public Ledger(int expected) {
-        fingerprints = new long[expected];
+        this(expected, () -> 0);
+    }
+
+    /** {@code clockMs} times the acknowledgements, and is never negative. */
+    public Ledger(int expected, IntSupplier clockMs) {
+        this.clockMs = clockMs;
+        checksums = new int[expected];
         partitions = new int[expected];
-        offsets = new long[expected];
+        offsets = new int[expected];
+        acknowledgedMs = new int[expected];
     }
 
     /** Returns a load that enters the records of another one here, and adds a header with its number to each. */
@@ -51,7 +68,7 @@ public final class Ledger {
     }
 
     private ProducerRecord enter(ProducerRecord record) {
-        int number = sent(Fingerprint.of(record.value()), record.partition().orElse(UNKNOWN));
+        int number = sent(record.value(), record.partition().orElse(UNKNOWN));
         List<Header> headers = new ArrayList<>(record.headers());
         headers.add(new Header(
                 NUMBER_HEADER, ByteBuffer.allocate(Integer.BYTES).putInt(number).array()));
@@ -70,26 +87,34 @@ public final class Ledger {
         return UNKNOWN;
     }
 
-    /** Enters the next record and returns its number. {@code partition} is -1 if the producer chooses it. */
-    synchronized int sent(long fingerprint, int partition) {
-        if (sentCount == fingerprints.length) {
+    /** Enters the next record and returns its number. {@code partition} is {@link #UNKNOWN} if the producer chooses it. */
+    public synchronized int sent(byte @Nullable [] value, int partition) {
+        if (sentCount == checksums.length) {
             int capacity = sentCount + sentCount / 2 + 1;
-            fingerprints = Arrays.copyOf(fingerprints, capacity);
+            checksums = Arrays.copyOf(checksums, capacity);
             partitions = Arrays.copyOf(partitions, capacity);
             offsets = Arrays.copyOf(offsets, capacity);
+            acknowledgedMs = Arrays.copyOf(acknowledgedMs, capacity);
         }
-        fingerprints[sentCount] = fingerprint;
+        checksums[sentCount] = checksum(value);
         partitions[sentCount] = partition;
         offsets[sentCount] = UNKNOWN;
+        acknowledgedMs[sentCount] = UNACKNOWLEDGED;
         return sentCount++;
     }
 
-    synchronized void acknowledged(int number, int partition, long recordOffset) {
-        acknowledged.set(number);
+    /** Enters a record's acknowledgement. */
+    public synchronized void acknowledged(int number, int partition, long recordOffset) {
         if (partitions[number] == UNKNOWN) {
             partitions[number] = partition;
         }
-        offsets[number] = recordOffset;
+        offsets[number] = Math.toIntExact(recordOffset);
+        acknowledgedMs[number] = clockMs.getAsInt();
+    }
+
+    /** Forgets the records from this number on, which a failover left behind. */
+    public synchronized void truncate(long number) {
+        sentCount = (int) Math.min(sentCount, number);
     }
 
     /** The number of records so far. */
@@ -98,12 +123,31 @@ public final class Ledger {
     }
 
     /** Whether a record was acknowledged. */
-    public synchronized boolean isAcknowledged(int number) {
-        return acknowledged.get(number);
+    public synchronized boolean isAcknowledged(long number) {
+        return number < sentCount && acknowledgedMs[(int) number] != UNACKNOWLEDGED;
     }
 
-    synchronized long fingerprint(int number) {
-        return fingerprints[number];
+    /** How many records were acknowledged, from this number on. */
+    public synchronized long acknowledgedFrom(long number) {
+        return LongStream.range(number, sentCount).filter(this::isAcknowledged).count();
+    }
+
+    /** How long before {@code nowMs} a record was acknowledged; 0 if it was not. */
+    public synchronized int ageMs(long number, int nowMs) {
+        return isAcknowledged(number) ? Math.max(0, nowMs - acknowledgedMs[(int) number]) : 0;
+    }
+
+    /** Whether a record with this number and value was sent. */
+    public synchronized boolean matches(long number, byte @Nullable [] value) {
+        return number < sentCount && checksums[(int) number] == checksum(value);
+    }
+
+    private static int checksum(byte @Nullable [] value) {
+        CRC32C crc = new CRC32C();
+        if (value != null) {
+            crc.update(value);
+        }
+        return (int) crc.getValue();
     }
 
     /** Whether a position agrees with the partition that the record was sent to, and with its acknowledgement. */

@@ -27,20 +27,4 @@ class PartitionOutcomeTest {
                 .hasSize(1);
         assertThat(new PartitionOutcome(0, 100, 50, 0, 90, 70, 0).violations()).hasSize(1);
     }
-
-    @Test
-    void onlyAcknowledgedRecordsAboveTheForkAreLost() {
-        WriteLedger ledger = new WriteLedger();
-        ledger.acknowledged(ledger.sent(new byte[] {0}), 10);
-        ledger.acknowledged(ledger.sent(new byte[] {1}), 20);
-        ledger.sent(new byte[] {2});
-
-        assertThat(ledger.acknowledgedFrom(1)).isEqualTo(1);
-        assertThat(ledger.ageMs(1, 50)).isEqualTo(30);
-        assertThat(ledger.ageMs(2, 50)).isZero();
-
-        ledger.truncate(1);
-        assertThat(ledger.sent(new byte[] {9})).isEqualTo(1);
-        assertThat(ledger.matches(1, new byte[] {1})).isFalse();
-    }
 }

@@ -17,13 +17,13 @@ class DeliveryProofTest {
 
     private final Ledger written = new Ledger(0);
 
-    private record Read(String key, int line, long fingerprint, int partition, long recordOffset) {}
+    private record Read(String key, int line, long value, int partition, long recordOffset) {}
 
     /** Lines 0 to 5 of keys a and b in turn, all acknowledged in one partition at their number. */
     private List<Read> goodHistory() {
         List<Read> reads = new ArrayList<>();
         for (int line = 0; line < LINES; line++) {
-            written.sent(1_000 + line, -1);
+            written.sent(bytes(1_000 + line), -1);
             written.acknowledged(line, 0, line);
             reads.add(new Read(line % 2 == 0 ? "a" : "b", line, 1_000 + line, 0, line));
         }
@@ -32,8 +32,8 @@ class DeliveryProofTest {
 
     private DeliveryProof.Verdict verdict(List<Read> reads) {
         DeliveryProof proof = new DeliveryProof(written);
-        reads.forEach(
-                read -> proof.read(read.key(), read.line(), read.fingerprint(), read.partition(), read.recordOffset()));
+        reads.forEach(read ->
+                proof.read(read.key(), read.line(), bytes(read.value()), read.partition(), read.recordOffset()));
         return proof.verdict();
     }
 
@@ -116,7 +116,7 @@ class DeliveryProofTest {
     @Test
     void allowsALineOfUnknownFateToBeThereOrNot() {
         List<Read> reads = goodHistory();
-        written.sent(1_006, -1);
+        written.sent(bytes(1_006), -1);
 
         assertThat(verdict(reads).isProven()).isTrue();
         reads.add(new Read("a", 6, 1_006, 3, 17));
@@ -128,7 +128,7 @@ class DeliveryProofTest {
     @Test
     void allowsAnyOffsetForALineAcknowledgedWithoutOne() {
         List<Read> reads = goodHistory();
-        written.sent(1_006, -1);
+        written.sent(bytes(1_006), -1);
         written.acknowledged(6, 0, -1);
         reads.add(new Read("a", 6, 1_006, 0, 6));
 
@@ -137,17 +137,9 @@ class DeliveryProofTest {
 
     @Test
     void findsALineInAnotherPartitionThanItWasSentTo() {
-        written.acknowledged(written.sent(1_000, 1), 0, 0);
+        written.acknowledged(written.sent(bytes(1_000), 1), 0, 0);
 
         assertThat(verdict(List.of(new Read("a", 0, 1_000, 0, 0))).wrong()).isEqualTo(1);
-    }
-
-    @Test
-    void distinguishesLinesByTheirFingerprint() {
-        assertThat(Fingerprint.of("ab".getBytes(UTF_8)))
-                .isEqualTo(Fingerprint.of("ab".getBytes(UTF_8)))
-                .isNotEqualTo(Fingerprint.of("ba".getBytes(UTF_8)))
-                .isNotEqualTo(Fingerprint.of("a".getBytes(UTF_8)));
     }
 
     @Property(tries = 200)
@@ -160,18 +152,22 @@ class DeliveryProofTest {
         DeliveryProof bad = new DeliveryProof(books);
         int faulty = random.nextInt(lines);
         for (int line = 0; line < lines; line++) {
-            books.sent(line * 31L, -1);
+            books.sent(bytes(line * 31L), -1);
             books.acknowledged(line, line % 4, line);
-            good.read("k" + line % 8, line, line * 31L, line % 4, line);
+            good.read("k" + line % 8, line, bytes(line * 31L), line % 4, line);
             boolean isFaulty = line == faulty;
             if (!isFaulty || fault != 0) {
-                bad.read("k" + line % 8, line, line * 31L + (isFaulty && fault == 1 ? 1 : 0), line % 4, line);
+                bad.read("k" + line % 8, line, bytes(line * 31L + (isFaulty && fault == 1 ? 1 : 0)), line % 4, line);
             }
             if (isFaulty && fault == 2) {
-                bad.read("k" + line % 8, line, line * 31L, line % 4, lines);
+                bad.read("k" + line % 8, line, bytes(line * 31L), line % 4, lines);
             }
         }
         assertThat(good.verdict().isProven()).isTrue();
         assertThat(bad.verdict().isProven()).isFalse();
+    }
+
+    private static byte[] bytes(long value) {
+        return Long.toString(value).getBytes(UTF_8);
     }
 }

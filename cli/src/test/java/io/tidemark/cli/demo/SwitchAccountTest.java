@@ -6,36 +6,36 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class SwitchLedgerTest {
+class SwitchAccountTest {
     private static final byte[] VALUE = {1};
-    private final SwitchLedger ledger = new SwitchLedger(3);
+    private final SwitchAccount account = new SwitchAccount(3, () -> 10);
 
-    SwitchLedgerTest() {
+    SwitchAccountTest() {
         IntStream.range(0, 3).forEach(number -> {
-            ledger.onSent(number, VALUE);
-            ledger.onAcknowledged(number, 0, 10);
+            account.onSent(VALUE);
+            account.onAcknowledged(number, 10);
         });
     }
 
     @Test
     void aLostRecordIsAccountedForOnlyIfTheFailbackListsIt() {
         for (int number = 0; number < 2; number++) {
-            ledger.onProcessed(number);
-            ledger.onStored(number, VALUE);
+            account.onProcessed(number);
+            account.onStored(number, VALUE);
         }
-        assertThat(ledger.violations()).singleElement().asString().contains("neither stored nor listed");
+        assertThat(account.violations()).singleElement().asString().contains("neither stored nor listed");
 
-        ledger.onListed(2);
-        assertThat(ledger.violations()).isEmpty();
-        assertThat(ledger.oldestLostMs(25)).isEqualTo(15);
+        account.onListed(2);
+        assertThat(account.violations()).isEmpty();
+        assertThat(account.oldestLostMs(25)).isEqualTo(15);
     }
 
     @Test
     void duplicatesOtherValuesAndSkippedRecordsAreViolations() {
-        IntStream.range(0, 3).forEach(number -> ledger.onStored(number, VALUE));
-        ledger.onStored(1, new byte[] {2});
+        IntStream.range(0, 3).forEach(number -> account.onStored(number, VALUE));
+        account.onStored(1, new byte[] {2});
 
-        assertThat(ledger.violations())
+        assertThat(account.violations())
                 .containsExactly(
                         "1 records are stored twice or out of order",
                         "1 records are stored with another value",

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * A canary's load, and what became of it. Record {@code n} goes to partition {@code n % partitions}, and its value is the time at
  * which it was sent. Thread-safe.
  */
-final class CanaryLedger implements WriteLoad {
+final class CanaryLoad implements WriteLoad {
     private final List<TopicPartition> partitions;
     private final Ledger written = new Ledger(0);
     private final DeliveryProof delivered = new DeliveryProof(written);
@@ -59,12 +59,12 @@ final class CanaryLedger implements WriteLoad {
         }
     }
 
-    CanaryLedger(List<TopicPartition> partitions) {
+    CanaryLoad(List<TopicPartition> partitions) {
         this.partitions = partitions;
     }
 
     /** The load for the writer. */
-    WriteLoad load() {
+    WriteLoad recorded() {
         return written.recording(this);
     }
 
@@ -141,8 +141,6 @@ final class CanaryLedger implements WriteLoad {
     }
 
     synchronized Result result() {
-        long acknowledged =
-                IntStream.range(0, sent()).filter(written::isAcknowledged).count();
         long lost = IntStream.range(0, sent())
                 .filter(number -> delivered.hasRead(number) ? !stored.hasRead(number) : written.isAcknowledged(number))
                 .count();
@@ -151,7 +149,7 @@ final class CanaryLedger implements WriteLoad {
         return new Result(
                 writePauseMs,
                 readPauseMs,
-                (int) acknowledged,
+                (int) written.acknowledgedFrom(0),
                 errors,
                 firstError,
                 (int) lost,

@@ -1,32 +1,32 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.demo;
 
+import io.tidemark.cli.verify.Ledger;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.IntSupplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** What happened to each of the mirror demo's records, which are numbered from 0. Times are milliseconds of one clock. Thread-safe. */
-final class SwitchLedger {
-    private final int[] checksums;
-    private final int[] acknowledgedMs;
-    private final BitSet acknowledged = new BitSet();
+final class SwitchAccount {
+    private final Ledger written;
     private final BitSet processed = new BitSet();
     private final BitSet stored = new BitSet();
     private final BitSet listed = new BitSet();
     private final int[] lastProcessed = new int[DemoPlan.PARTITION_COUNT];
     private final int[] lastStored = new int[DemoPlan.PARTITION_COUNT];
-    private int sent;
+    private int acknowledged;
     private int reread;
     private int misplaced;
     private int altered;
     private int slowestMs;
     private @Nullable String failure;
 
-    SwitchLedger(int recordCount) {
-        this.checksums = new int[recordCount];
-        this.acknowledgedMs = new int[recordCount];
+    SwitchAccount(int recordCount, IntSupplier clockMs) {
+        this.written = new Ledger(recordCount, clockMs);
         Arrays.fill(lastProcessed, -1);
         Arrays.fill(lastStored, -1);
     }
@@ -35,15 +35,15 @@ final class SwitchLedger {
         return number % DemoPlan.PARTITION_COUNT;
     }
 
-    synchronized void onSent(int number, byte[] value) {
-        checksums[number] = Arrays.hashCode(value);
-        sent = number + 1;
+    /** Enters the next record. */
+    void onSent(byte[] value) {
+        written.sent(value, Ledger.UNKNOWN);
     }
 
-    synchronized void onAcknowledged(int number, int sentMs, int nowMs) {
-        acknowledged.set(number);
-        acknowledgedMs[number] = nowMs;
-        slowestMs = Math.max(slowestMs, nowMs - sentMs);
+    synchronized void onAcknowledged(int number, int waitedMs) {
+        written.acknowledged(number, partitionOf(number), Ledger.UNKNOWN);
+        acknowledged++;
+        slowestMs = Math.max(slowestMs, waitedMs);
     }
 
     synchronized void onProcessed(int number) {
@@ -59,7 +59,7 @@ final class SwitchLedger {
     /** A record of the final log, in that log's order. */
     synchronized void onStored(int number, byte[] value) {
         misplaced += number <= lastStored[partitionOf(number)] ? 1 : 0;
-        altered += checksums[number] == Arrays.hashCode(value) ? 0 : 1;
+        altered += written.matches(number, value) ? 0 : 1;
         lastStored[partitionOf(number)] = number;
         stored.set(number);
     }
@@ -74,12 +74,12 @@ final class SwitchLedger {
         return failure;
     }
 
-    synchronized int sent() {
-        return sent;
+    int sent() {
+        return written.sentCount();
     }
 
     synchronized int acknowledged() {
-        return acknowledged.cardinality();
+        return acknowledged;
     }
 
     synchronized int stored() {
@@ -103,15 +103,16 @@ final class SwitchLedger {
     }
 
     synchronized int lost() {
-        return without(acknowledged, stored).cardinality();
+        return (int) missing().count();
     }
 
     /** The age of the oldest acknowledged record that the final log lacks; 0 if there is none. */
     synchronized int oldestLostMs(int atMs) {
-        return without(acknowledged, stored).stream()
-                .map(number -> Math.max(0, atMs - acknowledgedMs[number]))
-                .max()
-                .orElse(0);
+        return missing().map(number -> written.ageMs(number, atMs)).max().orElse(0);
+    }
+
+    private IntStream missing() {
+        return IntStream.range(0, sent()).filter(number -> written.isAcknowledged(number) && !stored.get(number));
     }
 
     /** The broken promises, once the final log and the listed records have been read. */
@@ -121,21 +122,15 @@ final class SwitchLedger {
         add(found, altered, "are stored with another value");
         add(
                 found,
-                without(without(acknowledged, stored), listed).cardinality(),
+                missing().filter(number -> !listed.get(number)).count(),
                 "were acknowledged, but are neither stored nor listed by the failback");
-        add(found, without(stored, processed).cardinality(), "were skipped by the group");
+        add(found, stored.stream().filter(number -> !processed.get(number)).count(), "were skipped by the group");
         return found;
     }
 
-    private static void add(List<String> found, int count, String fault) {
+    private static void add(List<String> found, long count, String fault) {
         if (count > 0) {
             found.add(count + " records " + fault);
         }
-    }
-
-    private static BitSet without(BitSet all, BitSet removed) {
-        BitSet rest = (BitSet) all.clone();
-        rest.andNot(removed);
-        return rest;
     }
 }

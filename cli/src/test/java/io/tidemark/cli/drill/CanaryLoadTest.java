@@ -16,12 +16,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class CanaryLedgerTest {
+class CanaryLoadTest {
     private static final long HOUR_MS = 3_600_000;
 
-    private final CanaryLedger ledger =
-            new CanaryLedger(List.of(new TopicPartition("canary", 0), new TopicPartition("canary", 1)));
-    private final WriteLoad load = ledger.load();
+    private final CanaryLoad canary =
+            new CanaryLoad(List.of(new TopicPartition("canary", 0), new TopicPartition("canary", 1)));
+    private final WriteLoad load = canary.recorded();
     private final List<ConsumerRecord> log = new ArrayList<>();
 
     @Test
@@ -30,9 +30,9 @@ class CanaryLedgerTest {
             write(0);
         }
         IntStream.of(2, 0, 1, 1, 3).forEach(number -> deliver(log.get(number), 0));
-        IntStream.of(0, 1, 2).forEach(number -> ledger.stored().read(log.get(number)));
+        IntStream.of(0, 1, 2).forEach(number -> canary.stored().read(log.get(number)));
 
-        assertThat(ledger.result()).isEqualTo(new CanaryLedger.Result(0, 0, 5, 0, null, 2, 1, 1));
+        assertThat(canary.result()).isEqualTo(new CanaryLoad.Result(0, 0, 5, 0, null, 2, 1, 1));
     }
 
     @Test
@@ -41,22 +41,22 @@ class CanaryLedgerTest {
 
         deliver(new ConsumerRecord("canary", 0, 0, 0, null, new byte[1], sent.headers()), 0);
 
-        assertThat(ledger.result())
-                .isEqualTo(new CanaryLedger.Result(
+        assertThat(canary.result())
+                .isEqualTo(new CanaryLoad.Result(
                         0, 0, 1, 1, "the canary topic has a foreign record at offset 0", 1, 0, 0));
     }
 
     @Test
     void thePauseExcludesTheWarmUpAndEndsOnlyWhenEveryPartitionFlows() throws Exception {
         pass(9 * HOUR_MS);
-        ledger.startMeasuring();
+        canary.startMeasuring();
         pass(4 * HOUR_MS);
-        assertThat(ledger.flowsSince(1)).isFalse();
+        assertThat(canary.flowsSince(1)).isFalse();
         pass(HOUR_MS);
 
-        assertThat(ledger.flowsSince(1)).isTrue();
-        assertThat(ledger.result().writePauseMs() / HOUR_MS).isEqualTo(4);
-        assertThat(ledger.result().pauseMs()).isEqualTo(5 * HOUR_MS);
+        assertThat(canary.flowsSince(1)).isTrue();
+        assertThat(canary.result().writePauseMs() / HOUR_MS).isEqualTo(4);
+        assertThat(canary.result().pauseMs()).isEqualTo(5 * HOUR_MS);
     }
 
     private void pass(long delayMs) throws Exception {
@@ -75,6 +75,6 @@ class CanaryLedgerTest {
     }
 
     private void deliver(ConsumerRecord record, long nowMs) {
-        ledger.onDelivered(record, ledger.delivered().read(record), nowMs);
+        canary.onDelivered(record, canary.delivered().read(record), nowMs);
     }
 }
