@@ -285,9 +285,16 @@ class ArchitectureTest {
                                     .noneMatch(type -> type.isEquivalentTo(Tables.class)
                                             || type.isEquivalentTo(TableChanges.class))));
 
-    /** The internal parts of a package count as that package: they use its released types, and those call them. */
     @ArchTest
-    static final ArchRule packagesFormNoCycles = slices().assignedFrom(new InternalRules.PackagesWithTheirParts())
+    static final ArchRule packagesFormNoCycles =
+            SplitPackages.ignoringUsesOfOwners(slices().matching("io.tidemark.(**)")
+                    .should()
+                    .beFreeOfCycles()
+                    .ignoreDependency(resideInAPackage(GENERATED), alwaysTrue()));
+
+    /** The dependencies that the rule above ignores must not close a cycle through a third package. */
+    @ArchTest
+    static final ArchRule splitPackagesFormNoCyclesWithOthers = slices().assignedFrom(new SplitPackages())
             .should()
             .beFreeOfCycles()
             .ignoreDependency(resideInAPackage(GENERATED), alwaysTrue());

@@ -12,8 +12,6 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
-import com.tngtech.archunit.library.dependencies.SliceAssignment;
-import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -39,22 +37,6 @@ final class InternalRules {
             });
 
     private InternalRules() {}
-
-    /** Puts {@code a.internal.b} into the slice of {@code a}. A plain {@code a.internal} is a slice of its own. */
-    static final class PackagesWithTheirParts implements SliceAssignment {
-        @Override
-        public SliceIdentifier getIdentifierOf(JavaClass type) {
-            String name = type.getPackageName();
-            return name.startsWith("io.tidemark.")
-                    ? SliceIdentifier.of(name.replaceFirst("\\.internal\\..*", ""))
-                    : SliceIdentifier.ignore();
-        }
-
-        @Override
-        public String getDescription() {
-            return "packages with their internal parts";
-        }
-    }
 
     private static Stream<JavaClass> signatureTypes(JavaClass type) {
         Stream<JavaType> parents = Stream.concat(type.getSuperclass().stream(), type.getInterfaces().stream());

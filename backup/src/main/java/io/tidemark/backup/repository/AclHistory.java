@@ -3,7 +3,6 @@ package io.tidemark.backup.repository;
 
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.format.AclSnapshot;
-import io.tidemark.backup.format.internal.UserSnapshot;
 import io.tidemark.v1.Acl;
 import io.tidemark.v1.Quota;
 import io.tidemark.v1.UserRecord;

@@ -3,7 +3,6 @@ package io.tidemark.backup.repository;
 
 import io.tidemark.backup.format.AclSnapshot;
 import io.tidemark.backup.format.Layout;
-import io.tidemark.backup.format.internal.UserSnapshot;
 import java.util.List;
 import java.util.Locale;
 import java.util.NavigableSet;

@@ -3,15 +3,14 @@ package io.tidemark.backup.restore;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.backup.catalog.TopicSettings;
-import io.tidemark.backup.restore.internal.GroupTarget;
 import io.tidemark.backup.restore.plan.TargetState;
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupAdmin;
-import io.tidemark.client.admin.internal.TierClient;
 import io.tidemark.client.consumer.OffsetAndMetadata;
+import io.tidemark.client.internal.TierClient;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.client.metadata.MonotonicClock;

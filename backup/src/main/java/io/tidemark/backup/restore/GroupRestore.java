@@ -2,7 +2,6 @@
 package io.tidemark.backup.restore;
 
 import io.tidemark.backup.catalog.BackupException;
-import io.tidemark.backup.restore.internal.GroupTarget;
 import io.tidemark.backup.restore.plan.RestorePlan;
 import io.tidemark.backup.restore.plan.TargetState;
 import io.tidemark.client.TidemarkException;

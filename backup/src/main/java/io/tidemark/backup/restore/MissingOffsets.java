@@ -3,7 +3,6 @@ package io.tidemark.backup.restore;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.backup.catalog.BackupException;
-import io.tidemark.backup.restore.internal.GroupTarget;
 import io.tidemark.backup.restore.plan.BackupContents;
 import io.tidemark.backup.restore.plan.Destination;
 import io.tidemark.backup.restore.plan.RestoreOptions;

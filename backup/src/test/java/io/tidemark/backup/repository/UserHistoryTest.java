@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.backup.format.Layout;
 import io.tidemark.backup.format.RepositoryConfig;
-import io.tidemark.backup.format.internal.UserSnapshot;
 import io.tidemark.backup.model.Stored;
 import io.tidemark.backup.store.MemoryStore;
 import io.tidemark.backup.store.ObjectStore;

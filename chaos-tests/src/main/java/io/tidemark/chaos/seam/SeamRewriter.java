@@ -15,8 +15,7 @@ final class SeamRewriter {
     private static final String SEAMS = "io/tidemark/chaos/seam/Seams";
     private static final String OWN = "io/tidemark/chaos/seam/Seam";
     private static final String LOG = "io/tidemark/engine/log/";
-    static final Set<String> WRITERS =
-            Set.of(LOG + "chronicle/internal/write/SegmentWriter", LOG + "chronicle/internal/write/ClosedQueue");
+    static final Set<String> WRITERS = Set.of(LOG + "chronicle/SegmentWriter", LOG + "chronicle/ClosedQueue");
 
     private SeamRewriter() {}
 

@@ -8,7 +8,7 @@ import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.metadata.control.ReplicationThrottles;
-import io.tidemark.metadata.control.internal.cluster.StoredLimits;
+import io.tidemark.metadata.control.internal.StoredLimits;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

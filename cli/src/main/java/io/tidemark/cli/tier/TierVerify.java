@@ -14,7 +14,7 @@ import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.cli.topic.TopicText;
 import io.tidemark.client.admin.Admin;
-import io.tidemark.client.admin.internal.TierClient;
+import io.tidemark.client.internal.TierClient;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.engine.tier.internal.HeldRoot;
 import io.tidemark.engine.tier.internal.LossAdvice;

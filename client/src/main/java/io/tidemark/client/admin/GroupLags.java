@@ -5,7 +5,7 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerRecord;
-import io.tidemark.client.consumer.internal.IsolationSwitch;
+import io.tidemark.client.internal.IsolationSwitch;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.record.internal.StoredTimes;

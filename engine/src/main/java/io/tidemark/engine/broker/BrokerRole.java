@@ -3,8 +3,6 @@ package io.tidemark.engine.broker;
 
 import io.tidemark.disk.internal.FileFaults;
 import io.tidemark.engine.broker.internal.config.ConfigKey;
-import io.tidemark.engine.broker.internal.disk.DiskReporter;
-import io.tidemark.engine.broker.internal.disk.OrphanedVolume;
 import io.tidemark.engine.drill.BrokerOutage;
 import io.tidemark.engine.log.DiskHeadroom;
 import io.tidemark.engine.log.LogStore;

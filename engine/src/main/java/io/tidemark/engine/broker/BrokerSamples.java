@@ -5,7 +5,7 @@ import io.tidemark.engine.group.Group;
 import io.tidemark.engine.monitor.GroupSamples;
 import io.tidemark.engine.monitor.LagQueries;
 import io.tidemark.engine.monitor.LagReader;
-import io.tidemark.engine.monitor.internal.share.ShareSamples;
+import io.tidemark.engine.monitor.internal.ShareSamples;
 import io.tidemark.engine.observe.Metric;
 import io.tidemark.engine.observe.ReplicaSamples;
 import io.tidemark.engine.observe.Samples;

@@ -3,7 +3,6 @@ package io.tidemark.engine.broker;
 
 import io.tidemark.disk.internal.Descriptors;
 import io.tidemark.engine.broker.internal.config.ConfigKey;
-import io.tidemark.engine.broker.internal.disk.StrayLogs;
 import io.tidemark.engine.monitor.ClusterSamples;
 import io.tidemark.engine.monitor.InSyncProbe;
 import io.tidemark.engine.observe.Metric;

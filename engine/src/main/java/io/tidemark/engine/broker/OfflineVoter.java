@@ -3,7 +3,6 @@ package io.tidemark.engine.broker;
 
 import io.tidemark.disk.internal.FileFaults;
 import io.tidemark.engine.broker.internal.config.ConfigKey;
-import io.tidemark.engine.broker.internal.disk.DirectoryLock;
 import io.tidemark.metadata.ratis.DirectoryFormat;
 import io.tidemark.metadata.ratis.FormattedDirectory;
 import io.tidemark.metadata.ratis.QuorumNodeConfig;

@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.group;
 
-import io.tidemark.engine.group.internal.assign.Assignor;
-import io.tidemark.engine.group.internal.assign.RangeAssignor;
-import io.tidemark.engine.group.internal.assign.ShareAssignor;
-import io.tidemark.engine.group.internal.assign.UniformAssignor;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.group;
 
-import io.tidemark.engine.group.internal.assign.Assignor;
-import io.tidemark.engine.group.internal.assign.Assignor.Subscriber;
+import io.tidemark.engine.group.Assignor.Subscriber;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,6 @@ package io.tidemark.engine.group;
 
 import io.tidemark.engine.group.GroupReply.Done;
 import io.tidemark.engine.group.GroupReply.PerPartition;
-import io.tidemark.engine.group.internal.assign.Subscribed;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.ShareState;

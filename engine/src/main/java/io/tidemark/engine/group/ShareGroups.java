@@ -2,7 +2,6 @@
 package io.tidemark.engine.group;
 
 import com.google.protobuf.ByteString;
-import io.tidemark.engine.group.internal.assign.ShareAssignor;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.Collections;
 import java.util.Objects;

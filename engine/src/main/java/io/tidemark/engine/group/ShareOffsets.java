@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.group;
 
-import io.tidemark.engine.group.internal.assign.ShareAssignor;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.ShareState;

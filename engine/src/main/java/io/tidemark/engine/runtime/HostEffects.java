@@ -8,8 +8,6 @@ import io.tidemark.engine.replication.PartitionReplica;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.engine.runtime.internal.read.ReaderCut;
-import io.tidemark.engine.runtime.internal.shard.ReplicaInput;
-import io.tidemark.engine.runtime.internal.shard.ReplyTable;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;

@@ -15,7 +15,6 @@ import io.tidemark.engine.replication.ProducerStates;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.engine.runtime.internal.read.TruncationCounter;
 import io.tidemark.engine.runtime.internal.replica.LogEndReports;
-import io.tidemark.engine.runtime.internal.shard.ReplicaInput;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;

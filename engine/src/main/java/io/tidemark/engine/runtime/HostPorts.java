@@ -4,8 +4,6 @@ package io.tidemark.engine.runtime;
 import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.runtime.internal.replica.DamagedReplicas;
-import io.tidemark.engine.runtime.internal.replica.FailureReports;
-import io.tidemark.engine.runtime.internal.replica.HighWatermarkHints;
 import io.tidemark.engine.runtime.internal.replica.Isolation;
 import io.tidemark.engine.runtime.internal.replica.LogEndReports;
 import io.tidemark.metadata.image.ClusterImage;

@@ -14,7 +14,6 @@ import io.tidemark.engine.replication.MarkerRuns;
 import io.tidemark.engine.replication.ProducerStates;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.runtime.internal.read.EmptySlice;
-import io.tidemark.engine.runtime.internal.read.QueuedReads;
 import io.tidemark.engine.runtime.internal.read.ReaderCut;
 import io.tidemark.engine.runtime.internal.read.RecentBatches;
 import io.tidemark.engine.runtime.internal.read.TimeLookup;

@@ -6,7 +6,6 @@ import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.RetentionPolicy;
 import io.tidemark.engine.replication.ReplicaState;
-import io.tidemark.engine.runtime.internal.replica.HighWatermarkHints;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionKey;

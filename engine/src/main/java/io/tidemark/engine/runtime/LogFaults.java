@@ -7,7 +7,6 @@ import io.tidemark.engine.log.LogFailedException;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.internal.Shortage;
 import io.tidemark.engine.replication.ReplicaError;
-import io.tidemark.engine.runtime.internal.shard.ReplicaInput;
 import io.tidemark.metadata.image.PartitionKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;

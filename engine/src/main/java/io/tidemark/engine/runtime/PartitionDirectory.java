@@ -15,7 +15,6 @@ import io.tidemark.engine.runtime.internal.replica.Isolation;
 import io.tidemark.engine.runtime.internal.replica.LogRepairs;
 import io.tidemark.engine.runtime.internal.replica.RemovedReplicas;
 import io.tidemark.engine.runtime.internal.replica.Withdrawal;
-import io.tidemark.engine.runtime.internal.shard.KeyedTasks;
 import io.tidemark.engine.runtime.internal.tier.TierService;
 import io.tidemark.engine.tier.internal.TierPolicy;
 import io.tidemark.metadata.client.VoterAddress;

@@ -20,7 +20,6 @@ import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.engine.replication.ReplicaTransactions;
 import io.tidemark.engine.runtime.internal.read.ReaderCut;
-import io.tidemark.engine.runtime.internal.shard.ReplicaInput;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayList;

@@ -7,7 +7,6 @@ import io.tidemark.engine.replication.PartitionReplica;
 import io.tidemark.engine.replication.ReplicationConfig;
 import io.tidemark.engine.runtime.internal.replica.LogRepairs.Remaining;
 import io.tidemark.engine.runtime.internal.replica.RemovedReplicas;
-import io.tidemark.engine.runtime.internal.shard.KeyedTasks;
 import io.tidemark.engine.runtime.internal.tier.TierService;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;

@@ -3,8 +3,6 @@ package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.FetchReply;
-import io.tidemark.engine.runtime.internal.fetch.AddedReplicasThrottle;
-import io.tidemark.engine.runtime.internal.fetch.FetchedBatches;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Endpoint;

@@ -2,7 +2,6 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.replication.Effect;
-import io.tidemark.engine.runtime.internal.fetch.AddedReplicasThrottle;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;

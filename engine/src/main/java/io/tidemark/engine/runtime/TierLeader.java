@@ -4,7 +4,7 @@ package io.tidemark.engine.runtime;
 import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.log.OffsetOutOfRangeException;
 import io.tidemark.engine.log.RetainedSegment;
-import io.tidemark.engine.replication.internal.tier.TierInputs;
+import io.tidemark.engine.replication.internal.TierInputs;
 import io.tidemark.engine.runtime.internal.tier.RepairJob;
 import io.tidemark.engine.runtime.internal.tier.RootCheck;
 import io.tidemark.engine.runtime.internal.tier.TierJob;

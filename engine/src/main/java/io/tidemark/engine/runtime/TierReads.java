@@ -6,7 +6,7 @@ import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.MarkerIndex;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.replication.ReplicaState;
-import io.tidemark.engine.replication.internal.tier.TierInputs;
+import io.tidemark.engine.replication.internal.TierInputs;
 import io.tidemark.engine.runtime.internal.read.EmptySlice;
 import io.tidemark.engine.runtime.internal.tier.BlockCache;
 import io.tidemark.engine.runtime.internal.tier.BlockSlice;

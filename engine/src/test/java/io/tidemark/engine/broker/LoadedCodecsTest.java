@@ -3,7 +3,6 @@ package io.tidemark.engine.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.engine.broker.internal.process.NativeCodecs;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.BatchRecords;
 import io.tidemark.record.Compression;

@@ -13,7 +13,6 @@ import io.tidemark.engine.group.GroupReply.Joined;
 import io.tidemark.engine.group.GroupReply.Reconciled;
 import io.tidemark.engine.group.KafkaGroupRequest.ClassicHeartbeat;
 import io.tidemark.engine.group.KafkaGroupRequest.Identity;
-import io.tidemark.engine.group.internal.assign.Subscribed;
 import io.tidemark.metadata.image.PartitionKey;
 import java.nio.ByteBuffer;
 import java.util.List;

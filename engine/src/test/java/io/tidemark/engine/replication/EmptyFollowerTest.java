@@ -4,8 +4,8 @@ package io.tidemark.engine.replication;
 import static io.tidemark.engine.replication.ReplicaFixture.assigned;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.engine.replication.internal.tier.TierBounds;
-import io.tidemark.engine.replication.internal.tier.TierInputs;
+import io.tidemark.engine.replication.internal.TierBounds;
+import io.tidemark.engine.replication.internal.TierInputs;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;

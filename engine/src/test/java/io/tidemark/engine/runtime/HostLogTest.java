@@ -22,8 +22,6 @@ import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.engine.replication.ReplicationConfig;
 import io.tidemark.engine.runtime.internal.read.ReaderCut;
 import io.tidemark.engine.runtime.internal.replica.DamagedReplicas;
-import io.tidemark.engine.runtime.internal.replica.FailureReports;
-import io.tidemark.engine.runtime.internal.replica.HighWatermarkHints;
 import io.tidemark.engine.runtime.internal.replica.LogEndReports;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.record.ArrivalStamp;

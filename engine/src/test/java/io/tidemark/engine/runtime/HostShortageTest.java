@@ -18,8 +18,6 @@ import io.tidemark.engine.replication.PartitionReplica;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.replication.ReplicationConfig;
 import io.tidemark.engine.runtime.internal.replica.DamagedReplicas;
-import io.tidemark.engine.runtime.internal.replica.FailureReports;
-import io.tidemark.engine.runtime.internal.replica.HighWatermarkHints;
 import io.tidemark.engine.runtime.internal.replica.LogEndReports;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.record.ArrivalStamp;

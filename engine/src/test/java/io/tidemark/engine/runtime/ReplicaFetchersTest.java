@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.FetchReply;
-import io.tidemark.engine.runtime.internal.shard.Rounds;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tidemark.engine.runtime.internal.replica.HighWatermarkHints;
 import io.tidemark.metadata.image.PartitionKey;
 import java.io.IOException;
 import java.nio.file.Files;

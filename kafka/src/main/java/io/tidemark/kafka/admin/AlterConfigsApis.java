@@ -8,7 +8,7 @@ import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.metadata.control.KafkaTopicConfigs;
 import io.tidemark.metadata.control.ReplicationThrottles;
 import io.tidemark.metadata.control.TopicConfigs;
-import io.tidemark.metadata.control.internal.cluster.StoredLimits;
+import io.tidemark.metadata.control.internal.StoredLimits;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.TopicImage;

@@ -14,7 +14,7 @@ import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.metadata.control.ReplicationThrottles;
 import io.tidemark.metadata.control.TopicConfigKey;
 import io.tidemark.metadata.control.TopicConfigs;
-import io.tidemark.metadata.control.internal.cluster.StoredLimits;
+import io.tidemark.metadata.control.internal.StoredLimits;
 import io.tidemark.metadata.image.BrokerListeners;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.TopicImage;

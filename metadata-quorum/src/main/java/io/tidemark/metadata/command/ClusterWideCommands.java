@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.command;
 
-import io.tidemark.metadata.command.internal.cluster.BeginTerm;
+import io.tidemark.metadata.command.internal.BeginTerm;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.internal.ControllerTerms;
 import io.tidemark.v1.AllocateProducerIds;

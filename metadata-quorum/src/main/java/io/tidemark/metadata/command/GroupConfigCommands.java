@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.command;
 
-import io.tidemark.metadata.command.internal.cluster.AlterGroupConfigs;
+import io.tidemark.metadata.command.internal.AlterGroupConfigs;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.internal.GroupConfigs;
 import io.tidemark.v1.CommandRecord.CommandCase;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.command;
 
-import io.tidemark.metadata.command.internal.tier.TierCommands;
+import io.tidemark.metadata.command.internal.TierCommands;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.CommandRecord.CommandCase;

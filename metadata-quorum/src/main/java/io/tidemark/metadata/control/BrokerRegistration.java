@@ -3,11 +3,9 @@ package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.ClusterCommand.RegisterBroker;
 import io.tidemark.metadata.command.CommandAnswer;
-import io.tidemark.metadata.control.internal.draft.BrokerIds;
-import io.tidemark.metadata.control.internal.draft.ClusterDraft;
-import io.tidemark.metadata.control.internal.draft.PartitionDraft;
-import io.tidemark.metadata.control.internal.election.IsrDeparture;
-import io.tidemark.metadata.control.internal.placement.RackMinimum;
+import io.tidemark.metadata.control.internal.BrokerIds;
+import io.tidemark.metadata.control.internal.ClusterDraft;
+import io.tidemark.metadata.control.internal.PartitionDraft;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;

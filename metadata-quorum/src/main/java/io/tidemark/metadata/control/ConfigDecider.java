@@ -3,13 +3,9 @@ package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.ClusterCommand.AlterConfigs;
 import io.tidemark.metadata.command.ClusterCommand.ConfigChange;
-import io.tidemark.metadata.control.internal.cluster.StoredLimits;
-import io.tidemark.metadata.control.internal.draft.ClusterDraft;
-import io.tidemark.metadata.control.internal.draft.PartitionDraft;
-import io.tidemark.metadata.control.internal.election.LeaderElection;
-import io.tidemark.metadata.control.internal.placement.InSyncMinimum;
-import io.tidemark.metadata.control.internal.placement.RackMinimum;
-import io.tidemark.metadata.control.internal.placement.Reassignment;
+import io.tidemark.metadata.control.internal.ClusterDraft;
+import io.tidemark.metadata.control.internal.PartitionDraft;
+import io.tidemark.metadata.control.internal.StoredLimits;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
 
-import io.tidemark.metadata.control.internal.placement.InSyncMinimum;
-import io.tidemark.metadata.control.internal.tier.TierConfigs;
+import io.tidemark.metadata.control.internal.TierConfigs;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.record.BatchRecords;

@@ -2,7 +2,6 @@
 package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.ClusterCommand.ReplicaChange;
-import io.tidemark.metadata.control.internal.placement.ReplicaPlan;
 import io.tidemark.metadata.image.ClusterImage;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,7 +10,7 @@ import static io.tidemark.config.ValueType.oneOf;
 import io.tidemark.config.Setting;
 import io.tidemark.config.Settings;
 import io.tidemark.config.ValueType;
-import io.tidemark.metadata.control.internal.tier.TierConfigs;
+import io.tidemark.metadata.control.internal.TierConfigs;
 import io.tidemark.metadata.image.internal.Tiers;
 import java.util.HashMap;
 import java.util.List;

@@ -2,7 +2,7 @@
 package io.tidemark.metadata.control;
 
 import io.tidemark.config.Setting;
-import io.tidemark.metadata.control.internal.tier.TierConfigs;
+import io.tidemark.metadata.control.internal.TierConfigs;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.internal.Tiers;
 import java.util.ArrayList;

@@ -3,7 +3,6 @@ package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.command.ClusterCommand.ReplicaChange;
-import io.tidemark.metadata.control.internal.placement.ReplicaPlan;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;

@@ -10,7 +10,7 @@ import static io.tidemark.config.ValueType.unlimitedOr;
 import io.tidemark.config.Setting;
 import io.tidemark.config.Settings;
 import io.tidemark.config.ValueType;
-import io.tidemark.metadata.control.internal.tier.TierConfigs;
+import io.tidemark.metadata.control.internal.TierConfigs;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.TopicImage;

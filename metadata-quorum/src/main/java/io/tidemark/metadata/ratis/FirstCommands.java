@@ -3,7 +3,7 @@ package io.tidemark.metadata.ratis;
 
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.ClusterCommand.FormatCluster;
-import io.tidemark.metadata.command.internal.cluster.BeginTerm;
+import io.tidemark.metadata.command.internal.BeginTerm;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.internal.ControllerTerms;

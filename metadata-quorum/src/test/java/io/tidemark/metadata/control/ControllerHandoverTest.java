@@ -8,7 +8,6 @@ import static io.tidemark.metadata.image.Demotion.State.UNREACHABLE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.metadata.command.SetDemotion;
-import io.tidemark.metadata.control.internal.broker.DemotingTest;
 import io.tidemark.metadata.image.Demotion;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;

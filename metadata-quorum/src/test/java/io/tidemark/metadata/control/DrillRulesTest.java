@@ -13,7 +13,6 @@ import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.command.DrillCommands;
 import io.tidemark.metadata.command.MetadataCodec;
 import io.tidemark.metadata.command.MetadataFormatException;
-import io.tidemark.metadata.control.internal.broker.DemotingTest;
 import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;

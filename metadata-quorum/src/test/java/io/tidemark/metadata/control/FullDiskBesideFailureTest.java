@@ -3,7 +3,6 @@ package io.tidemark.metadata.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.metadata.control.internal.broker.DemotionPolicy;
 import io.tidemark.metadata.image.Demotion;
 import io.tidemark.metadata.image.Demotion.State;
 import java.util.Set;

@@ -4,7 +4,6 @@ package io.tidemark.metadata.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.metadata.command.ClusterCommand;
-import io.tidemark.metadata.control.internal.broker.DemotionPolicy;
 import io.tidemark.metadata.image.Demotion;
 import io.tidemark.metadata.image.FeatureLevel;
 import java.util.Set;

@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RequestContext;
-import io.tidemark.metadata.command.internal.cluster.AlterGroupConfigs;
+import io.tidemark.metadata.command.internal.AlterGroupConfigs;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;

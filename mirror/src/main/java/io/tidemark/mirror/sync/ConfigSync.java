@@ -6,7 +6,7 @@ import io.tidemark.metadata.control.KafkaTopicConfigs;
 import io.tidemark.metadata.control.ReplicationThrottles;
 import io.tidemark.metadata.control.TopicConfigKey;
 import io.tidemark.metadata.control.TopicConfigs;
-import io.tidemark.metadata.control.internal.tier.TierConfigs;
+import io.tidemark.metadata.control.internal.TierConfigs;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.Tiers;

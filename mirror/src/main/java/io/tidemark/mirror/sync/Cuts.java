@@ -14,7 +14,7 @@ import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.OwnedNames;
 import io.tidemark.mirror.copy.CopyLimits;
-import io.tidemark.mirror.sync.cut.internal.CutEnds;
+import io.tidemark.mirror.source.internal.CutEnds;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.v1.MirrorCut;
 import io.tidemark.v1.MirrorCutOffset;

@@ -4,7 +4,7 @@ package io.tidemark.mirror.sync;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.mirror.source.SourceTopic;
-import io.tidemark.mirror.sync.cut.internal.CutEnds;
+import io.tidemark.mirror.source.internal.CutEnds;
 import io.tidemark.mirror.sync.internal.FormerChains;
 import io.tidemark.v1.MirrorCut;
 import io.tidemark.v1.MirrorDescription;

@@ -73,7 +73,7 @@ public final class Mutants {
                 core("InSyncReplicas", "isProposed", no()),
                 core("PartitionLeader", "isAboutToJoin", no()));
         add("r63-one-rack-commits-alone", "R63", core("PartitionAssignment", "spansEnoughRacks", yes()));
-        add("r63-other-rack-loses-eligibility", "R63", control("internal.election.ElrRules", "lacksRacks", no()));
+        add("r63-other-rack-loses-eligibility", "R63", control("internal.ElrRules", "lacksRacks", no()));
         add("g14-watermark-falls", "G14", core("HighWatermark", "wouldFall", no()));
         add("g17-fetches-of-any-epoch", "G17", core("LeaderReads", "fence", nothing()));
         add(
@@ -161,13 +161,10 @@ public final class Mutants {
     }
 
     private static void controller() {
-        add("g29-ineligible-members-accepted", "G29", control("internal.election.IsrRules", "isEligible", yes()));
-        add("r56-logs-not-compared", "R56", control("internal.election.LeaderElection", "needsComparison", no()));
-        add(
-                "g32-dead-replicas-elected",
-                "G32",
-                control("internal.election.LeaderElection", "firstLive", calls("isEligible", true)));
-        String minimum = "internal.placement.InSyncMinimum";
+        add("g29-ineligible-members-accepted", "G29", control("IsrRules", "isEligible", yes()));
+        add("r56-logs-not-compared", "R56", control("LeaderElection", "needsComparison", no()));
+        add("g32-dead-replicas-elected", "G32", control("LeaderElection", "firstLive", calls("isEligible", true)));
+        String minimum = "InSyncMinimum";
         Site forgetsCandidates = control(minimum, "adopt", calls("meetsMinimum", true));
         add("g33-candidates-forgotten-below-the-minimum", "G33", forgetsCandidates);
         add(
@@ -179,16 +176,13 @@ public final class Mutants {
         add(
                 "g30-candidates-outlive-their-replica",
                 "G30",
-                control("internal.placement.Reassignment", "leaveAllBut", new Change.KeepsField("elr")),
-                control("internal.placement.Reassignment", "leaveAllBut", new Change.KeepsField("lastKnownElr")));
-        add(
-                "g37-commands-of-any-life",
-                "G37",
-                control("internal.draft.Incarnations", "current", new Change.Jump(1, false)));
+                control("Reassignment", "leaveAllBut", new Change.KeepsField("elr")),
+                control("Reassignment", "leaveAllBut", new Change.KeepsField("lastKnownElr")));
+        add("g37-commands-of-any-life", "G37", control("Incarnations", "current", new Change.Jump(1, false)));
         add(
                 "g44-removed-members-complete",
                 "G44",
-                control("internal.placement.Reassignment", "completeIfReady", calls("containsAll", true)));
+                control("Reassignment", "completeIfReady", calls("containsAll", true)));
     }
 
     private static void lives() {

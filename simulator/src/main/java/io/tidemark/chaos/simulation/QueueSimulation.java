@@ -27,7 +27,7 @@ import io.tidemark.engine.request.Responder;
 import io.tidemark.engine.request.WireIds;
 import io.tidemark.engine.request.internal.share.ShareSample;
 import io.tidemark.metadata.command.ClusterCommand;
-import io.tidemark.metadata.command.internal.cluster.AlterGroupConfigs;
+import io.tidemark.metadata.command.internal.AlterGroupConfigs;
 import io.tidemark.metadata.control.KafkaTopicConfigs;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;

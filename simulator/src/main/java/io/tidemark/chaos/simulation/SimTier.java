@@ -15,7 +15,7 @@ import io.tidemark.engine.request.Responder;
 import io.tidemark.engine.request.WireIds;
 import io.tidemark.engine.runtime.internal.tier.TierSetup;
 import io.tidemark.metadata.command.ClusterCommand;
-import io.tidemark.metadata.command.internal.tier.TierCommands;
+import io.tidemark.metadata.command.internal.TierCommands;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.Tiers;

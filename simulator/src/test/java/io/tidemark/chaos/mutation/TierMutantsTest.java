@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Each guard of tiered storage has a test that fails without it. */
 @Tag("full")
 class TierMutantsTest {
-    private static final String COMMITS = "metadata.control.internal.tier.TierCommits";
+    private static final String COMMITS = "metadata.control.TierCommits";
     private static final String CORE = "engine.replication.ReplicaTier";
     private static final String REPLICAS = "chaos.simulation.TierReplicasTest#";
     private static final String OPERATOR = "chaos.simulation.TierOperatorTest#";
@@ -44,7 +44,7 @@ class TierMutantsTest {
                         site("engine.runtime.RemovedLogs", "checkTier", new Change.Returns(null))),
                 killedBy(
                         OPERATOR + "changesOfTieringAndLostObjectsCostNoRecord",
-                        site("metadata.control.internal.tier.TierRules", "mayHaveShortReplica", NO)),
+                        site("metadata.control.internal.TierRules", "mayHaveShortReplica", NO)),
                 killedBy(
                         OPERATOR + "oldDisksCostNoLaterUpload",
                         site("engine.tier.internal.NewerRoots", "isHeld", new Change.Returns(true))),

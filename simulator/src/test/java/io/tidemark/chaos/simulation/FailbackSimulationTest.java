@@ -23,7 +23,7 @@ import io.tidemark.chaos.simulation.faults.FaultPlan;
 import io.tidemark.chaos.simulation.faults.Operator;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.replication.ReplicaState;
-import io.tidemark.engine.replication.internal.tier.TierBounds;
+import io.tidemark.engine.replication.internal.TierBounds;
 import io.tidemark.engine.tier.internal.TierEpochs;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.TopicStateCommands;

@@ -8,7 +8,7 @@ import io.tidemark.chaos.simulation.TieredCluster.Partition;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
-import io.tidemark.metadata.command.internal.tier.TierCommands;
+import io.tidemark.metadata.command.internal.TierCommands;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.CommitTier;
 import io.tidemark.v1.ErrorCode;

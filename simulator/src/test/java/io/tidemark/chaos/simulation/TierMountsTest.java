@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import io.tidemark.chaos.simulation.TieredCluster.Partition;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.TopicStateCommands;
-import io.tidemark.metadata.command.internal.tier.TierCommands;
+import io.tidemark.metadata.command.internal.TierCommands;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.AdoptTier;

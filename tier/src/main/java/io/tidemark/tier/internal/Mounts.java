@@ -2,7 +2,7 @@
 package io.tidemark.tier.internal;
 
 import com.google.protobuf.ByteString;
-import io.tidemark.client.admin.internal.TierClient;
+import io.tidemark.client.internal.TierClient;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.engine.broker.BrokerContext;
 import io.tidemark.engine.tier.internal.Head;
@@ -11,7 +11,7 @@ import io.tidemark.engine.tier.internal.HeldRoot;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierKey;
 import io.tidemark.engine.tier.internal.TierTree;
-import io.tidemark.metadata.command.internal.tier.TierCommands;
+import io.tidemark.metadata.command.internal.TierCommands;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.tier.internal;
 
-import io.tidemark.client.admin.internal.TierClient;
+import io.tidemark.client.internal.TierClient;
 import io.tidemark.engine.tier.internal.Heartbeat;
 import io.tidemark.engine.tier.internal.IndexCache;
 import io.tidemark.engine.tier.internal.Owner;

@@ -2,7 +2,7 @@
 package io.tidemark.tier.internal;
 
 import io.grpc.stub.StreamObserver;
-import io.tidemark.client.admin.internal.TierClient;
+import io.tidemark.client.internal.TierClient;
 import io.tidemark.engine.broker.BrokerContext;
 import io.tidemark.engine.request.AuditLog;
 import io.tidemark.engine.request.Authorizer;
@@ -11,7 +11,7 @@ import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.transport.UnaryCalls;
-import io.tidemark.metadata.command.internal.tier.TierCommands;
+import io.tidemark.metadata.command.internal.TierCommands;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.DescribeTierRequest;

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle;
 
-import io.tidemark.engine.log.chronicle.internal.files.SegmentFiles;
+import io.tidemark.engine.log.chronicle.internal.segment.SegmentFiles;
 import io.tidemark.engine.log.chronicle.internal.space.PortableSpace;
-import io.tidemark.engine.log.chronicle.internal.write.SegmentWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

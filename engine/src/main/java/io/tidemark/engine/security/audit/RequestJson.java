@@ -11,7 +11,7 @@ import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
 import io.tidemark.metadata.control.KafkaTopicConfigs;
 import io.tidemark.metadata.control.ReplicationThrottles;
-import io.tidemark.metadata.control.internal.cluster.StoredLimits;
+import io.tidemark.metadata.control.internal.StoredLimits;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.metadata.image.internal.GroupConfigs;
 import io.tidemark.text.ControlCharacters;

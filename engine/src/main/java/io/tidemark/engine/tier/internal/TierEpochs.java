@@ -2,7 +2,7 @@
 package io.tidemark.engine.tier.internal;
 
 import io.tidemark.engine.replication.EpochHistory;
-import io.tidemark.engine.replication.internal.tier.TierBounds;
+import io.tidemark.engine.replication.internal.TierBounds;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.TierContent;
 import io.tidemark.v1.TierRecord;

@@ -5,7 +5,7 @@ import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.RetainedSegment;
 import io.tidemark.engine.log.RetentionPolicy;
-import io.tidemark.metadata.control.internal.tier.TierConfigs;
+import io.tidemark.metadata.control.internal.TierConfigs;
 import io.tidemark.v1.TierContent;
 import io.tidemark.v1.TierExpiry;
 import java.util.ArrayList;

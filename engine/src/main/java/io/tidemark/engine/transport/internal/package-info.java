@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Parts of the transport that the broker wires up, and that are not offered to other programs. */
+/** Handlers and events of connections, and parts that the broker wires up. Not a public API. */
 @NullMarked
 package io.tidemark.engine.transport.internal;
 

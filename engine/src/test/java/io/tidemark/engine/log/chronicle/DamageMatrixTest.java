@@ -10,7 +10,6 @@ import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.TestBatches;
 import io.tidemark.engine.log.chronicle.internal.files.Envelope;
 import io.tidemark.engine.log.chronicle.internal.files.Pace;
-import io.tidemark.engine.log.chronicle.internal.log.ChronicleLog;
 import io.tidemark.record.Compression;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;

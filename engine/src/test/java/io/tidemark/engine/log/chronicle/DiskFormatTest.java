@@ -8,7 +8,6 @@ import io.tidemark.engine.log.chronicle.internal.files.Envelope;
 import io.tidemark.engine.log.chronicle.internal.files.LogIdentity;
 import io.tidemark.engine.log.chronicle.internal.files.LogMark;
 import io.tidemark.engine.log.chronicle.internal.files.TailMarker;
-import io.tidemark.engine.log.chronicle.internal.segment.Manifest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

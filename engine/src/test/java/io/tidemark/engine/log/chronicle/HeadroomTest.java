@@ -14,7 +14,7 @@ import io.tidemark.engine.log.RetentionPolicy;
 import io.tidemark.engine.log.TestBatches;
 import io.tidemark.engine.log.chronicle.internal.files.LogDirectory;
 import io.tidemark.engine.log.chronicle.internal.files.LogIdentity;
-import io.tidemark.engine.log.chronicle.internal.files.SegmentFiles;
+import io.tidemark.engine.log.chronicle.internal.segment.SegmentFiles;
 import io.tidemark.engine.log.chronicle.internal.space.PosixSpace;
 import io.tidemark.engine.log.chronicle.internal.space.SpaceReserve;
 import io.tidemark.engine.log.chronicle.internal.space.Volume;

@@ -12,7 +12,7 @@ import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.TestBatches;
 import io.tidemark.engine.log.chronicle.FaultyFiles.Operation;
 import io.tidemark.engine.log.chronicle.internal.files.LogDirectory;
-import io.tidemark.engine.log.chronicle.internal.files.SegmentFiles;
+import io.tidemark.engine.log.chronicle.internal.segment.SegmentFiles;
 import io.tidemark.engine.log.chronicle.internal.space.ForwardingSpace;
 import io.tidemark.engine.log.chronicle.internal.space.PosixSpace;
 import io.tidemark.engine.log.chronicle.internal.space.SpaceReserve;

@@ -13,7 +13,7 @@ import io.tidemark.engine.log.chronicle.internal.files.LogDirectory;
 import io.tidemark.engine.log.chronicle.internal.files.LogIdentity;
 import io.tidemark.engine.log.chronicle.internal.files.LogMark;
 import io.tidemark.engine.log.chronicle.internal.files.MarkFile;
-import io.tidemark.engine.log.chronicle.internal.files.SegmentFiles;
+import io.tidemark.engine.log.chronicle.internal.segment.SegmentFiles;
 import io.tidemark.record.Crc;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;

@@ -12,7 +12,6 @@ import io.tidemark.engine.log.TestBatches;
 import io.tidemark.engine.log.chronicle.FaultyFiles.Operation;
 import io.tidemark.engine.log.chronicle.internal.files.Envelope;
 import io.tidemark.engine.log.chronicle.internal.space.PosixSpace;
-import io.tidemark.engine.log.chronicle.internal.write.SegmentClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

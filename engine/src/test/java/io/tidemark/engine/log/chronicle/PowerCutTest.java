@@ -8,7 +8,6 @@ import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.KeyedRecord;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.TestBatches;
-import io.tidemark.engine.log.chronicle.internal.segment.Manifest;
 import io.tidemark.record.BatchRecords;
 import io.tidemark.record.Compression;
 import io.tidemark.record.Crc;

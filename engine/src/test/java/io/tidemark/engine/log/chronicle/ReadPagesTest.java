@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.TestBatches;
-import io.tidemark.engine.log.chronicle.internal.read.ReadPages;
 import io.tidemark.engine.log.chronicle.internal.space.ForwardingSpace;
 import io.tidemark.engine.log.chronicle.internal.space.PortableSpace;
 import io.tidemark.engine.log.chronicle.internal.space.SpaceSource;

@@ -11,7 +11,6 @@ import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.LogStore.StoredLog;
 import io.tidemark.engine.log.chronicle.internal.files.Envelope;
 import io.tidemark.engine.log.chronicle.internal.files.Pace;
-import io.tidemark.engine.log.chronicle.internal.log.ChronicleLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

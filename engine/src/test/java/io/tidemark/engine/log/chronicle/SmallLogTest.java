@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.TestBatches;
-import io.tidemark.engine.log.chronicle.internal.files.SegmentFiles;
+import io.tidemark.engine.log.chronicle.internal.segment.SegmentFiles;
 import io.tidemark.engine.log.chronicle.internal.space.ForwardingSpace;
 import io.tidemark.engine.log.chronicle.internal.space.PortableSpace;
 import io.tidemark.engine.log.chronicle.internal.space.SpaceSource;

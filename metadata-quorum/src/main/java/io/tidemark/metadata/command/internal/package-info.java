@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** What the senders and the receivers of commands share. Not a public API. */
+/** Commands that only Tidemark itself sends, and what their senders and receivers share. Not a public API. */
 @NullMarked
 package io.tidemark.metadata.command.internal;
 

@@ -2,7 +2,7 @@
 package io.tidemark.mirror.sync.internal;
 
 import io.tidemark.metadata.control.TopicConfigs;
-import io.tidemark.metadata.control.internal.tier.TierConfigs;
+import io.tidemark.metadata.control.internal.TierConfigs;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.Tiers;

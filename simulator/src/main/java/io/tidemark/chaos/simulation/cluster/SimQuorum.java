@@ -7,7 +7,7 @@ import io.tidemark.metadata.command.ClusterCommand.FormatCluster;
 import io.tidemark.metadata.command.ClusterCommand.NoOp;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.CommandContext;
-import io.tidemark.metadata.command.internal.cluster.BeginTerm;
+import io.tidemark.metadata.command.internal.BeginTerm;
 import io.tidemark.metadata.control.ClusterController;
 import io.tidemark.metadata.control.Decision;
 import io.tidemark.metadata.control.ProbeResult;

@@ -2,7 +2,7 @@
 package io.tidemark.chaos.simulation.invariants;
 
 import io.tidemark.engine.replication.ReplicaState;
-import io.tidemark.engine.replication.internal.tier.TierInputs;
+import io.tidemark.engine.replication.internal.TierInputs;
 import org.jspecify.annotations.Nullable;
 
 /**

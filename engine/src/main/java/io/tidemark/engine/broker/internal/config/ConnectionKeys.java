@@ -6,7 +6,7 @@ import io.tidemark.config.Settings;
 import io.tidemark.config.ValueType;
 import io.tidemark.engine.broker.ConfigException;
 import io.tidemark.metadata.control.ReplicationThrottles;
-import io.tidemark.metadata.control.internal.cluster.StoredLimits;
+import io.tidemark.metadata.control.internal.StoredLimits;
 import io.tidemark.v1.ConfigEntry;
 import io.tidemark.v1.ConfigSource;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import io.netty.util.NetUtil;
 import io.tidemark.engine.broker.StartupException;
 import io.tidemark.engine.runtime.NamedThreads;
 import io.tidemark.engine.transport.connection.ConnectionLimits;
-import io.tidemark.metadata.control.internal.cluster.StoredLimits;
+import io.tidemark.metadata.control.internal.StoredLimits;
 import io.tidemark.v1.ConfigEntry;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

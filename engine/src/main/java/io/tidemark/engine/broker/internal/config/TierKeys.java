@@ -4,7 +4,7 @@ package io.tidemark.engine.broker.internal.config;
 import io.tidemark.config.Setting;
 import io.tidemark.config.Settings;
 import io.tidemark.config.ValueType;
-import io.tidemark.metadata.control.internal.cluster.StoredLimits;
+import io.tidemark.metadata.control.internal.StoredLimits;
 import io.tidemark.v1.ConfigEntry;
 import java.util.List;
 import java.util.Map;

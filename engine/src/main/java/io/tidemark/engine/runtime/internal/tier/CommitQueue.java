@@ -5,7 +5,7 @@ import io.tidemark.engine.runtime.BrokerIdentity;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.command.CommandAnswer;
-import io.tidemark.metadata.command.internal.tier.TierCommands;
+import io.tidemark.metadata.command.internal.TierCommands;
 import io.tidemark.v1.CommitTier;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.TierChange;

@@ -6,7 +6,7 @@ import io.tidemark.engine.tier.internal.Heartbeat;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.command.CommandAnswer;
-import io.tidemark.metadata.command.internal.tier.TierCommands;
+import io.tidemark.metadata.command.internal.TierCommands;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.ErrorCode;

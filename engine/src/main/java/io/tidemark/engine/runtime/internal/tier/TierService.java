@@ -10,7 +10,7 @@ import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierPolicy;
 import io.tidemark.engine.tier.internal.TierStore;
 import io.tidemark.metadata.client.MetadataClient;
-import io.tidemark.metadata.control.internal.tier.TierConfigs;
+import io.tidemark.metadata.control.internal.TierConfigs;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;

@@ -9,7 +9,7 @@ import io.tidemark.engine.tier.internal.RootOrigins;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierTree;
 import io.tidemark.metadata.client.MetadataClient;
-import io.tidemark.metadata.command.internal.tier.TierCommands;
+import io.tidemark.metadata.command.internal.TierCommands;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;

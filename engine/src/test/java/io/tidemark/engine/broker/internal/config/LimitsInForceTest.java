@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.transport.connection.ConnectionLimits;
-import io.tidemark.metadata.control.internal.cluster.StoredLimits;
+import io.tidemark.metadata.control.internal.StoredLimits;
 import io.tidemark.wire.ConnectionKind;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

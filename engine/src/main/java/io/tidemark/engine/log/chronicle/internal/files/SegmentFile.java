@@ -2,7 +2,6 @@
 package io.tidemark.engine.log.chronicle.internal.files;
 
 import io.tidemark.disk.DurableFiles;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentGoneException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;

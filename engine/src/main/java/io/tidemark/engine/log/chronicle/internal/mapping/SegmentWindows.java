@@ -3,7 +3,7 @@ package io.tidemark.engine.log.chronicle.internal.mapping;
 
 import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.log.chronicle.internal.files.SegmentFile;
-import io.tidemark.engine.log.chronicle.internal.segment.SegmentGoneException;
+import io.tidemark.engine.log.chronicle.internal.files.SegmentGoneException;
 import io.tidemark.engine.log.chronicle.internal.space.PageAdvice;
 import io.tidemark.engine.log.chronicle.internal.space.SpaceSource;
 import java.io.IOException;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.log.chronicle.internal.segment;
 
-import io.tidemark.engine.log.chronicle.internal.files.SegmentFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

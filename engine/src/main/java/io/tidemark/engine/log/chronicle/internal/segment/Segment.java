@@ -7,7 +7,6 @@ import io.tidemark.engine.log.chronicle.internal.files.DocumentHeader;
 import io.tidemark.engine.log.chronicle.internal.files.Envelope;
 import io.tidemark.engine.log.chronicle.internal.files.LogIdentity;
 import io.tidemark.engine.log.chronicle.internal.files.SegmentFile;
-import io.tidemark.engine.log.chronicle.internal.files.SegmentFiles;
 import io.tidemark.engine.log.chronicle.internal.files.TailMarker;
 import io.tidemark.engine.log.chronicle.internal.mapping.SegmentWindows;
 import io.tidemark.record.RecordBatch;

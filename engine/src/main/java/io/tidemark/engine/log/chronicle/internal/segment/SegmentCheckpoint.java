@@ -5,7 +5,6 @@ import io.tidemark.engine.log.EpochStart;
 import io.tidemark.engine.log.chronicle.internal.files.CheckedFile;
 import io.tidemark.engine.log.chronicle.internal.files.LogIdentity;
 import io.tidemark.engine.log.chronicle.internal.files.SegmentFile;
-import io.tidemark.engine.log.chronicle.internal.files.SegmentFiles;
 import io.tidemark.engine.log.chronicle.internal.files.TailMarker;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -2,7 +2,6 @@
 package io.tidemark.engine.log.chronicle.internal.space;
 
 import io.tidemark.engine.log.DiskFullException;
-import io.tidemark.engine.log.chronicle.internal.log.StoreParts;
 import io.tidemark.engine.log.chronicle.internal.space.Volume.Purpose;
 import io.tidemark.record.ClosedTransaction;
 import io.tidemark.record.RecordBatch;
@@ -11,6 +10,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +23,8 @@ public final class LogSpace extends ForwardingSpace {
     /** A directory, a mark and a manifest. */
     private static final long NEW_LOG_BYTES = 12 << 10;
 
-    private final StoreParts parts;
+    private final SpaceReserve reserve;
+    private final Executor background;
     private final Volume volume;
     private final String topic;
     private volatile Purpose usual;
@@ -42,11 +43,12 @@ public final class LogSpace extends ForwardingSpace {
         void run() throws IOException;
     }
 
-    public LogSpace(StoreParts parts, String topic) {
-        super(parts.space());
-        this.parts = parts;
+    public LogSpace(SpaceSource source, Volume volume, SpaceReserve reserve, Executor background, String topic) {
+        super(source);
+        this.reserve = reserve;
+        this.background = background;
         this.topic = topic;
-        this.volume = parts.volume();
+        this.volume = volume;
         this.usual = INTERNAL_TOPICS.contains(topic) ? Purpose.UPKEEP : Purpose.RECORDS;
     }
 
@@ -66,8 +68,8 @@ public final class LogSpace extends ForwardingSpace {
         }
         try {
             QuotaHeadroom.Allocation allocation = () -> purpose == Purpose.RECLAIM
-                    ? parts.reserve().allocateToReclaim(file, position, lengthBytes)
-                    : parts.reserve().allocate(file, position, lengthBytes, isScarce());
+                    ? reserve.allocateToReclaim(file, position, lengthBytes)
+                    : reserve.allocate(file, position, lengthBytes, isScarce());
             return volume.quota().allocate(purpose, lengthBytes, allocation);
         } finally {
             volume.release(lengthBytes);
@@ -163,7 +165,7 @@ public final class LogSpace extends ForwardingSpace {
         } finally {
             try {
                 // The deletion is ahead of this in the same queue.
-                parts.background().execute(permits::release);
+                background.execute(permits::release);
             } catch (RejectedExecutionException closing) {
                 permits.release();
             }

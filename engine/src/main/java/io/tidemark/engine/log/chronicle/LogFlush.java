@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.log.chronicle;
+
+import io.tidemark.engine.log.chronicle.internal.segment.LogView;
+import io.tidemark.engine.log.chronicle.internal.segment.Segment;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.util.concurrent.TimeUnit;
+
+/** Fsyncs the log. Any thread, also concurrently. */
+final class LogFlush {
+    private static final long MARK_FORCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final LogState state;
+    private volatile long markForcedNanos = System.nanoTime();
+
+    LogFlush(LogState state) {
+        this.state = state;
+    }
+
+    long flush() throws IOException {
+        state.requireUsable();
+        LogView view = state.view();
+        long endOffset = view.logEndOffset();
+        try {
+            state.forceIfNew();
+            for (Segment segment : view.unforcedSegments()) {
+                segment.force();
+            }
+            state.flushed(view, endOffset);
+            forceMarkNowAndThen();
+        } catch (ClosedByInterruptException e) {
+            InterruptedIOException interrupted = new InterruptedIOException("interrupted during fsync");
+            interrupted.initCause(e);
+            throw interrupted;
+        } catch (IOException e) {
+            throw state.refuseOrFail("failed to fsync", e);
+        }
+        return state.flushedEndOffset();
+    }
+
+    /** Fsyncs the mark at most once a second. A power loss may then lose recent flushed offsets, but no records. */
+    private void forceMarkNowAndThen() throws IOException {
+        long nowNanos = System.nanoTime();
+        if (nowNanos - markForcedNanos >= MARK_FORCE_NANOS) {
+            markForcedNanos = nowNanos;
+            state.forceMark();
+        }
+    }
+}

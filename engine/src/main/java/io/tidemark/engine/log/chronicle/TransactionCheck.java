@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.engine.log.chronicle;
+
+import io.tidemark.engine.log.DamagedLogException;
+import io.tidemark.engine.log.chronicle.internal.files.DocumentHeader;
+import io.tidemark.engine.log.chronicle.internal.files.Envelope;
+import io.tidemark.engine.log.chronicle.internal.files.LogIdentity;
+import io.tidemark.engine.log.chronicle.internal.segment.CorruptRange;
+import io.tidemark.engine.log.chronicle.internal.segment.SegmentCursor;
+import io.tidemark.record.Crc;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.record.TransactionMarker;
+import java.nio.ByteBuffer;
+
+/** Verifies the replayed batches that can open or end a transaction. A marker is known by its size, since its flags may be corrupt. */
+final class TransactionCheck {
+    private static final int MARKER_BYTES =
+            new TransactionMarker(0, (short) 0, 0, true, 0).toBatch(0).remaining();
+
+    private final Envelope envelope;
+    private ByteBuffer copy = ByteBuffer.allocate(0);
+
+    TransactionCheck(LogIdentity identity) {
+        this.envelope = new Envelope(identity);
+    }
+
+    static boolean mayHoldMarker(CorruptRange range) {
+        return !range.isFramed()
+                || range.toPosition() - range.fromPosition()
+                        == DocumentHeader.align(DocumentHeader.BYTES + Envelope.BYTES + (long) MARKER_BYTES);
+    }
+
+    /** Checksums a copy of the cursor's batch, because an unreadable page would otherwise crash the JVM. */
+    void verify(SegmentCursor cursor) throws DamagedLogException {
+        ByteBuffer batch = cursor.batch();
+        if (batch.remaining() != MARKER_BYTES && !RecordBatch.isTransactional(batch) && !RecordBatch.isControl(batch)) {
+            return;
+        }
+        copy = copy.capacity() < batch.remaining() ? ByteBuffer.allocate(batch.remaining()) : copy.clear();
+        if (!Crc.matches(copy.put(batch).flip()) || !cursor.isSealedBy(envelope)) {
+            throw cursor.damaged("the batch before offset " + cursor.batchEndOffset() + " has a checksum mismatch");
+        }
+    }
+}
