@@ -305,7 +305,7 @@ final class LeaderReads {
     /**
      * An offset above the log end proves data loss only if the client names this leader epoch. Otherwise it may come
      * from a successor, which serves its commits at once while this leader may still hold a lease. Without a lease it proves
-     * nothing, because a client with stale metadata may have it from its group.
+     * nothing, because a client with stale metadata may have it from its group. An offset in a gap is about to exist.
      */
     private @Nullable ReplicaError rangeError(FetchInput.Consumer fetch) {
         if (fetch.fetchOffset() < log.firstOffset()) {
@@ -314,7 +314,9 @@ final class LeaderReads {
         if (fetch.fetchOffset() <= log.logEndOffset()) {
             return null;
         }
-        return fetch.leaderEpoch().isPresent() && leadership.isLeaseValid()
+        return fetch.leaderEpoch().isPresent()
+                        && leadership.isLeaseValid()
+                        && fetch.fetchOffset() > leadership.resumeOffset()
                 ? ReplicaError.OFFSET_OUT_OF_RANGE
                 : ReplicaError.OFFSET_NOT_AVAILABLE;
     }

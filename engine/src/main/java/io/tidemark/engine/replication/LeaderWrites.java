@@ -2,6 +2,7 @@
 package io.tidemark.engine.replication;
 
 import io.tidemark.record.ArrivalStamp;
+import io.tidemark.record.BatchSubset;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.OptionalInt;
@@ -88,6 +89,7 @@ final class LeaderWrites {
     }
 
     void onTick(long nowMs, Effects out) {
+        fillGap(nowMs, out);
         awaitingAppend.expire(nowMs, produce -> fail(produce, ReplicaError.REQUEST_TIMED_OUT, out));
         awaitingReplicas.expire(nowMs, produce -> fail(produce, ReplicaError.REQUEST_TIMED_OUT, out));
     }
@@ -131,13 +133,32 @@ final class LeaderWrites {
     }
 
     void append(ProduceInput input, long nowMs, Effects out) {
-        long baseOffset = log.nextOffset();
-        append(input.batch(), nowMs, out);
+        long baseOffset = append(input.batch(), nowMs, out);
         await(input, baseOffset, log.nextOffset(), false, out);
     }
 
-    /** Appends a batch that needs no response. */
-    void append(ByteBuffer batch, long nowMs, Effects out) {
+    /** Appends a batch that needs no response, and returns its base offset. */
+    long append(ByteBuffer batch, long nowMs, Effects out) {
+        fillGap(nowMs, out);
+        long baseOffset = log.nextOffset();
+        appendNext(batch, nowMs, out);
+        return baseOffset;
+    }
+
+    /** Appends placeholders up to the resume offset. A full disk may refuse them, so every append and tick repeats this. */
+    void fillGap(long nowMs, Effects out) {
+        while (hasOpenGap()) {
+            long baseOffset = log.nextOffset();
+            long span = Math.min(leadership.resumeOffset() - baseOffset, Integer.MAX_VALUE);
+            appendNext(BatchSubset.placeholder(baseOffset, baseOffset + span, -1), nowMs, out);
+        }
+    }
+
+    boolean hasOpenGap() {
+        return log.nextOffset() < leadership.resumeOffset() && leadership.isWritable();
+    }
+
+    private void appendNext(ByteBuffer batch, long nowMs, Effects out) {
         RecordBatch.setBaseOffset(batch, log.nextOffset());
         RecordBatch.setLeaderEpoch(batch, leadership.leaderEpoch);
         int flags = leadership.assignment().access().exactArrivals() ? ArrivalStamp.EXACT : 0;

@@ -54,7 +54,16 @@ final class Leadership {
      * it, and no predecessor can still report a smaller one.
      */
     boolean mayTellCommittedEnd(long nowMs) {
-        return isHighWatermarkCertain() && isLeaseValid() && isPredecessorSilent(nowMs);
+        return isHighWatermarkCertain() && isGapCommitted() && isLeaseValid() && isPredecessorSilent(nowMs);
+    }
+
+    /** Until then, a reader with a position in lost history would take the log end for proof that it has read everything. */
+    private boolean isGapCommitted() {
+        return log.highWatermark() >= resumeOffset();
+    }
+
+    long resumeOffset() {
+        return assignment.access().resumeOffset();
     }
 
     /** Whether every former leader's lease has expired or was revoked by fencing (R60). */

@@ -66,6 +66,7 @@ final class PartitionLeader {
                 + leadership.epochStartOffset + ", partition epoch " + assignment.partitionEpoch() + ", in-sync "
                 + assignment.isr() + " of " + assignment.replicas()
                 + (assignment.recovering() ? ", after an unclean election" : "")));
+        writes.fillGap(nowMs, out);
         log.requestFlush(out);
         isrChanges.consider(nowMs, out);
         advance(nowMs, out);
@@ -200,6 +201,7 @@ final class PartitionLeader {
     boolean isQuiet(long nowMs) {
         return pendingProduces() == 0
                 && !transactions.isSkipping()
+                && !writes.hasOpenGap()
                 && !reads.needsTicks()
                 && !completeness.isActive(nowMs)
                 && !leadership.isr.isProposalOpen()

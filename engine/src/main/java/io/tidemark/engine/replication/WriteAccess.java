@@ -8,8 +8,16 @@ package io.tidemark.engine.replication;
  * @param exactArrivals whether every broker replicates arrival times
  * @param truncation the records that a failback has voided
  * @param forkOffset the batches below it were copied, or written before another cluster took the writes; 0 if there are none
+ * @param resumeOffset the lowest offset that a new record may get; 0 in a mode that leads to no writes, and {@link Long#MAX_VALUE}
+ *     while a promotion has yet to record it
  */
-public record WriteAccess(Mode mode, String owner, boolean exactArrivals, Truncation truncation, long forkOffset) {
+public record WriteAccess(
+        Mode mode, String owner, boolean exactArrivals, Truncation truncation, long forkOffset, long resumeOffset) {
+    /** For a partition without an offset gap. */
+    public WriteAccess(Mode mode, String owner, boolean exactArrivals, Truncation truncation, long forkOffset) {
+        this(mode, owner, exactArrivals, truncation, forkOffset, 0);
+    }
+
     /** For a partition that has not been promoted. */
     public WriteAccess(Mode mode, String owner, boolean exactArrivals, Truncation truncation) {
         this(mode, owner, exactArrivals, truncation, 0);

@@ -356,6 +356,11 @@ final class ReplicaFixture {
             return this;
         }
 
+        AssignmentBuilder resumingAt(WriteAccess.Mode mode, long forkOffset, long resumeOffset) {
+            access = new WriteAccess(mode, OWNER, true, WriteAccess.Truncation.NONE, forkOffset, resumeOffset);
+            return this;
+        }
+
         AssignmentBuilder inTwoOf(Map<Integer, String> racksByBroker) {
             racks = racksByBroker;
             return this;

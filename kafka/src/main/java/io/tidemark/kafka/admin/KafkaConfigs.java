@@ -5,6 +5,7 @@ import io.tidemark.metadata.control.KafkaTopicConfigs;
 import io.tidemark.metadata.control.ReplicationThrottles;
 import io.tidemark.metadata.control.TopicConfigKey;
 import io.tidemark.metadata.control.TopicConfigs;
+import io.tidemark.wire.internal.OffsetGaps;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,6 +26,7 @@ final class KafkaConfigs {
     private static final Set<String> TIDEMARK_ONLY = Set.of(
             TopicConfigs.DURABILITY.name(),
             TopicConfigs.DELETE_GRACE_MS.name(),
+            OffsetGaps.CONFIG,
             TopicConfigs.MIN_IN_SYNC_RACKS.name(),
             TopicConfigs.UNCLEAN_RECOVERY_STRATEGY.name());
 

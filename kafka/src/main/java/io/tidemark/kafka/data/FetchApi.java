@@ -19,9 +19,13 @@ import io.tidemark.kafka.api.KafkaEndpoints;
 import io.tidemark.kafka.api.KafkaIds;
 import io.tidemark.kafka.api.LentRecords;
 import io.tidemark.kafka.api.StoredBatches;
+import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.Uuids;
 import io.tidemark.metadata.image.internal.FormerIds;
+import io.tidemark.record.Batches;
+import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchPartition;
 import io.tidemark.v1.FetchRequest;
@@ -30,6 +34,8 @@ import io.tidemark.v1.FetchedPartition;
 import io.tidemark.v1.Isolation;
 import io.tidemark.v1.LeaderHint;
 import io.tidemark.v1.TopicState;
+import io.tidemark.wire.internal.OffsetGaps;
+import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +48,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -85,9 +92,14 @@ final class FetchApi {
     /** Reads the partitions that the request lists. */
     Reading read(KafkaCall call, FetchRequestData request) {
         Reads reads = new Reads(call);
+        StoreReads stores = StoreReads.of(call);
+        FetchRequest fetch = toEngine(call, request);
+        if (stores != null && fetch.getPartitionsList().stream().anyMatch(this::isInGap)) {
+            // Only the leader's connection knows of a rebuild that began there.
+            fetch = fetch.toBuilder().clearRack().build();
+        }
         return new Reading(
-                reads.start(toEngine(call, request)).thenApply(response -> toKafka(call, request, response)),
-                reads::cancel);
+                reads.start(fetch).thenApply(response -> toKafka(call, request, response, stores)), reads::cancel);
     }
 
     FetchSession.Watcher watcher(KafkaCall call) {
@@ -291,7 +303,8 @@ final class FetchApi {
         return partition.build();
     }
 
-    private FetchResponseData toKafka(KafkaCall call, FetchRequestData request, Fetched fetched) {
+    private FetchResponseData toKafka(
+            KafkaCall call, FetchRequestData request, Fetched fetched, @Nullable StoreReads stores) {
         short version = call.version();
         boolean readsCommitted = Calls.readsCommitted(request.isolationLevel());
         FetchResponseData response =
@@ -320,7 +333,13 @@ final class FetchApi {
                                 lent != null
                                         ? lent
                                         : new StoredBatches(EmptyBatches.toKafka(result.getBatches(), reader)));
-                if (error == Errors.NONE) {
+                if (error == Errors.NONE
+                        && stores != null
+                        && !admits(stores, wanted.fetchOffset(), result, partition)) {
+                    partition
+                            .setErrorCode(Errors.OFFSET_OUT_OF_RANGE.code())
+                            .setRecords(new StoredBatches(ByteString.EMPTY));
+                } else if (error == Errors.NONE) {
                     partition.setAbortedTransactions(readsCommitted ? aborted(result) : null);
                 }
                 if (version >= 16
@@ -332,6 +351,32 @@ final class FetchApi {
             }
         }
         return response;
+    }
+
+    private boolean isInGap(FetchPartition wanted) {
+        ClusterImage image = path.image().get();
+        TopicImage topic = wanted.getTopic().isEmpty()
+                ? image.topics().get(Uuids.of(wanted.getTopicId()))
+                : image.topic(wanted.getTopic());
+        return topic != null
+                && OffsetGaps.isStale(topic.status().getGapsList(), wanted.getPartition(), wanted.getFetchOffset());
+    }
+
+    private boolean admits(StoreReads stores, long fetchOffset, FetchedPartition result, PartitionData response) {
+        TopicImage topic = path.image().get().topics().get(Uuids.of(result.getTopicId()));
+        if (topic == null
+                || result.hasPreferredReplica()
+                || fetchOffset >= OffsetGaps.resumeOffset(topic.status().getGapsList(), result.getPartition())) {
+            return true;
+        }
+        List<ByteBuffer> buffers = response.records() instanceof LentRecords lent
+                ? lent.response().batches(lent.position())
+                : List.of(((StoredBatches) response.records()).bytes().asReadOnlyByteBuffer());
+        long endOffset = buffers.stream()
+                .flatMap(buffer -> Batches.split(buffer).stream())
+                .mapToLong(RecordBatch::endOffset)
+                .reduce(fetchOffset, Math::max);
+        return stores.admits(topic, result.getPartition(), fetchOffset, endOffset);
     }
 
     static boolean isVisible(DataPath path, KafkaCall call, Uuid topicId) {

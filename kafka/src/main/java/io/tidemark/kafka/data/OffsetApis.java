@@ -8,6 +8,8 @@ import io.tidemark.engine.request.OffsetQuery;
 import io.tidemark.engine.request.OffsetRequests;
 import io.tidemark.engine.request.PartitionRef;
 import io.tidemark.kafka.api.KafkaCall;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ListedOffset;
 import java.util.ArrayList;
@@ -20,6 +22,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
@@ -53,9 +56,11 @@ final class OffsetApis {
             Comparator.comparingInt(TopicPartition::partition).thenComparing(TopicPartition::topic);
 
     private final OffsetRequests offsets;
+    private final Supplier<ClusterImage> image;
 
     OffsetApis(DataPath path) {
         this.offsets = new OffsetRequests(path);
+        this.image = path.image();
     }
 
     CompletableFuture<ListOffsetsResponseData> listOffsets(KafkaCall call, ListOffsetsRequestData request) {
@@ -73,6 +78,7 @@ final class OffsetApis {
                         Calls.readsCommitted(request.isolationLevel())));
             }
         }
+        StoreReads stores = StoreReads.of(call);
         return lookUp(call, queries, call.version() < RETRIABLE_VERSION ? RETRIES : 0)
                 .thenApply(results -> {
                     ListOffsetsResponseData response = new ListOffsetsResponseData();
@@ -88,8 +94,20 @@ final class OffsetApis {
                                             .setPartitionIndex(wanted.partitionIndex()));
                         }
                     }
+                    if (stores != null) {
+                        record(response, stores);
+                    }
                     return response;
                 });
+    }
+
+    private void record(ListOffsetsResponseData response, StoreReads stores) {
+        for (var listed : response.topics()) {
+            TopicImage topic = image.get().topic(listed.name());
+            if (topic != null) {
+                listed.partitions().forEach(each -> stores.onListed(topic, each.partitionIndex(), each.offset()));
+            }
+        }
     }
 
     private static Set<TopicPartition> repeatedIn(ListOffsetsRequestData request) {

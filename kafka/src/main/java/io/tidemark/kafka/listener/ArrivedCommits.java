@@ -144,11 +144,14 @@ final class ArrivedCommits {
         boolean isReset = request.memberId().isEmpty() && isOfAdmin(call);
         for (var committed : request.topics()) {
             TopicImage topic = isReset ? null : image.topic(committed.name());
-            if (topic == null || Failovers.of(image, topic) == null) {
+            Failovers.Failover failover = Failovers.of(image, topic);
+            if (topic == null || failover == null) {
                 continue;
             }
             for (OffsetCommitRequestPartition partition : committed.partitions()) {
-                if (partition.committedLeaderEpoch() < 0 && hasPartition(topic, partition.partitionIndex())) {
+                if (partition.committedLeaderEpoch() < 0
+                        && hasPartition(topic, partition.partitionIndex())
+                        && !failover.hasGap(partition.partitionIndex())) {
                     PartitionKey key = new PartitionKey(topic.topicId(), partition.partitionIndex());
                     keys.put(partition, key);
                     offsets.put(key, new CommittedOffset(partition.committedOffset(), -1, "", 0));

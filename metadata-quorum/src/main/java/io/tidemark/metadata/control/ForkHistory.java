@@ -57,15 +57,20 @@ final class ForkHistory {
         return null;
     }
 
-    /** A link's new copy has its source's forks from the start, so that no batch gets an epoch of an earlier generation. */
-    static TopicImage onCreation(ClusterDraft cluster, TopicImage topic, List<LogFork> forks) {
-        if (forks.isEmpty() || !isSupported(cluster) || topic.state() != TOPIC_STATE_MIRROR || problem(forks) != null) {
+    /**
+     * A link's new copy has its source's forks and gaps from the start, so that no batch gets an epoch of an earlier generation,
+     * and no failover an offset that the source has used.
+     */
+    static TopicImage onCreation(ClusterDraft cluster, TopicImage topic, TopicStatus source) {
+        if (!isSupported(cluster) || topic.state() != TOPIC_STATE_MIRROR) {
             return topic;
         }
-        return StatusRules.fenced(
-                cluster,
-                topic,
-                topic.withStatus(topic.status().toBuilder().addAllForks(forks).build()));
+        TopicStatus.Builder status = topic.status().toBuilder();
+        if (problem(source.getForksList()) == null) {
+            status.addAllForks(source.getForksList());
+        }
+        GapHistory.adopt(cluster, source.getGapsList(), status);
+        return StatusRules.fenced(cluster, topic, topic.withStatus(status.build()));
     }
 
     /** Completes the status that an alteration leads to. */
@@ -102,6 +107,7 @@ final class ForkHistory {
                 && changed != null
                 && Failovers.hasFailedOver(changed)) {
             after.setFailedOverMs(cluster.timeMs());
+            GapHistory.onFailover(cluster, topic, (int) epoch, after);
         }
     }
 

@@ -12,6 +12,7 @@ import io.tidemark.config.Settings;
 import io.tidemark.config.ValueType;
 import io.tidemark.metadata.control.internal.TierConfigs;
 import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.wire.internal.OffsetGaps;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -129,6 +130,25 @@ final class KafkaConfigKeys {
     }
 
     static {
+        // Not one of Kafka's. It stands here so that it is listed and copied only when set, which lower feature levels
+        // need.
+        ValueType<Long> size = number(0, OffsetGaps.SIZE_MAX);
+        ALL.define(
+                OffsetGaps.CONFIG,
+                OffsetGaps.AUTO,
+                new ValueType<>(
+                                "",
+                                size.normalizer(),
+                                text -> text.equals(OffsetGaps.AUTO)
+                                        ? text
+                                        : size.parser().apply(text).toString())
+                        .describedAs(OffsetGaps.AUTO + ", or " + size.description()),
+                "How many offsets a failover or a restore skips, so that no new record takes the offset of a lost one."
+                        + " auto is " + OffsetGaps.CHANGELOG_SIZE
+                        + " for a compacted topic whose name ends in -changelog, and otherwise 0.");
+    }
+
+    static {
         ignore("flush.ms", NEVER, number(0, MAX), "only flush.messages=1 or durability=flushed forces an fsync");
         ignore(
                 "compression.gzip.level",
@@ -153,6 +173,11 @@ final class KafkaConfigKeys {
     }
 
     private KafkaConfigKeys() {}
+
+    /** Whether native calls can set one of these configs too. */
+    static boolean isShared(String name) {
+        return TierConfigs.NAMES.contains(name) || name.equals(OffsetGaps.CONFIG);
+    }
 
     /** Why no value of this config has an effect; null if some have. */
     static @Nullable String reasonForNoEffect(String name) {

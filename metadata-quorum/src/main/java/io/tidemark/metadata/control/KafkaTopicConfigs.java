@@ -5,6 +5,7 @@ import io.tidemark.config.Setting;
 import io.tidemark.metadata.control.internal.TierConfigs;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.wire.internal.OffsetGaps;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -45,7 +46,7 @@ public final class KafkaTopicConfigs {
                 setting.type().parser());
     }
 
-    /** The configs beyond {@link TopicConfigs#keys}, in order of their names. Native calls can set only those of tiered storage. */
+    /** The configs beyond {@link TopicConfigs#keys}, in order of their names. Native calls can set only those of tiered storage, and the offset gap. */
     public static List<TopicConfigKey<?>> keys() {
         return List.copyOf(KAFKA_ONLY.values());
     }
@@ -69,7 +70,9 @@ public final class KafkaTopicConfigs {
                     ? TopicConfigs.problems(one)
                     : KafkaConfigKeys.ALL.problems(one);
             problems.addAll(invalid);
-            if (invalid.isEmpty()
+            if (invalid.isEmpty() && isGapTooEarly(name, featureLevel)) {
+                problems.add(needsLevel(name, FeatureLevel.OFFSET_GAPS));
+            } else if (invalid.isEmpty()
                     && featureLevel < FeatureLevel.KAFKA_CONFIGS
                     && !isNative(name, value)
                     && !isDroppedBeforeItsLevel(name, value)) {
@@ -116,6 +119,9 @@ public final class KafkaTopicConfigs {
     /** The controller's check of one config in a command; null if it is valid. A null value removes the config. */
     static @Nullable String problemInCommand(String commandName, @Nullable String value, int featureLevel) {
         Setting<?> setting = KafkaConfigKeys.ALL.named(storedName(commandName));
+        if (isGapTooEarly(storedName(commandName), featureLevel)) {
+            return needsLevel(OffsetGaps.CONFIG, FeatureLevel.OFFSET_GAPS);
+        }
         if (isTieringTooEarly(commandName, value, featureLevel)
                 || (value != null
                         && featureLevel < FeatureLevel.TIERED_STORAGE
@@ -124,7 +130,7 @@ public final class KafkaTopicConfigs {
         }
         if (featureLevel < FeatureLevel.KAFKA_CONFIGS
                 || setting == null
-                || (value != null && !commandName.startsWith(MARK) && !TierConfigs.NAMES.contains(commandName))) {
+                || (value != null && !commandName.startsWith(MARK) && !KafkaConfigKeys.isShared(commandName))) {
             return TopicConfigs.problem(commandName, value, featureLevel);
         }
         try {
@@ -141,14 +147,20 @@ public final class KafkaTopicConfigs {
                 && "true".equals(value);
     }
 
+    private static boolean isGapTooEarly(String name, int featureLevel) {
+        return featureLevel < FeatureLevel.OFFSET_GAPS && name.equals(OffsetGaps.CONFIG);
+    }
+
     private static String tieringNeedsLevel(String name) {
-        return name + " needs feature level " + FeatureLevel.TIERED_STORAGE
-                + "; upgrade all nodes and run `tidemark features upgrade`";
+        return needsLevel(name, FeatureLevel.TIERED_STORAGE);
     }
 
     static String needsLevel(String what) {
-        return what + " needs feature level " + FeatureLevel.KAFKA_CONFIGS
-                + "; upgrade all nodes and run `tidemark features upgrade`";
+        return needsLevel(what, FeatureLevel.KAFKA_CONFIGS);
+    }
+
+    private static String needsLevel(String what, int level) {
+        return what + " needs feature level " + level + "; upgrade all nodes and run `tidemark features upgrade`";
     }
 
     private static boolean isNative(String name, String value) {

@@ -48,6 +48,7 @@ final class Promotion {
                 .setForkEpochs(fork.getPartition(), fork.getLeaderEpoch()));
         current.forEach(fork -> CutChanges.onFork(cluster, fork));
         current.forEach(fork -> ForkHistory.onFork(fork, status));
+        GapHistory.onForks(cluster, topic, current, status);
         if (!status.getForkOffsetsList().contains(-1L)) {
             status.clearState();
         }

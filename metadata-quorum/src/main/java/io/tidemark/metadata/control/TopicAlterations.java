@@ -91,6 +91,9 @@ final class TopicAlterations {
         if (!ForkHistory.isSupported(cluster)) {
             known.clearSourceForks();
         }
+        if (!GapHistory.isSupported(cluster)) {
+            known.clearGaps();
+        }
         if (level < FeatureLevel.FAILOVER_TIMES && known.hasFence()) {
             known.getFenceBuilder().clearFailedOverMs();
         }
@@ -102,6 +105,7 @@ final class TopicAlterations {
     private @Nullable String precondition(TopicImage before, TopicAlteration alteration) {
         String problem = alteration.hasFence() ? TopicFences.problem(before.status(), alteration) : null;
         problem = problem == null ? ForkHistory.problem(before, alteration, byLink) : problem;
+        problem = problem == null ? GapHistory.problem(before, alteration, byLink) : problem;
         return problem == null && alteration.getTruncateInEpochsCount() > 0
                 ? TopicTruncations.problem(before, alteration, byLink)
                 : problem;
@@ -137,6 +141,7 @@ final class TopicAlterations {
         if (alteration.getOriginsCount() > 0) {
             status.clearOrigins().addAllOrigins(alteration.getOriginsList());
         }
+        GapHistory.adopt(cluster, alteration.getGapsList(), status);
         ForkHistory.onAlteration(cluster, topic, alteration, status);
         if (alteration.getTruncateInEpochsCount() > 0) {
             TopicTruncations.record(

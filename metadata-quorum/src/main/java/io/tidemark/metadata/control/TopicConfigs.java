@@ -10,10 +10,10 @@ import static io.tidemark.config.ValueType.unlimitedOr;
 import io.tidemark.config.Setting;
 import io.tidemark.config.Settings;
 import io.tidemark.config.ValueType;
-import io.tidemark.metadata.control.internal.TierConfigs;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.wire.internal.OffsetGaps;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -244,10 +244,10 @@ public final class TopicConfigs {
         return canonical;
     }
 
-    /** The configs of tiered storage, which are among Kafka's, or all others. */
-    private static Map<String, String> part(Map<String, String> input, boolean ofTiers) {
+    /** The configs among Kafka's that native calls can set too, or all others. */
+    private static Map<String, String> part(Map<String, String> input, boolean shared) {
         Map<String, String> part = new LinkedHashMap<>(input);
-        part.keySet().removeIf(name -> TierConfigs.NAMES.contains(name) != ofTiers);
+        part.keySet().removeIf(name -> KafkaConfigKeys.isShared(name) != shared);
         return part;
     }
 
@@ -268,6 +268,12 @@ public final class TopicConfigs {
         @SuppressWarnings("unchecked") // Kafka's range of a config has the type of ours.
         T value = wider == null ? key.parse(text(key)) : (T) wider.parseCanonical(text(key));
         return value;
+    }
+
+    /** How many offsets a failover or a restore skips in a topic of this name. */
+    public long offsetGap(String topicName) {
+        String own = topic.getOrDefault(OffsetGaps.CONFIG, cluster.getOrDefault(OffsetGaps.CONFIG, OffsetGaps.AUTO));
+        return OffsetGaps.size(topicName, own, get(CLEANUP_POLICY));
     }
 
     /** Every config with the value in force, as text. */

@@ -10,7 +10,6 @@ import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ErrorCode;
-import io.tidemark.v1.LogFork;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
@@ -29,7 +28,7 @@ final class TopicCreation {
     private final ClusterDraft cluster;
     private final CreateTopic command;
     private final TopicStatus status;
-    private List<LogFork> sourceForks = List.of();
+    private TopicStatus source = TopicStatus.getDefaultInstance();
 
     private TopicCreation(ClusterDraft cluster, CreateTopic command, TopicStatus status) {
         this.status = status;
@@ -60,7 +59,7 @@ final class TopicCreation {
                 .setCleanupHeld(wanted.getCleanupHeld())
                 .build();
         TopicCreation creation = new TopicCreation(cluster, command.topic(), status);
-        creation.sourceForks = command.linkVersion() == 0 ? List.of() : wanted.getForksList();
+        creation.source = command.linkVersion() == 0 ? TopicStatus.getDefaultInstance() : wanted;
         return creation.decide();
     }
 
@@ -112,7 +111,7 @@ final class TopicCreation {
             partitions.add(partition);
         }
         TopicImage topic = new TopicImage(command.topicId(), command.name(), partitions, configs).withStatus(status);
-        cluster.add(ForkHistory.onCreation(cluster, topic, sourceForks));
+        cluster.add(ForkHistory.onCreation(cluster, topic, source));
         return created();
     }
 

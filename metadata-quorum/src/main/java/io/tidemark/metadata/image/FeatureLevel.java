@@ -176,6 +176,9 @@ public final class FeatureLevel {
     /** The quorum records its controllers' terms, by which copies recognize a start from older disks. */
     public static final int CONTROLLER_TERMS = 12;
 
+    /** Topics can skip offsets in a failover or a restore. */
+    public static final int OFFSET_GAPS = 12;
+
     /** The highest level that this software supports. */
     public static final int LATEST = 12;
 

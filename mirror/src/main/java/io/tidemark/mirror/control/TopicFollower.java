@@ -29,12 +29,12 @@ import io.tidemark.mirror.sync.internal.Predecessors;
 import io.tidemark.mirror.sync.internal.TieredCopies;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.CreateTopicRequest;
-import io.tidemark.v1.LogFork;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorProblemKind;
 import io.tidemark.v1.MirrorReport;
 import io.tidemark.v1.TopicAlteration;
+import io.tidemark.v1.TopicStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -133,7 +133,7 @@ final class TopicFollower {
 
     /** A copy that is promoted in its turn must know the source's promotions, to begin above their leader epochs. */
     private void adoptForks(MirrorLink link, TopicSync sync) {
-        for (List<TopicAlteration> chunk : ForkSync.changes(sync.followed(), this::forksOf)) {
+        for (List<TopicAlteration> chunk : ForkSync.changes(sync.followed(), this::historyOf)) {
             ChangeMirror change = Links.change(link).addAllTopics(chunk).build();
             // Forks that the controller would refuse must not keep the link from copying.
             if (target.tryOut(new TopicStateCommands.ChangeLink(change)).isOk()) {
@@ -142,11 +142,11 @@ final class TopicFollower {
         }
     }
 
-    private List<LogFork> forksOf(UUID sourceTopicId) {
+    private TopicStatus historyOf(UUID sourceTopicId) {
         return source instanceof InspectedSource inspected
-                        && target.image().featureLevel() >= FeatureLevel.FOLLOWING_CLIENTS
-                ? ForkSync.newestThatFit(inspected.forks(sourceTopicId))
-                : List.of();
+                ? ForkSync.storable(
+                        inspected.history(sourceTopicId), target.image().featureLevel())
+                : TopicStatus.getDefaultInstance();
     }
 
     /** Adds the time at which the source first confirmed a deletion. Later cuts need nothing of that topic. */
@@ -194,7 +194,7 @@ final class TopicFollower {
         return new TopicStateCommands.Create(
                 new TopicStateRequests(target.broker().admin()).withDefaults(request.build(), UUID.randomUUID()),
                 TopicSync.statusOf(link, topic).toBuilder()
-                        .addAllForks(forksOf(topic.topicId()))
+                        .mergeFrom(historyOf(topic.topicId()))
                         .build(),
                 link.getVersion());
     }

@@ -17,6 +17,7 @@ import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.OffsetGap;
 import io.tidemark.v1.ReverseMirrorRequest;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
@@ -151,10 +152,17 @@ public final class Reversal {
                 .addAllForkOffsets(status.getForkOffsetsList().subList(0, partitions))
                 .addAllSourceForkEpochs(
                         status.getForkEpochsList().stream().limit(partitions).toList())
+                .addAllGaps(lastGap(promoted))
                 .addOrigins(TopicOrigin.newBuilder()
                         .setClusterId(image.clusterId())
                         .setTopicId(Uuids.toBytes(promoted.topicId()))
                         .setTopic(promoted.name()));
+    }
+
+    /** The old source may be promoted before the reversed link has listed this cluster, and must resume above that gap then. */
+    private static List<OffsetGap> lastGap(TopicImage promoted) {
+        List<OffsetGap> gaps = promoted.status().getGapsList();
+        return gaps.subList(Math.max(0, gaps.size() - 1), gaps.size());
     }
 
     /** Adds a selected topic of the old source that was never copied. All its records are listed. */
@@ -206,7 +214,7 @@ public final class Reversal {
 
     /** An upper estimate of the final request's size, from a preview that was built before the switch began. */
     public static long sizeBoundBytes(ClusterImage image, MirrorLink link, ReverseMirrorRequest preview) {
-        // A topic that continues as the mirror also carries an owner, an origin and forks.
+        // A topic that continues as the mirror also carries an owner, an origin, forks and a gap.
         long perTopic = 32L
                 + image.clusterId().length()
                 + link.getSpec().getName().length()
@@ -214,7 +222,9 @@ public final class Reversal {
         return 2_048
                 + preview.getSerializedSize()
                 + Links.topicsOf(image, link).stream()
-                        .mapToLong(topic -> perTopic + 14L * topic.partitions().size())
+                        .mapToLong(topic -> perTopic
+                                + (lastGap(topic).isEmpty() ? 14L : 64L)
+                                        * topic.partitions().size())
                         .sum();
     }
 

@@ -30,7 +30,6 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ExportUsersResponse;
 import io.tidemark.v1.GroupListing;
 import io.tidemark.v1.ListGroupConfigsResponse;
-import io.tidemark.v1.LogFork;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.Quota;
 import io.tidemark.v1.TopicDescription;
@@ -63,7 +62,7 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
     private final KnownOffsets known = new KnownOffsets();
     private volatile boolean hasTransactions;
     private volatile ExportUsersResponse export = ExportUsersResponse.getDefaultInstance();
-    private volatile Map<ByteString, List<LogFork>> forks = Map.of();
+    private volatile Map<ByteString, TopicStatus> histories = Map.of();
 
     /** What the source has refused to list. It is not asked again, because it would audit each denial. */
     private final Set<String> denied = ConcurrentHashMap.newKeySet();
@@ -90,10 +89,11 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
     @Override
     public List<SourceTopic> topics() {
         List<TopicDescription> topics = call(() -> admin.describeTopics(List.of()));
-        forks = topics.stream()
-                .filter(topic -> topic.getStatus().getForksCount() > 0)
+        histories = topics.stream()
+                .filter(topic ->
+                        topic.getStatus().getForksCount() + topic.getStatus().getGapsCount() > 0)
                 .collect(Collectors.toMap(
-                        TopicDescription::getTopicId, topic -> topic.getStatus().getForksList(), (same, last) -> last));
+                        TopicDescription::getTopicId, TopicDescription::getStatus, (same, last) -> last));
         List<String> switched = topics.stream().anyMatch(topic -> isReadOnlyOfLink(topic.getStatus()))
                 ? switchedLinkOwners()
                 : List.of();
@@ -105,8 +105,8 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
     }
 
     @Override
-    public List<LogFork> forks(UUID topicId) {
-        return forks.getOrDefault(WireIds.toWire(topicId), List.of());
+    public TopicStatus history(UUID topicId) {
+        return histories.getOrDefault(WireIds.toWire(topicId), TopicStatus.getDefaultInstance());
     }
 
     /** Before transactions existed, the name of their topic was a user's. */

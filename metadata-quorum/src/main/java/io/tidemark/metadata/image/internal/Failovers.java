@@ -6,14 +6,21 @@ import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.LogFork;
 import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.OffsetGap;
+import io.tidemark.wire.internal.OffsetGaps;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the promotions that may have lost records which clients had read. A switchover loses none. */
 public final class Failovers {
     private Failovers() {}
 
-    /** The last promotion of a topic, and its time in epoch milliseconds. */
-    public record Failover(LogFork fork, long timeMs) {}
+    /** The last promotion of a topic, its time in epoch milliseconds, and the gap that it left. */
+    public record Failover(LogFork fork, long timeMs, OffsetGap gap) {
+        /** Whether a position in the partition's lost records lies in a gap, and therefore skips no new record. */
+        public boolean hasGap(int partition) {
+            return OffsetGaps.resumeOffset(gap, partition) >= 0;
+        }
+    }
 
     /** Null unless the topic's last promotion was a failover in this cluster. It is cheap enough for every request. */
     public static @Nullable Failover of(ClusterImage image, @Nullable TopicImage topic) {
@@ -28,7 +35,10 @@ public final class Failovers {
         }
         return timeMs == 0
                 ? null
-                : new Failover(topic.status().getForks(topic.status().getForksCount() - 1), timeMs);
+                : new Failover(
+                        topic.status().getForks(topic.status().getForksCount() - 1),
+                        timeMs,
+                        OffsetGaps.ofLastFork(topic.status()).orElse(OffsetGap.getDefaultInstance()));
     }
 
     /** Whether the link has promoted its topics without draining its source. */

@@ -3,9 +3,9 @@ package io.tidemark.mirror.source.internal;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.v1.ListGroupConfigsResponse;
-import io.tidemark.v1.LogFork;
 import io.tidemark.v1.Quota;
 import io.tidemark.v1.TopicLifetimes;
+import io.tidemark.v1.TopicStatus;
 import io.tidemark.v1.UserRecord;
 import java.util.List;
 import java.util.Optional;
@@ -43,9 +43,9 @@ public interface InspectedSource {
         return Set.of();
     }
 
-    /** The promotions of a topic as of the last listing. Kafka has none. */
-    default List<LogFork> forks(UUID topicId) {
-        return List.of();
+    /** A status with the promotions and offset gaps of a topic as of the last listing. Kafka has none. */
+    default TopicStatus history(UUID topicId) {
+        return TopicStatus.getDefaultInstance();
     }
 
     /** Whether the source confirms that it has no such topic. A listing also lacks the topics that an ACL hides. */

@@ -13,6 +13,8 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.RecoveryState;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.PartitionTruncation;
+import io.tidemark.v1.TopicStatus;
+import io.tidemark.wire.internal.OffsetGaps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -71,7 +73,16 @@ public final class Assignments {
                 topic.status().getOwner(),
                 image.featureLevel() >= FeatureLevel.TOPIC_STATES,
                 truncation(topic, partition),
-                topic.status().getForksCount() > 0 ? Math.max(0, topic.forkOffset(partition)) : 0);
+                topic.status().getForksCount() > 0 ? Math.max(0, topic.forkOffset(partition)) : 0,
+                resumeOffset(mode, topic.status(), partition));
+    }
+
+    private static long resumeOffset(WriteAccess.Mode mode, TopicStatus status, int partition) {
+        return switch (mode) {
+            case PRODUCE -> OffsetGaps.resumeOffset(status.getGapsList(), partition);
+            case PROMOTING -> OffsetGaps.ofLastFork(status).isPresent() ? Long.MAX_VALUE : 0;
+            case IMPORT, SEALED -> 0;
+        };
     }
 
     private static WriteAccess.Truncation truncation(TopicImage topic, int partition) {

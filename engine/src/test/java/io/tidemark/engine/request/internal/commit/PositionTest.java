@@ -9,6 +9,7 @@ import io.tidemark.engine.request.RequestContext;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.internal.Failovers.Failover;
 import io.tidemark.v1.LogFork;
+import io.tidemark.v1.OffsetGap;
 import java.util.Arrays;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The partition failed over at offset 20, in epoch 1000. */
 class PositionTest {
     private static final Failover FAILOVER = new Failover(
-            LogFork.newBuilder().setLeaderEpoch(1_000).addOffsets(20).build(), 0);
+            LogFork.newBuilder().setLeaderEpoch(1_000).addOffsets(20).build(), 0, OffsetGap.getDefaultInstance());
     private static final ReaderIds IDS = ids("kafka", "a", "app");
 
     private static ReaderIds ids(String listener, String host, String clientId) {
@@ -42,6 +43,18 @@ class PositionTest {
             long offset, int leaderEpoch, boolean isInTransaction, boolean isChecked) {
         CommitSender sender = new CommitSender(IDS.context(), "g", "", isInTransaction);
         assertThat(Position.of(sender, IDS, new CommittedOffset(offset, leaderEpoch, "", 0), FAILOVER) != null)
+                .isEqualTo(isChecked);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"30,false,false", "500,false,false", "30,true,true", "499,true,true", "500,true,false"})
+    void withAGapOnlyATransactionsOffsetInsideItIsChecked(long offset, boolean isInTransaction, boolean isChecked) {
+        Failover withGap = new Failover(
+                FAILOVER.fork(),
+                0,
+                OffsetGap.newBuilder().addCommonEnds(20).addResumeOffsets(500).build());
+        CommitSender sender = new CommitSender(IDS.context(), "g", "", isInTransaction);
+        assertThat(Position.of(sender, IDS, new CommittedOffset(offset, -1, "", 0), withGap) != null)
                 .isEqualTo(isChecked);
     }
 

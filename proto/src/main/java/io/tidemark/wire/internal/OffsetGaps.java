@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.wire.internal;
+
+import io.tidemark.v1.OffsetGap;
+import io.tidemark.v1.TopicStatus;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The rules for the offsets that a failover or a restore skips. A list of gaps is oldest first. */
+public final class OffsetGaps {
+    /** The topic config that gives the size of a gap. */
+    public static final String CONFIG = "fork.offset.gap";
+
+    /** The config's default, which depends on the topic. */
+    public static final String AUTO = "auto";
+
+    /** The size for a changelog of Kafka Streams. */
+    public static final long CHANGELOG_SIZE = 1_000_000_000;
+
+    /** The largest value of the config. */
+    public static final long SIZE_MAX = 100_000_000_000L;
+
+    /** Limits the placeholders that a leader appends at once to 32,769. */
+    public static final long RESUME_MAX = 1L << 46;
+
+    private static final int COUNT_MAX = 8;
+    private static final int BYTES_MAX = 128 << 10;
+
+    private OffsetGaps() {}
+
+    /** The offsets that a topic skips, given the valid values of its config and its cleanup policy. */
+    public static long size(String topic, String config, String cleanupPolicy) {
+        if (!config.equals(AUTO)) {
+            return Long.parseLong(config);
+        }
+        return topic.endsWith("-changelog") && cleanupPolicy.contains("compact") ? CHANGELOG_SIZE : 0;
+    }
+
+    /** Where a new gap of a partition ends, given the highest end that its old history is known to have reached. */
+    public static long nextResumeOffset(List<OffsetGap> earlier, int partition, long oldEnd, long size) {
+        long known = Math.max(oldEnd, resumeOffset(earlier, partition));
+        return Math.min(RESUME_MAX - size, known) + size;
+    }
+
+    /** The sequence of the gap that follows these. */
+    public static long nextSequence(List<OffsetGap> earlier) {
+        return earlier.isEmpty() ? 1 : earlier.get(earlier.size() - 1).getSequence() + 1;
+    }
+
+    /** The lowest offset that a new record may get; 0 without a gap. */
+    public static long resumeOffset(List<OffsetGap> gaps, int partition) {
+        long highest = 0;
+        for (OffsetGap gap : gaps) {
+            highest = Math.max(highest, resumeOffset(gap, partition));
+        }
+        return highest;
+    }
+
+    /** Where one gap ends; -1 if that is unknown, or if the partition was added later. */
+    public static long resumeOffset(OffsetGap gap, int partition) {
+        return partition >= 0 && partition < gap.getResumeOffsetsCount() ? gap.getResumeOffsets(partition) : -1;
+    }
+
+    /** Whether a reader's next offset shows that it may have read lost records. */
+    public static boolean isStale(List<OffsetGap> gaps, int partition, long position) {
+        return gaps.stream()
+                .anyMatch(gap -> position < resumeOffset(gap, partition) && position > gap.getCommonEnds(partition));
+    }
+
+    /** The gap that the topic's last promotion has left, or is about to leave. */
+    public static Optional<OffsetGap> ofLastFork(TopicStatus status) {
+        int forks = status.getForksCount();
+        return status.getGapsList().stream()
+                .filter(gap -> forks > 0
+                        && gap.getLeaderEpoch() == status.getForks(forks - 1).getLeaderEpoch())
+                .reduce((earlier, later) -> later);
+    }
+
+    /** A topic's gaps once it has taken newer ones, which replace its own from their first sequence on. */
+    public static List<OffsetGap> merged(List<OffsetGap> own, List<OffsetGap> newer) {
+        long first = newer.isEmpty() ? Long.MAX_VALUE : newer.get(0).getSequence();
+        List<OffsetGap> all = Stream.concat(own.stream().filter(gap -> gap.getSequence() < first), newer.stream())
+                .toList();
+        int from = Math.max(0, all.size() - COUNT_MAX);
+        while (from < all.size() - 1 && bytes(all.subList(from, all.size())) > BYTES_MAX) {
+            from++;
+        }
+        return all.subList(from, all.size());
+    }
+
+    private static long bytes(List<OffsetGap> gaps) {
+        return gaps.stream().mapToLong(OffsetGap::getSerializedSize).sum();
+    }
+
+    /** Whether a list from another cluster or a client can be stored. */
+    public static boolean isValid(List<OffsetGap> gaps) {
+        long previous = 0;
+        for (OffsetGap gap : gaps) {
+            if (gap.getSequence() <= previous
+                    || gap.getSequence() > Integer.MAX_VALUE
+                    || gap.getSize() < 0
+                    || gap.getSize() > SIZE_MAX
+                    || gap.getCommonEndsCount() != gap.getResumeOffsetsCount()
+                    || gap.getResumeOffsetsList().stream().anyMatch(offset -> offset > RESUME_MAX)) {
+                return false;
+            }
+            previous = gap.getSequence();
+        }
+        return true;
+    }
+}
