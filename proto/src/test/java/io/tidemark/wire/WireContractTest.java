@@ -63,6 +63,7 @@ class WireContractTest {
             TopicStateOuterClass.getDescriptor(),
             Drill.getDescriptor(),
             History.getDescriptor(),
+            io.tidemark.v1.Warning.getDescriptor(),
             GroupConfig.getDescriptor(),
             ShareServiceProto.getDescriptor(),
             Produce.getDescriptor(),

@@ -4,6 +4,7 @@ package io.tidemark.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.diagnostics.FindingCode;
+import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,10 +15,30 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Generates the references of error and finding codes from their comments. Rewrite them with {@code -Dgolden.rewrite=true}. */
+/** Generates the references of error, finding and warning codes from their comments. Rewrite them with {@code -Dgolden.rewrite=true}. */
 class CodePagesTest {
     private static final Pattern ERROR = Pattern.compile("((?:  //.*\\n)++)  ERROR_CODE_(\\w+) = (\\d+)");
     private static final Pattern FINDING = Pattern.compile("(?s)    /\\*\\*(.*?)\\*/\\s+([A-Z_]+)\\(Severity");
+
+    private static final Pattern WARNING =
+            Pattern.compile("(?s)    // (## [^\\n]+)|    /\\*\\*(.*?)\\*/\\s+([A-Z_]+)\\(WARNING_SEVERITY_([A-Z]+)");
+    private static final String WARNINGS_INTRODUCTION = """
+            # Warning codes
+
+            Generated from `WarningCode` by `CodePagesTest`. Switches, changes of a link, restores and restore drills print their
+            warnings as sentences. With `--output json`, the key `findings` has each one's `code`, `severity`, `subjects` and `message`.
+            Codes are stable, and later releases add more. Subjects are topics, groups, or partitions such as `orders-0`; a switch's
+            plan gives at most 20 for a warning.
+
+            | Severity | Meaning | Exit code once the command has done its work |
+            |---|---|---|
+            | loss | What the operation gives up by its nature | 0 |
+            | error | The result is incomplete or inexact | 3 |
+            | warning | A risk, or a difference from the source, that may need action | 0 |
+            | info | Advice, or a fact about the operation | 0 |
+
+            A plan starts with its losses and errors, and exits with 0 if it could run.
+            """;
 
     @Test
     void everyErrorCodeIsExplained() throws IOException {
@@ -54,12 +75,31 @@ class CodePagesTest {
                 .map(code -> row(
                         code.group(2),
                         FindingCode.valueOf(code.group(2)).severity().name().toLowerCase(Locale.ROOT),
-                        code.group(1).replace(" * ", " ").replaceAll("\\{@\\w+ (.*?)}", "`$1`")))
+                        markdown(code.group(1))))
                 .sorted()
                 .forEach(page::append);
 
         assertThat(codes).hasSameSizeAs(FindingCode.values());
         check("finding-codes.md", page.toString());
+    }
+
+    @Test
+    void everyWarningCodeIsExplained() throws IOException {
+        List<MatchResult> parts = find(WARNING, "proto/src/main/java/io/tidemark/text/internal/WarningCode.java");
+        StringBuilder page = new StringBuilder(WARNINGS_INTRODUCTION);
+        for (MatchResult part : parts) {
+            page.append(
+                    part.group(1) != null
+                            ? "\n" + part.group(1) + "\n| Code | Severity | Cause and remedy |\n|---|---|---|\n"
+                            : row(part.group(3), part.group(4).toLowerCase(Locale.ROOT), markdown(part.group(2))));
+        }
+
+        assertThat(parts).filteredOn(part -> part.group(1) == null).hasSameSizeAs(WarningCode.values());
+        check("warning-codes.md", page.toString());
+    }
+
+    private static String markdown(String javadoc) {
+        return javadoc.replace(" * ", " ").replaceAll("\\{@\\w+ (.*?)}", "`$1`");
     }
 
     private static List<MatchResult> find(Pattern pattern, String source) throws IOException {

@@ -4,13 +4,17 @@ package io.tidemark.cli.mirror;
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.ConsentOptions;
 import io.tidemark.cli.terminal.ExitCode;
+import io.tidemark.cli.terminal.PlanWarnings;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Units;
 import io.tidemark.client.admin.MirrorAdmin;
+import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.AlterMirrorRequest;
 import io.tidemark.v1.MirrorAccess;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorPatterns;
+import io.tidemark.v1.MirrorPhase;
+import io.tidemark.v1.PlanWarning;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,13 +28,17 @@ final class LinkEdits {
     private LinkEdits() {}
 
     /** A copy that leaves its link without a promotion is no longer subject to the cut. */
-    private static Optional<String> tornWarning(MirrorDescription mirror, List<String> leaving) {
+    private static List<PlanWarning> tornWarning(MirrorDescription mirror, List<String> leaving) {
         return mirror.getPartitionsList().stream()
                 .filter(partition -> partition.getHasTransactions() && leaving.contains(partition.getTopic()))
-                .findFirst()
-                .map(partition -> "A transaction can be torn: outside the mirror, topics such as "
-                        + partition.getTopic()
-                        + " show all copied records. Only a failover or a switchover keeps transactions whole.");
+                .limit(1)
+                .map(
+                        partition -> WarningCode.COPY_LEAVES_LINK.of(
+                                leaving,
+                                "A transaction can be torn: outside the mirror, topics such as "
+                                        + partition.getTopic()
+                                        + " show all copied records. Only a failover or a switchover keeps transactions whole."))
+                .toList();
     }
 
     @Command(
@@ -120,10 +128,11 @@ final class LinkEdits {
             List<String> dropped = new ArrayList<>(before.getTopicsList());
             MirrorDescription changed = mirrors.alter(request.setName(name).build());
             dropped.removeAll(changed.getTopicsList());
-            dropped.forEach(
-                    topic -> terminal.warn("Topic " + topic + " is no longer copied. It stays here, read-only."));
-            tornWarning(before, dropped).ifPresent(terminal::warn);
-            return confirm(changed, "Changed mirror " + name + ".");
+            List<PlanWarning> warnings = new ArrayList<>();
+            dropped.forEach(topic -> warnings.add(WarningCode.TOPIC_NO_LONGER_COPIED.of(
+                    topic, "Topic " + topic + " is no longer copied. It stays here, read-only.")));
+            warnings.addAll(tornWarning(before, dropped));
+            return confirm(changed, "Changed mirror " + name + ".", warnings);
         }
 
         private static Optional<MirrorPatterns> patterns(List<String> given) {
@@ -219,7 +228,7 @@ final class LinkEdits {
             super(session);
         }
 
-        record Report(String name, boolean deleted, List<String> keptTopics) {}
+        record Report(String name, boolean deleted, List<String> keptTopics, List<PlanWarnings.Entry> findings) {}
 
         @Override
         int run(MirrorAdmin mirrors) {
@@ -233,13 +242,18 @@ final class LinkEdits {
                             ", which is needed to make the old source read-only and to fail back";
                         default -> "";
                     };
-            tornWarning(mirror, mirror.getTopicsList()).ifPresent(terminal::warn);
+            // A promoted topic is no longer subject to the cut.
+            boolean isFollowing = mirror.getLink().getPhase() == MirrorPhase.MIRROR_PHASE_MIRRORING
+                    || mirror.getLink().getPhase() == MirrorPhase.MIRROR_PHASE_DRAINING;
+            List<PlanWarning> warnings = isFollowing ? tornWarning(mirror, mirror.getTopicsList()) : List.of();
+            PlanWarnings.print(terminal, warnings);
             boolean confirmed = consent.isGiven(terminal, "delete mirror " + name + consequence);
             if (confirmed) {
                 mirrors.delete(name);
             }
             if (output.isJson()) {
-                terminal.json(new Report(name, confirmed, List.copyOf(mirror.getTopicsList())));
+                terminal.json(new Report(
+                        name, confirmed, List.copyOf(mirror.getTopicsList()), PlanWarnings.entries(warnings)));
             } else if (confirmed) {
                 terminal.line("Deleted mirror " + name + ". Its topics are kept.");
             }

@@ -3,10 +3,15 @@ package io.tidemark.cli.mirror;
 
 import io.tidemark.cli.mirror.LinkStatus.Partition;
 import io.tidemark.cli.mirror.LinkStatus.Tail;
+import io.tidemark.cli.terminal.PlanWarnings;
 import io.tidemark.cli.terminal.Printable;
 import io.tidemark.cli.terminal.Table;
 import io.tidemark.cli.terminal.Terminal;
+import io.tidemark.text.internal.MirrorWarnings;
+import io.tidemark.text.internal.Names;
+import io.tidemark.text.internal.Warnings;
 import io.tidemark.v1.MirrorPlan;
+import io.tidemark.v1.PlanWarning;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -70,13 +75,17 @@ final class MirrorText {
         LinkStatus link = LinkStatus.of(plan.getMirror());
         terminal.line(
                 "Plan for the " + operation + " of mirror " + link.settings().name() + ":");
+        List<PlanWarning> warnings = MirrorWarnings.of(plan);
+        PlanWarnings.print(terminal, warnings.stream().filter(Warnings::isLoss).toList());
+        tails(terminal, Tail.of(plan.getTailsList()));
         for (int step = 0; step < plan.getStepsCount(); step++) {
             terminal.line("  " + (step + 1) + ". " + Printable.inline(plan.getSteps(step)));
         }
+        PlanWarnings.print(
+                terminal,
+                warnings.stream().filter(warning -> !Warnings.isLoss(warning)).toList());
         recoveryPoint(terminal, link);
         partitions(terminal, link.partitions());
-        tails(terminal, Tail.of(plan.getTailsList()));
-        plan.getWarningsList().forEach(warning -> terminal.warn(Printable.inline(warning)));
     }
 
     static void tails(Terminal terminal, List<Tail> tails) {
@@ -149,8 +158,7 @@ final class MirrorText {
                             .add(row.label()));
         }
         table.print(terminal);
-        notes.forEach((note, labels) -> terminal.line(labels.get(0)
-                + (labels.size() > 1 ? " and " + (labels.size() - 1) + " more" : "") + ": " + Printable.inline(note)));
+        notes.forEach((note, labels) -> terminal.line(Names.first(labels) + ": " + Printable.inline(note)));
     }
 
     private static String patterns(List<String> patterns, List<String> excluded) {

@@ -4,14 +4,15 @@ package io.tidemark.cli.mirror;
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.ConsentOptions;
 import io.tidemark.cli.terminal.ExitCode;
+import io.tidemark.cli.terminal.PlanWarnings;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Units;
 import io.tidemark.client.admin.MirrorAdmin;
-import io.tidemark.text.internal.AccessNotices;
+import io.tidemark.text.internal.MirrorWarnings;
+import io.tidemark.text.internal.Warnings;
 import io.tidemark.v1.MirrorDescription;
-import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPlan;
-import io.tidemark.v1.MirrorSwitch;
+import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.SwitchMirrorRequest;
 import java.time.Duration;
 import java.util.List;
@@ -46,7 +47,8 @@ abstract class SwitchCommand extends LinkCommand {
             LinkStatus before,
             @Nullable LinkStatus after,
             @Nullable Long elapsedMs,
-            boolean transactionsAtRisk) {}
+            boolean transactionsAtRisk,
+            List<PlanWarnings.Entry> findings) {}
 
     /** The kind of switch and its options. */
     abstract SwitchMirrorRequest.Builder request();
@@ -69,7 +71,7 @@ abstract class SwitchCommand extends LinkCommand {
         }
         if (!request.getExecute()) {
             if (output.isJson()) {
-                terminal.json(report(operation, plan, null, null));
+                terminal.json(report(operation, plan, MirrorWarnings.of(plan), null, null));
             }
             consent.isGiven(terminal, "start the " + operation + " of mirror " + name);
             return ExitCode.OK;
@@ -78,85 +80,33 @@ abstract class SwitchCommand extends LinkCommand {
         MirrorDescription after = mirrors.awaitSwitch(name, request.getKind(), Duration.ofMillis(timeoutMs));
         terminal.clearProgress();
         long elapsedMs = (System.nanoTime() - startNanos) / 1_000_000;
-        List<String> fullCopies = after.getLink().getFullCopiesList().stream()
-                .filter(line -> !plan.getWarningsList().contains(line))
-                .toList();
+        SwitchOutcome outcome = new SwitchOutcome(request.getKind(), plan, after);
         if (output.isJson()) {
-            terminal.json(report(
-                    operation,
-                    plan.toBuilder()
-                            .addAllWarnings(fullCopies)
-                            .addAllWarnings(after.getLink().getReversalProblemsList())
-                            .build(),
-                    LinkStatus.of(after),
-                    elapsedMs));
+            MirrorPlan complete = plan.toBuilder()
+                    .addAllWarnings(Warnings.messages(outcome.ofReversal()))
+                    .addAllWarnings(after.getLink().getReversalProblemsList())
+                    .build();
+            terminal.json(report(operation, complete, outcome.all(), LinkStatus.of(after), elapsedMs));
         } else {
             terminal.line("");
             terminal.line(
                     "Completed the " + operation + " of mirror " + name + " in " + MirrorText.seconds(elapsedMs) + ".");
             terminal.line(nextStep(after));
-            fullCopies.forEach(terminal::warn);
+            PlanWarnings.print(terminal, outcome.ofReversal());
             if (!after.getLink().getTailsList().equals(plan.getTailsList())) {
                 MirrorText.tails(terminal, LinkStatus.of(after).tails());
             }
         }
-        int exitCode = exitCode(request.getKind(), plan, after.getLink());
-        return movedNothing(request.getKind(), after) ? ExitCode.UNHEALTHY : exitCode;
-    }
-
-    /** Warns if a switch that should move writes had no topic. */
-    private boolean movedNothing(MirrorSwitch kind, MirrorDescription after) {
-        boolean nothing = (kind == MirrorSwitch.MIRROR_SWITCH_FAILOVER || kind == MirrorSwitch.MIRROR_SWITCH_SWITCHOVER)
-                && after.getTopicsCount() == 0;
-        if (nothing) {
-            terminal.warn(
-                    "The mirror has no topic here, so no records or group offsets have moved. Check its filters with 'tidemark mirror describe "
-                            + name + "'.");
-        }
-        return nothing;
-    }
-
-    /** Says what a completed switch has left out. */
-    private int exitCode(MirrorSwitch kind, MirrorPlan plan, MirrorLink link) {
-        boolean leftTopics = kind == MirrorSwitch.MIRROR_SWITCH_FAILOVER && link.getUncopiedTopicsCount() > 0;
-        if (leftTopics) {
-            terminal.warn("The failover did not move these selected topics, or not all their partitions: "
-                    + String.join(", ", link.getUncopiedTopicsList())
-                    + ". Restore them from the source or a backup before you start their applications.");
-        }
-        if (kind == MirrorSwitch.MIRROR_SWITCH_FAILOVER && link.getUncommittedGroupsCount() > 0) {
-            terminal.warn("The last offsets of these groups, and perhaps of others, were not committed: "
-                    + String.join(", ", link.getUncommittedGroupsList())
-                    + ". Check them with 'tidemark group describe' before you start their applications.");
-            return ExitCode.UNHEALTHY;
-        }
-        if (plan.getTransactionsAtRisk()) {
-            terminal.warn("The topics accept writes, but transactions are at risk; see the plan's warnings."
-                    + " Reconcile your applications' input and output before you start them.");
-            return ExitCode.UNHEALTHY;
-        }
-        boolean leftRecords = kind == MirrorSwitch.MIRROR_SWITCH_SWITCHOVER && link.getTailsCount() > 0;
-        if (leftRecords) {
-            terminal.warn("The old source took writes during the switchover. The listed records were not moved.");
-        }
-        if (link.getReversalProblemsCount() > 0) {
-            terminal.warn("When the switch ended, the reversed link did not copy these topics, so they had no standby."
-                    + " Check 'tidemark mirror describe " + name + "' on the old source.");
-            link.getReversalProblemsList().forEach(terminal::warn);
-        }
-        boolean accessDiffers =
-                (kind == MirrorSwitch.MIRROR_SWITCH_FAILBACK || kind == MirrorSwitch.MIRROR_SWITCH_SWITCHOVER)
-                        && AccessNotices.areAmong(link.getFullCopiesList());
-        if (accessDiffers) {
-            terminal.warn("This cluster lacks the listed changes of users, quotas or ACLs. Repeat them here.");
-        }
-        return leftTopics || leftRecords || accessDiffers || link.getReversalProblemsCount() > 0
-                ? ExitCode.UNHEALTHY
-                : ExitCode.OK;
+        PlanWarnings.print(terminal, outcome.ofResult());
+        return PlanWarnings.exitCode(outcome.all());
     }
 
     private static Report report(
-            String operation, MirrorPlan plan, @Nullable LinkStatus after, @Nullable Long elapsedMs) {
+            String operation,
+            MirrorPlan plan,
+            List<PlanWarning> warnings,
+            @Nullable LinkStatus after,
+            @Nullable Long elapsedMs) {
         return new Report(
                 operation,
                 after != null,
@@ -166,6 +116,7 @@ abstract class SwitchCommand extends LinkCommand {
                 LinkStatus.of(plan.getMirror()),
                 after,
                 elapsedMs,
-                plan.getTransactionsAtRisk());
+                plan.getTransactionsAtRisk(),
+                PlanWarnings.entries(warnings));
     }
 }

@@ -179,6 +179,9 @@ public final class FeatureLevel {
     /** Topics can skip offsets in a failover or a restore. */
     public static final int OFFSET_GAPS = 12;
 
+    /** Links store their warnings, and copies the reason why they stopped, with a code. */
+    public static final int WARNING_CODES = 12;
+
     /** The highest level that this software supports. */
     public static final int LATEST = 12;
 

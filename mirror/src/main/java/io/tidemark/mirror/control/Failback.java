@@ -12,6 +12,8 @@ import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.mirror.sync.CommonPrefix;
 import io.tidemark.mirror.sync.Reversal;
+import io.tidemark.text.internal.MirrorWarnings;
+import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.FetchedPartition;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionRecord;
@@ -84,9 +86,11 @@ final class Failback implements AutoCloseable {
                     .toBuilder();
             new Survivors(target, control, failback.pool, failback::isLate).mark(request, topics.copied());
             if (failback.late) {
-                request.getLinkBuilder()
-                        .addFullCopies("This plan had no time to compare every partition. The failback compares them"
-                                + " all, and may list more records or copy more topics in full.");
+                MirrorWarnings.addOfReversal(
+                        request.getLinkBuilder(),
+                        WarningCode.UNMIRRORED_LIST_INEXACT.of(
+                                "This plan had no time to compare every partition. The failback compares them"
+                                        + " all, and may list more records or copy more topics in full."));
             }
             return request.build();
         }

@@ -29,6 +29,8 @@ import io.tidemark.mirror.sync.Reversal;
 import io.tidemark.mirror.sync.SwitchDecision;
 import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.mirror.sync.internal.PromotedAccess;
+import io.tidemark.text.internal.MirrorWarnings;
+import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.AlterMirrorRequest;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.DescribeMirrorRequest;
@@ -41,6 +43,7 @@ import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorReport;
 import io.tidemark.v1.MirrorSpec;
 import io.tidemark.v1.MirrorSplit;
+import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.ReverseMirrorRequest;
 import io.tidemark.v1.SwitchMirrorRequest;
 import java.util.List;
@@ -230,12 +233,13 @@ final class LinkOperations {
             // Throws if an address is malformed.
             ClientConfig.of(reverseSource);
         }
+        // Before the recovery points are measured, so that the plan's time of day is never too late.
+        long wallMs = target.broker().clock().wallMs();
         MirrorDescription mirror = settled(request);
         ClusterImage image = target.image();
         SwitchDecision decision = request.getKind() == MIRROR_SWITCH_RESYNC && request.getTopicsCount() == 0
                 ? ResyncCheck.decide(target, image, mirror, request)
-                : new SwitchDecision(
-                        image, mirror, request, target.broker().clock().wallMs());
+                : new SwitchDecision(image, mirror, request, wallMs);
         MirrorPlan.Builder plan = decision.plan().toBuilder();
         ChangeMirror.Builder change = decision.change().toBuilder();
         MirrorPhase next = change.getLink().getPhase();
@@ -287,10 +291,12 @@ final class LinkOperations {
                             .limit(LISTED_GROUPS_MAX)
                             .toList();
             if (!failed.isEmpty()) {
-                String warning = Cuts.offsetsWarning("the coordinator of group " + failed.get(0)
-                        + ", and perhaps of others, did not take the last offsets");
-                plan.addWarnings(warning);
-                promoted.addFailoverWarnings(warning).addAllUncommittedGroups(failed);
+                PlanWarning warning = WarningCode.GROUP_OFFSETS_NOT_COMMITTED.of(
+                        failed,
+                        Cuts.offsetsWarning("the coordinator of group " + failed.get(0)
+                                + ", and perhaps of others, did not take the last offsets"));
+                MirrorWarnings.add(plan, warning);
+                MirrorWarnings.addOfFailover(promoted.addAllUncommittedGroups(failed), warning);
             }
         } finally {
             Tasks.stop(pool);

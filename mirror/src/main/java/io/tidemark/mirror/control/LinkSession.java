@@ -300,6 +300,7 @@ final class LinkSession implements AutoCloseable {
                         .clearOptions()
                         .clearReversalProblems()
                         .clearTails()
+                        .clearFindings()
                         .clearFullCopies()));
     }
 
@@ -405,6 +406,8 @@ final class LinkSession implements AutoCloseable {
                         .setFenceVersion(fenceVersion)
                         .addAllReversalProblems(problems)
                         .addAllTails(reversed.getTailsList())
+                        .clearFindings()
+                        .addAllFindings(reversed.getFindingsList())
                         .addAllFullCopies(reversed.getFullCopiesList())));
         return "";
     }

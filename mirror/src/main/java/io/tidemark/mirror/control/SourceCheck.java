@@ -17,7 +17,9 @@ import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.Reversal;
 import io.tidemark.mirror.sync.SwitchoverCheck;
 import io.tidemark.mirror.sync.TopicSync;
+import io.tidemark.text.internal.MirrorWarnings;
 import io.tidemark.text.internal.Names;
+import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPlan;
 import io.tidemark.v1.ReverseMirrorRequest;
@@ -111,7 +113,10 @@ final class SourceCheck {
         TopicSync sync = TopicSync.of(image, link, SourceListing.latest(source, link));
         SwitchoverCheck.require(SwitchoverCheck.ofProblems(sync.problems()));
         OmissionSurvey.now(image, link, source, sync)
-                .forEach(omission -> plan.addWarnings(omission.getSubject() + ": " + omission.getMessage()));
+                .forEach(omission -> MirrorWarnings.add(
+                        plan,
+                        WarningCode.LEFT_OUT.of(
+                                omission.getSubject(), omission.getSubject() + ": " + omission.getMessage())));
     }
 
     /** Release 0.3.0 and its predecessors neither follow nor rename a topic whose name begins with two underscores. */
@@ -129,16 +134,22 @@ final class SourceCheck {
                 preview.getTopicsList().stream()
                         .noneMatch(topic -> topic.getNewName().startsWith("__")),
                 "reversing the link for " + need);
-        plan.addWarnings("The reversed link may not follow every topic. Following " + need + ".");
+        MirrorWarnings.add(
+                plan,
+                WarningCode.OLD_SOURCE_LEVEL_TOO_LOW.of(
+                        names, "The reversed link may not follow every topic. Following " + need + "."));
     }
 
     /** A rename frees a name until the reversed link creates the copy, and only the source's quorum can keep it meanwhile. */
     private void warnOfFreedNames(SourceControl control, ReverseMirrorRequest preview) {
         if (preview.getTopicsList().stream().anyMatch(TopicAlteration::hasNewName)
                 && control.featureLevel() < FeatureLevel.OWNED_NAMES) {
-            plan.addWarnings("Stop the old source's clients first. Below feature level " + FeatureLevel.OWNED_NAMES
-                    + " they can create a renamed topic again there and write to it, and release 0.3.0 does so"
-                    + " automatically for a Kafka producer that retries.");
+            MirrorWarnings.add(
+                    plan,
+                    WarningCode.OLD_SOURCE_LEVEL_TOO_LOW.of(
+                            "Stop the old source's clients first. Below feature level " + FeatureLevel.OWNED_NAMES
+                                    + " they can create a renamed topic again there and write to it, and release 0.3.0 does so"
+                                    + " automatically for a Kafka producer that retries."));
         }
     }
 
@@ -153,8 +164,38 @@ final class SourceCheck {
                         .map(key -> key + " of " + match.source().getName()))
                 .toList();
         if (!differences.isEmpty()) {
-            plan.addWarnings("The reversed link replaces the old source's " + Names.brief(differences)
-                    + " with this cluster's. To keep a value, set it here too.");
+            MirrorWarnings.add(
+                    plan,
+                    WarningCode.DURABILITY_REPLACED.of("The reversed link replaces the old source's "
+                            + Names.brief(differences) + " with this cluster's. To keep a value, set it here too."));
+        }
+    }
+
+    private void warnOfReversedLink(SourceControl control) {
+        if (link.getSpec().hasAccess()) {
+            MirrorWarnings.add(
+                    plan,
+                    control.featureLevel() < FeatureLevel.STANDBY_ACCESS
+                            ? WarningCode.OLD_SOURCE_LEVEL_TOO_LOW.of(
+                                    "The reversed link copies no users, quotas or ACLs of users while the source is below feature level "
+                                            + FeatureLevel.STANDBY_ACCESS + ".")
+                            : WarningCode.ACCESS_COPIED_BACK.of(
+                                    "The reversed link copies the selected users back, with the changes and deletions made here."));
+        }
+        String unreachable = control.checkReversal(
+                new Reversal(image, link, List.of()).request().getLink());
+        if (!unreachable.isEmpty()) {
+            MirrorWarnings.add(
+                    plan,
+                    WarningCode.REVERSED_LINK_UNREACHABLE.of(
+                            "The reversed link will not copy, because the source cannot read this cluster. Pass --reverse-source, or give its brokers a file for this cluster in mirror.credentials.dir. "
+                                    + unreachable));
+        } else if (target.broker().loops().tls() != null && control.featureLevel() < FeatureLevel.MIRROR_OMISSIONS) {
+            // Such a source may be too old to check.
+            MirrorWarnings.add(
+                    plan,
+                    WarningCode.REVERSED_LINK_UNREACHABLE.of(
+                            "the reversed link copies only if the source's brokers have a file for this cluster in mirror.credentials.dir"));
         }
     }
 
@@ -163,23 +204,7 @@ final class SourceCheck {
                 !Links.excludes(link.getSpec()) || control.featureLevel() >= FeatureLevel.MIRROR_OPERATIONS,
                 "the reversed link has exclude filters, which need feature level " + FeatureLevel.MIRROR_OPERATIONS
                         + " on the source; run `tidemark features upgrade` there");
-        if (link.getSpec().hasAccess()) {
-            plan.addWarnings(
-                    control.featureLevel() < FeatureLevel.STANDBY_ACCESS
-                            ? "The reversed link copies no users, quotas or ACLs of users while the source is below feature level "
-                                    + FeatureLevel.STANDBY_ACCESS + "."
-                            : "The reversed link copies the selected users back, with the changes and deletions made here.");
-        }
-        String unreachable = control.checkReversal(
-                new Reversal(image, link, List.of()).request().getLink());
-        if (!unreachable.isEmpty()) {
-            plan.addWarnings(
-                    "The reversed link will not copy, because the source cannot read this cluster. Pass --reverse-source, or give its brokers a file for this cluster in mirror.credentials.dir. "
-                            + unreachable);
-        } else if (target.broker().loops().tls() != null) {
-            plan.addWarnings(
-                    "the reversed link copies only if the source's brokers have a file for this cluster in mirror.credentials.dir");
-        }
+        warnOfReversedLink(control);
         ReverseMirrorRequest preview =
                 Failback.reversal(target, control, link, topics, control.stableEnds(topics.affected()), true);
         if (failback) {
@@ -198,20 +223,19 @@ final class SourceCheck {
         checkUnderscores(control, topics, preview);
         warnOfFreedNames(control, preview);
         if (failback) {
-            plan.addAllTails(preview.getLink().getTailsList())
-                    .addAllWarnings(preview.getLink().getFullCopiesList());
+            MirrorWarnings.add(
+                    plan.addAllTails(preview.getLink().getTailsList()), MirrorWarnings.ofReversal(preview.getLink()));
         }
         if (!topics.uncopied().isEmpty()) {
-            List<String> names = topics.uncopied().stream()
-                    .map(TopicDescription::getName)
-                    .limit(NAMES_MAX)
-                    .toList();
-            plan.addWarnings(
-                    "These topics of the old source were never copied, and are kept there as NAME.diverged.N too: "
-                            + String.join(", ", names)
-                            + (topics.uncopied().size() > NAMES_MAX
-                                    ? " and " + (topics.uncopied().size() - NAMES_MAX) + " more."
-                                    : "."));
+            List<String> names =
+                    topics.uncopied().stream().map(TopicDescription::getName).toList();
+
+            MirrorWarnings.add(
+                    plan,
+                    WarningCode.TOPICS_ONLY_ON_OLD_SOURCE.of(
+                            names,
+                            "These topics of the old source were never copied, and are kept there as NAME.diverged.N too: "
+                                    + Names.some(names, NAMES_MAX) + "."));
         }
     }
 }

@@ -6,6 +6,8 @@ import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.remote.CommandParts;
 import io.tidemark.record.Batches;
 import io.tidemark.record.RecordBatch;
+import io.tidemark.text.internal.MirrorWarnings;
+import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.FetchedPartition;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorOffsetRange;
@@ -63,9 +65,12 @@ record Survivors(TargetCluster target, SourceControl control, ExecutorService po
             }
         }
         if (!doubtful.isEmpty()) {
-            link.addFullCopies("The unmirrored records of " + doubtful
-                    + " begin with the first transaction that the failover dropped. This cluster may have some of the"
-                    + " later ones, at the same offsets. Compare them before you replay any, or you duplicate them.");
+            MirrorWarnings.addOfReversal(
+                    link,
+                    WarningCode.UNMIRRORED_LIST_INEXACT.of(
+                            "The unmirrored records of " + doubtful
+                                    + " begin with the first transaction that the failover dropped. This cluster may have some of the"
+                                    + " later ones, at the same offsets. Compare them before you replay any, or you duplicate them."));
         }
     }
 

@@ -132,6 +132,9 @@ final class TargetCluster implements AutoCloseable {
     }
 
     void submit(ChangeMirror.Builder change) {
+        if (change.hasLink() && image().featureLevel() < FeatureLevel.WARNING_CODES) {
+            change.getLinkBuilder().clearFindings();
+        }
         submit(new TopicStateCommands.ChangeLink(change.build()));
     }
 

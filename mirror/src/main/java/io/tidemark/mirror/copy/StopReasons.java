@@ -2,26 +2,27 @@
 package io.tidemark.mirror.copy;
 
 import io.tidemark.mirror.source.SourcePartition;
+import io.tidemark.text.internal.UncodedMessages;
 
 /** The messages about a copy that does not, or may not, continue its source. The stored text identifies the state. */
 final class StopReasons {
-    private static final String TRUNCATED = "the source was truncated";
+
     private static final String REMEDY = ". The mirror keeps its records; resync it to copy the topic again";
 
     private StopReasons() {}
 
     static CopyState stateOf(String reason) {
-        return reason.startsWith(TRUNCATED) ? CopyState.SOURCE_TRUNCATED : CopyState.TOMBSTONES_EXPIRED;
+        return UncodedMessages.isTruncation(reason) ? CopyState.SOURCE_TRUNCATED : CopyState.TOMBSTONES_EXPIRED;
     }
 
     static String truncated(SourcePartition source, long lostOffset, long copiedEndOffset) {
-        return TRUNCATED + ": " + source + " lost its records from offset " + lostOffset
+        return UncodedMessages.TRUNCATED + ": " + source + " lost its records from offset " + lostOffset
                 + " or earlier, and they were copied up to " + copiedEndOffset + REMEDY;
     }
 
     static String replaced(SourcePartition source, long copiedEndOffset) {
-        return TRUNCATED + ": " + source + " no longer has the records that were copied up to offset " + copiedEndOffset
-                + ", as after a start from older data" + REMEDY;
+        return UncodedMessages.TRUNCATED + ": " + source + " no longer has the records that were copied up to offset "
+                + copiedEndOffset + ", as after a start from older data" + REMEDY;
     }
 
     static String endsBelow(SourcePartition source, long endOffset) {

@@ -16,6 +16,11 @@ import io.tidemark.metadata.image.internal.OwnedNames;
 import io.tidemark.mirror.copy.CopyLimits;
 import io.tidemark.mirror.source.internal.CutEnds;
 import io.tidemark.record.CommitTimes;
+import io.tidemark.text.internal.MirrorWarnings;
+import io.tidemark.text.internal.Names;
+import io.tidemark.text.internal.UncodedMessages;
+import io.tidemark.text.internal.WarningCode;
+import io.tidemark.text.internal.Warnings;
 import io.tidemark.v1.MirrorCut;
 import io.tidemark.v1.MirrorCutOffset;
 import io.tidemark.v1.MirrorDescription;
@@ -26,6 +31,7 @@ import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorSpec;
 import io.tidemark.v1.MirrorVoid;
 import io.tidemark.v1.OffsetToCommit;
+import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicStatus;
 import java.util.List;
@@ -45,8 +51,17 @@ public final class Cuts {
 
     private static final String TORN = "A transaction can be torn: ";
 
-    /** Begins the warnings that make a failover fail. A link stores their text, so a repeated request has the same outcome. */
-    private static final String AT_RISK = "Transactions are at risk. ";
+    /** The causes that put transactions at risk, where they are errors. */
+    private static final Set<WarningCode> RISKS = Set.of(
+            WarningCode.TRANSACTIONS_AT_RISK,
+            WarningCode.TRANSACTION_COPY_BEHIND,
+            WarningCode.TRANSACTION_RECORDS_REMOVED,
+            WarningCode.TRANSACTION_TOPIC_NOT_COPIED,
+            WarningCode.TRANSACTION_RESYNC_PENDING,
+            WarningCode.TRANSACTION_MISDATED,
+            WarningCode.TRANSACTION_INPUT_TRIMMED,
+            WarningCode.TRANSACTION_OFFSETS_UNCERTAIN,
+            WarningCode.TRANSACTION_LEVEL_TOO_LOW);
 
     private Cuts() {}
 
@@ -175,21 +190,45 @@ public final class Cuts {
         MirrorSpec spec = link.getSpec();
         boolean isCut = MirrorCuts.isNeeded(image, spec.getName());
         if (failover && isChained(image, link)) {
-            explainChain(isCut ? AT_RISK : "", plan);
+            explainChain(isCut, plan);
         }
         if (!Links.controlsSource(link)) {
             if (failover) {
-                plan.addWarnings(
-                        TORN
-                                + "a Kafka source has no commit times, so each partition keeps the committed records that it has copied.");
+                warn(
+                        plan,
+                        WarningCode.TRANSACTION_SOURCE_INEXACT.of(
+                                TORN
+                                        + "a Kafka source has no commit times, so each partition keeps the committed records that it has copied."));
             }
             return;
         } else if (!isCut && mirror.getPartitionsList().stream().noneMatch(MirrorPartitionStatus::getHasTransactions)) {
             return;
         }
-        if (spec.getTopicsCount() + spec.getExcludeTopicsCount() > 0) {
-            plan.addWarnings(TORN
-                    + "if it also wrote to a topic that this mirror does not select, only its other records move.");
+        explainUncopied(mirror, failover, isCut, plan);
+        if (!failover) {
+            warn(
+                    plan,
+                    WarningCode.TRANSACTION_DELAYS_SWITCH.of(
+                            "Nobody can write until the source's open transactions have ended or timed out. Stop their producers first."));
+        } else if (isCut) {
+            explainCut(image, mirror, plan);
+        } else {
+            warn(
+                    plan,
+                    WarningCode.TRANSACTION_LEVEL_TOO_LOW.of(TORN + "this cluster needs feature level "
+                            + FeatureLevel.TRANSACTIONS + " to keep them whole."));
+        }
+    }
+
+    private static void explainUncopied(
+            MirrorDescription mirror, boolean failover, boolean isCut, MirrorPlan.Builder plan) {
+        MirrorSpec spec = mirror.getLink().getSpec();
+        if (filters(spec.getTopicsList(), spec.getExcludeTopicsList())) {
+            warn(
+                    plan,
+                    WarningCode.TRANSACTION_TOPIC_NOT_SELECTED.of(
+                            TORN
+                                    + "if it also wrote to a topic that this mirror does not select, only its other records move."));
         }
         List<String> uncopied = mirror.getReport().getProblemsList().stream()
                 .filter(problem -> problem.getKind() == MIRROR_PROBLEM_KIND_NAME_CLASH || problem.getBlocksSwitchover())
@@ -197,7 +236,12 @@ public final class Cuts {
                 .filter(subject -> !subject.equals("ACLs"))
                 .toList();
         if (!uncopied.isEmpty()) {
-            plan.addWarnings((failover ? AT_RISK : "") + TORN + "the mirror could not copy " + named(uncopied) + ".");
+            warn(
+                    plan,
+                    Warnings.errorIf(
+                            failover,
+                            WarningCode.TRANSACTION_TOPIC_NOT_COPIED.of(
+                                    uncopied, TORN + "the mirror could not copy " + Names.first(uncopied) + ".")));
         }
         // The cut accounts for a gap whose times are stored.
         List<String> trimmed = partitions(
@@ -205,20 +249,18 @@ public final class Cuts {
                 partition -> partition.getGapsCount() > 0
                         && !(isCut && partition.getTornCuts().getBeforeMs() > 0));
         if (!trimmed.isEmpty()) {
-            plan.addWarnings(TORN + "the source deleted records of " + named(trimmed) + " before they were copied.");
+            warn(
+                    plan,
+                    WarningCode.TRANSACTION_IN_GAP.of(
+                            trimmed,
+                            TORN + "the source deleted records of " + Names.first(trimmed)
+                                    + " before they were copied."));
         }
-        if (spec.getSkipGroups() || spec.getGroupsCount() + spec.getExcludeGroupsCount() > 0) {
-            plan.addWarnings(
-                    "An application whose group this mirror does not select can skip or repeat the input of its transactions.");
-        }
-        if (!failover) {
-            plan.addWarnings(
-                    "Nobody can write until the source's open transactions have ended or timed out. Stop their producers first.");
-        } else if (isCut) {
-            explainCut(image, mirror, plan);
-        } else {
-            plan.addWarnings(AT_RISK + TORN + "this cluster needs feature level " + FeatureLevel.TRANSACTIONS
-                    + " to keep them whole.");
+        if (spec.getSkipGroups() || filters(spec.getGroupsList(), spec.getExcludeGroupsList())) {
+            warn(
+                    plan,
+                    WarningCode.TRANSACTION_GROUP_NOT_SELECTED.of(
+                            "An application whose group this mirror does not select can skip or repeat the input of its transactions."));
         }
     }
 
@@ -234,31 +276,49 @@ public final class Cuts {
                 isNeeded.and(partition -> cut.getTimeMs() > 0)
                         .and(CutEnds.reaches(cut, mirror).negate()));
         if (!behind.isEmpty()) {
-            plan.addWarnings(AT_RISK + TORN + "the copy of " + named(behind)
-                    + " is behind the others, or its progress is unknown.");
+            warn(
+                    plan,
+                    WarningCode.TRANSACTION_COPY_BEHIND.of(
+                            behind,
+                            TORN + "the copy of " + Names.first(behind)
+                                    + " is behind the others, or its progress is unknown."));
         }
         List<String> awaitingResync = awaitingResync(image, mirror.getLink());
         if (!awaitingResync.isEmpty()) {
-            plan.addWarnings(AT_RISK + TORN + "the new copy of " + named(awaitingResync) + " has not begun.");
+            warn(
+                    plan,
+                    WarningCode.TRANSACTION_RESYNC_PENDING.of(
+                            awaitingResync,
+                            TORN + "the new copy of " + Names.first(awaitingResync) + " has not begun."));
         }
         List<String> removed = partitions(mirror, isNeeded.and(partition -> isTornAt(partition, cut.getTimeMs())));
         if (!removed.isEmpty()) {
-            plan.addWarnings(AT_RISK + TORN + "the source deleted or compacted records of " + named(removed)
-                    + " that the consistency point needs, and the mirror has not caught up since.");
+            warn(
+                    plan,
+                    WarningCode.TRANSACTION_RECORDS_REMOVED.of(
+                            removed,
+                            TORN + "the source deleted or compacted records of " + Names.first(removed)
+                                    + " that the consistency point needs, and the mirror has not caught up since."));
         }
         List<String> misdated = partitions(mirror, MirrorPartitionStatus::getCommitsMisdated);
         if (!misdated.isEmpty()) {
-            plan.addWarnings(AT_RISK + "Applications can skip input: transactions in " + named(misdated)
-                    + " committed while a clock was more than a day ahead. They are dropped, and later ones are kept.");
+            warn(
+                    plan,
+                    WarningCode.TRANSACTION_MISDATED.of(
+                            misdated,
+                            "Applications can skip input: transactions in " + Names.first(misdated)
+                                    + " committed while a clock was more than a day ahead. They are dropped, and later ones are kept."));
         }
         if (mayHaveTrimmedInput(
                 mirror.getPartitionsList().stream().filter(isNeeded).toList(), cut.getTimeMs())) {
-            plan.addWarnings(AT_RISK
-                    + "Applications that delete their input, such as Kafka Streams, can lose that of the dropped"
-                    + " transactions: the mirror has not waited this long with the source's trims.");
+            warn(
+                    plan,
+                    WarningCode.TRANSACTION_INPUT_TRIMMED.of(
+                            "Applications that delete their input, such as Kafka Streams, can lose that of the dropped"
+                                    + " transactions: the mirror has not waited this long with the source's trims."));
         }
         if (!cut.getOffsetsProblem().isEmpty()) {
-            plan.addWarnings(AT_RISK + offsetsWarning(cut.getOffsetsProblem()));
+            warn(plan, WarningCode.TRANSACTION_OFFSETS_UNCERTAIN.of(offsetsWarning(cut.getOffsetsProblem())));
         }
     }
 
@@ -276,8 +336,16 @@ public final class Cuts {
     }
 
     /** Whether the warnings of a failover say that the link has no cut that is known to be right. */
-    static boolean isAtRisk(List<String> warnings) {
-        return warnings.stream().anyMatch(warning -> warning.startsWith(AT_RISK));
+    static boolean isAtRisk(List<PlanWarning> warnings) {
+        return warnings.stream().filter(Warnings::isError).anyMatch(warning -> RISKS.stream()
+                .anyMatch(code -> code.isCodeOf(warning)));
+    }
+
+    private static void warn(MirrorPlan.Builder plan, PlanWarning warning) {
+        String prefix = isAtRisk(List.of(warning)) ? UncodedMessages.AT_RISK : "";
+        MirrorWarnings.add(
+                plan,
+                warning.toBuilder().setMessage(prefix + warning.getMessage()).build());
     }
 
     /** The selected source topics of which only a copy is left that a resync has renamed. A topic that is gone gets no new one. */
@@ -306,12 +374,17 @@ public final class Cuts {
     }
 
     /** The first source may be Kafka, so this does not depend on whether the link has met commit times. */
-    private static void explainChain(String risk, MirrorPlan.Builder plan) {
+    private static void explainChain(boolean isCut, MirrorPlan.Builder plan) {
         String cause = "the source is or was itself a mirror";
-        plan.addWarnings("More records can be missing than the recovery point suggests: " + cause
-                + ", and the delay of its own link is not counted.");
-        plan.addWarnings(TORN + cause + ", and its own link may have been paused, catching up or copying from Kafka.");
-        plan.addWarnings(risk + offsetsWarning(cause));
+        warn(
+                plan,
+                WarningCode.SOURCE_IS_MIRROR.of("More records can be missing than the recovery point suggests: " + cause
+                        + ", and the delay of its own link is not counted."));
+        warn(
+                plan,
+                WarningCode.TRANSACTION_SOURCE_INEXACT.of(
+                        TORN + cause + ", and its own link may have been paused, catching up or copying from Kafka."));
+        warn(plan, Warnings.errorIf(isCut, WarningCode.TRANSACTION_OFFSETS_UNCERTAIN.of(offsetsWarning(cause))));
     }
 
     private static List<String> partitions(MirrorDescription mirror, Predicate<MirrorPartitionStatus> condition) {
@@ -321,8 +394,8 @@ public final class Cuts {
                 .toList();
     }
 
-    private static String named(List<String> names) {
-        return names.get(0) + (names.size() > 1 ? " and " + (names.size() - 1) + " more" : "");
+    private static boolean filters(List<String> selected, List<String> excluded) {
+        return !excluded.isEmpty() || !(selected.isEmpty() || selected.contains(".*"));
     }
 
     /** The warning that group offsets may not match the cut. */

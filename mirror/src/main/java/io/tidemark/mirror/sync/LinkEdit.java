@@ -168,6 +168,7 @@ public final class LinkEdit {
                 .clearAborted()
                 .clearTails()
                 .clearCarried()
+                .clearFindings()
                 .clearFullCopies();
         // Users follow one link. Two that are switched separately would copy them in both directions.
         created.getSpecBuilder()

@@ -15,6 +15,8 @@ import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
+import io.tidemark.text.internal.MirrorWarnings;
+import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.OffsetGap;
@@ -130,7 +132,9 @@ public final class Reversal {
     /** Reports why an incremental failback copies a topic in full. */
     public void explainFullCopy(String name, String reason) {
         if (request.getLinkBuilder().getFullCopiesCount() < FULL_COPIES_MAX) {
-            request.getLinkBuilder().addFullCopies(name + " is copied in full: " + reason + ".");
+            MirrorWarnings.addOfReversal(
+                    request.getLinkBuilder(),
+                    WarningCode.COPIED_IN_FULL.of(name, name + " is copied in full: " + reason + "."));
         } else {
             unlistedFullCopies++;
         }
@@ -202,12 +206,16 @@ public final class Reversal {
     public ReverseMirrorRequest request() {
         ReverseMirrorRequest.Builder complete = request.clone();
         if (unlistedFullCopies > 0) {
-            complete.getLinkBuilder().addFullCopies("More topics are copied in full: " + unlistedFullCopies + ".");
+            MirrorWarnings.addOfReversal(
+                    complete.getLinkBuilder(),
+                    WarningCode.COPIED_IN_FULL.of("More topics are copied in full: " + unlistedFullCopies + "."));
         }
         if (unlistedTails > 0) {
-            complete.getLinkBuilder()
-                    .addFullCopies("The list of unmirrored records is incomplete. More partitions have some: "
-                            + unlistedTails + ". Check every NAME.diverged.N on the old source before you delete it.");
+            MirrorWarnings.addOfReversal(
+                    complete.getLinkBuilder(),
+                    WarningCode.UNMIRRORED_LIST_INEXACT.of(
+                            "The list of unmirrored records is incomplete. More partitions have some: " + unlistedTails
+                                    + ". Check every NAME.diverged.N on the old source before you delete it."));
         }
         return complete.build();
     }

@@ -26,7 +26,12 @@ import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.source.internal.UnlistedStates;
+import io.tidemark.text.Times;
+import io.tidemark.text.internal.MirrorWarnings;
+import io.tidemark.text.internal.Names;
 import io.tidemark.text.internal.StreamsState;
+import io.tidemark.text.internal.WarningCode;
+import io.tidemark.text.internal.Warnings;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
@@ -35,10 +40,14 @@ import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.MirrorPlan;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorReport;
+import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.SwitchMirrorRequest;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.wire.ReservedNames;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -54,9 +63,9 @@ public final class SwitchDecision {
     private final MirrorPlan.Builder plan = MirrorPlan.newBuilder();
     private final ChangeMirror.Builder change;
 
-    /** For a plan that need not give the age of the link's users and ACLs. */
+    /** For a plan that need not give times of day or ages. */
     public SwitchDecision(ClusterImage image, MirrorDescription mirror, SwitchMirrorRequest request) {
-        this(image, mirror, request, mirror.getReport().getAccessCopiedMs());
+        this(image, mirror, request, 0);
     }
 
     /** Decides; throws {@link LinkException} if the switch is not possible in the link's state. */
@@ -74,7 +83,7 @@ public final class SwitchDecision {
             case MIRROR_SWITCH_ABORT -> abort(image);
             default -> throw new LinkException("the kind of switch is missing or unknown");
         }
-        plan.setTransactionsAtRisk(Cuts.isAtRisk(plan.getWarningsList()));
+        plan.setTransactionsAtRisk(Cuts.isAtRisk(plan.getFindingsList()));
     }
 
     /** The steps and risks. */
@@ -111,14 +120,15 @@ public final class SwitchDecision {
         List<String> orphans = orphans(mirror);
         String moved = count(mirror.getTopicsCount() - orphans.size());
         if (mirror.getTopicsCount() == orphans.size()) {
-            plan.addWarnings("The mirror has no topic to move. Check its filters against the source's topics.");
+            warn(Warnings.accepted(WarningCode.NO_TOPICS.of(
+                    "The mirror has no topic to move. Check its filters against the source's topics.")));
         }
         boolean controlled = Links.controlsSource(link);
         if (controlled) {
             plan.addSteps("Make " + moved + " read-only on " + source() + ".");
         } else {
-            plan.addWarnings(
-                    "A Kafka source cannot be made read-only. Stop its producers first; later writes are not copied.");
+            warn(WarningCode.SOURCE_CANNOT_BE_FENCED.of(
+                    "A Kafka source cannot be made read-only. Stop its producers first; later writes are not copied."));
         }
         plan.addSteps("Copy the remaining records" + (link.getSpec().getSkipGroups() ? "." : " and group offsets."));
         plan.addSteps("Make " + moved + " writable on this cluster.");
@@ -129,10 +139,11 @@ public final class SwitchDecision {
         }
         warnOfClients(image);
         StreamsState.switchoverWarning(mirror.getTopicsList(), link.getSpec().getRedirectClients())
-                .ifPresent(plan::addWarnings);
-        plan.addAllWarnings(StayingTopics.warnings(image, link));
+                .ifPresent(this::warn);
+        MirrorWarnings.add(plan, StayingTopics.warnings(image, link));
         if (link.getSpec().getThrottleBytesPerS() > 0) {
-            plan.addWarnings("The throttle stays in force, and nobody can write until the backlog is copied.");
+            warn(WarningCode.THROTTLE_DELAYS_SWITCH.of(
+                    "The throttle stays in force, and nobody can write until the backlog is copied."));
         }
         Cuts.explain(image, mirror, false, plan);
         warnOfProblems();
@@ -140,14 +151,17 @@ public final class SwitchDecision {
     }
 
     private void warnOfClients(ClusterImage image) {
-        if (link.getSpec().getRedirectClients()) {
-            plan.addWarnings("Running groups process some records twice, because their last commits are not copied.");
-            return;
+        boolean redirects = link.getSpec().getRedirectClients();
+        if (!link.getSpec().getSkipGroups()) {
+            warn(WarningCode.LATE_COMMITS_NOT_COPIED.of(
+                    redirects
+                            ? "Running groups process some records twice, because their last commits are not copied."
+                            : "Stop the source's consumers first; offsets that they commit later are not copied."));
         }
-        plan.addWarnings("Stop the source's consumers first; offsets that they commit later are not copied.");
-        if (image.featureLevel() >= FeatureLevel.FOLLOWING_CLIENTS && Links.mayRedirect(link)) {
-            plan.addWarnings("To keep producers and consumers running instead, first run `tidemark mirror alter "
-                    + link.getSpec().getName() + " --redirect-clients`.");
+        if (!redirects && image.featureLevel() >= FeatureLevel.FOLLOWING_CLIENTS && Links.mayRedirect(link)) {
+            warn(WarningCode.CLIENTS_NOT_REDIRECTED.of(
+                    "To keep producers and consumers running instead, first run `tidemark mirror alter "
+                            + link.getSpec().getName() + " --redirect-clients`."));
         }
     }
 
@@ -192,7 +206,7 @@ public final class SwitchDecision {
 
     private void failover(ClusterImage image, long wallMs) {
         if (hasStarted(MIRROR_PHASE_FAILING_OVER, MIRROR_PHASE_FAILED_OVER)) {
-            plan.addAllWarnings(link.getFailoverWarningsList());
+            MirrorWarnings.add(plan, MirrorWarnings.ofFailover(link));
             return;
         }
         Links.require(
@@ -201,38 +215,37 @@ public final class SwitchDecision {
         plan.addSteps("Stop copying from " + source() + ".");
         List<String> uncopied = MirrorLinks.isFollowing(link) ? UncopiedTopics.of(image, mirror) : List.of();
         if (!uncopied.isEmpty()) {
-            plan.addWarnings(
-                    "Selected topics have no copy here, or lack partitions: " + String.join(", ", uncopied) + ".");
+            warn(WarningCode.TOPICS_NOT_COPIED.of(
+                    MirrorWarnings.topicsAmong(uncopied),
+                    "Selected topics have no copy here, or lack partitions: " + String.join(", ", uncopied) + "."));
         }
-        StreamsState.warning(mirror.getTopicsList()).ifPresent(plan::addWarnings);
-        plan.addAllWarnings(StayingTopics.warnings(image, link));
-        MirrorPlan.Builder transactions = MirrorPlan.newBuilder();
+        StreamsState.warning(mirror.getTopicsList()).ifPresent(this::warn);
+        MirrorWarnings.add(plan, StayingTopics.warnings(image, link));
+
         if (MirrorLinks.isFollowing(link)) {
-            Cuts.explain(image, mirror, true, transactions);
+            warnOfLosses(wallMs);
+            Cuts.explain(image, mirror, true, plan);
         }
-        plan.addAllSteps(transactions.getStepsList());
+
         plan.addSteps("Record each partition's fork offset and make " + topics() + " writable on this cluster.");
 
         if (Links.controlsSource(link) && !request.getOptions().getNoFence()) {
             plan.addSteps("Keep trying to make the topics read-only on " + source() + ", with retention suspended.");
         }
-        if (MirrorLinks.isFollowing(link)) {
-            warnOfLosses(wallMs);
-        }
-        plan.addAllWarnings(transactions.getWarningsList());
+
         if (MirrorLinks.isFollowing(link) && image.featureLevel() < FeatureLevel.MIRROR_OMISSIONS) {
-            plan.addWarnings(
+            warn(WarningCode.LEFT_OUT_UNKNOWN.of(
                     "Users, quotas and whatever else the link does not copy are listed only from feature level "
-                            + FeatureLevel.MIRROR_OMISSIONS + ".");
+                            + FeatureLevel.MIRROR_OMISSIONS + "."));
         }
-        mirror.getReport().getOmissionsList().forEach(this::warnOf);
+        mirror.getReport().getOmissionsList().forEach(omission -> warnOf(WarningCode.LEFT_OUT, omission));
         warnOfProblems();
         enter(MIRROR_PHASE_FAILING_OVER);
         // The response may be lost, and a repeated request could not derive them again.
-        change.getLinkBuilder()
-                .addAllUncopiedTopics(uncopied)
-                .addAllFailoverWarnings(
-                        plan.getWarningsList().stream().limit(KEPT_WARNINGS_MAX).toList());
+        change.getLinkBuilder().addAllUncopiedTopics(uncopied);
+        plan.getFindingsList().stream()
+                .limit(KEPT_WARNINGS_MAX)
+                .forEach(warning -> MirrorWarnings.addOfFailover(change.getLinkBuilder(), warning));
     }
 
     private void warnOfLosses(long wallMs) {
@@ -241,22 +254,24 @@ public final class SwitchDecision {
                 .mapToLong(MirrorPartitionStatus::getRecoveryPointMs)
                 .max()
                 .orElse(0);
-        plan.addWarnings(
+        String since = wallMs > lossMs ? " Reconcile from " + Times.format(wallMs - lossMs) + "." : "";
+        warn(WarningCode.RECORDS_NOT_COPIED.of(
                 partitions.isEmpty()
                         ? "No topic has been copied, so all of the source's records are missing here."
                         : partitions.stream().anyMatch(partition -> partition.getRecoveryPointMs() < 0)
                                 ? "The recovery point of some partitions is unknown; any number of their records may be missing here."
                                 : "Records that the source acknowledged in the last " + lossMs
-                                        + " ms may be missing here.");
-        plan.addWarnings("Topics and partitions that the source has created since the last contact are missing here.");
-        plan.addWarnings(
-                "Producers that still reach the source can write there until it is read-only. Redirect or stop them.");
-        AccessAge.warning(link, mirror.getReport(), wallMs).ifPresent(plan::addWarnings);
+                                        + " ms may be missing here." + since));
+        warn(WarningCode.NEW_TOPICS_NOT_COPIED.of(
+                "Topics and partitions that the source has created since the last contact are missing here."));
+        warn(WarningCode.SOURCE_STILL_WRITABLE.of(
+                "Producers that still reach the source can write there until it is read-only. Redirect or stop them."));
+        AccessAge.warning(link, mirror.getReport(), wallMs).ifPresent(this::warn);
     }
 
     private void failback(ClusterImage image) {
         if (hasStarted(MIRROR_PHASE_FAILING_BACK, MIRROR_PHASE_FAILED_BACK)) {
-            plan.addAllTails(link.getTailsList()).addAllWarnings(link.getFullCopiesList());
+            MirrorWarnings.add(plan.addAllTails(link.getTailsList()), MirrorWarnings.ofReversal(link));
             return;
         }
         Links.require(Links.controlsSource(link), "a Kafka cluster cannot become the target of a mirror");
@@ -266,26 +281,30 @@ public final class SwitchDecision {
         plan.addSteps("Make " + topics() + " read-only on " + source() + ".");
         if (request.getOptions().getIncremental()) {
             plan.addSteps("Copy their unmirrored records to NAME.diverged.N there, and truncate them at the fork.");
-            plan.addWarnings("The topics keep their ids. A consumer of the old source that has read unmirrored records"
-                    + " notices the truncation only with a client of release 0.3.0 or a Kafka client that validates"
-                    + " leader epochs. Stop other consumers first.");
+            warn(WarningCode.CONSUMERS_MISS_TRUNCATION.of(
+                    "The topics keep their ids. A consumer of the old source that has read unmirrored records"
+                            + " notices the truncation only with a client of release 0.3.0 or a Kafka client that validates"
+                            + " leader epochs. Stop other consumers first."));
             if (MirrorCuts.isNeeded(image, link.getSpec().getName())) {
-                plan.addWarnings(
-                        "A group that has no offset here for a partition keeps the old source's, and would skip the"
-                                + " input of dropped transactions. Run it here, or reset it there, before you switch back.");
-                plan.addWarnings(
+                warn(
+                        WarningCode.OLD_SOURCE_GROUPS_DIFFER.of(
+                                "A group that has no offset here for a partition keeps the old source's, and would skip the"
+                                        + " input of dropped transactions. Run it here, or reset it there, before you switch back."));
+                warn(WarningCode.OLD_SOURCE_GROUPS_DIFFER.of(
                         "Other groups there return to their offsets at the consistency point, unless they commit again. Stop"
-                                + " them first. One whose output was not mirrored will repeat its input since then.");
+                                + " them first. One whose output was not mirrored will repeat its input since then."));
             }
         } else {
             plan.addSteps("Keep each there as NAME.diverged.N, with retention and compaction suspended.");
-            plan.addWarnings("The old source needs disk space for a second copy until you delete the diverged topics."
-                    + " With --incremental it copies only the records after the fork.");
+            warn(WarningCode.COPIED_IN_FULL.of(
+                    "The old source needs disk space for a second copy until you delete the diverged topics."
+                            + " With --incremental it copies only the records after the fork."));
         }
-        StreamsState.warning(mirror.getTopicsList()).ifPresent(plan::addWarnings);
+        StreamsState.warning(mirror.getTopicsList()).ifPresent(this::warn);
         plan.addSteps("Reverse the link, so that " + source() + " copies the topics from this cluster.");
-        plan.addWarnings("Writes stay on this cluster. To move them back, then run `tidemark mirror switchover "
-                + link.getSpec().getName() + "` on " + source() + ".");
+        warn(WarningCode.WRITES_STAY_HERE.of(
+                "Writes stay on this cluster. To move them back, then run `tidemark mirror switchover "
+                        + link.getSpec().getName() + "` on " + source() + "."));
         warnOfOtherTopics(image);
         enter(MIRROR_PHASE_FAILING_BACK);
     }
@@ -307,9 +326,10 @@ public final class SwitchDecision {
             }
         }
         if (!others.isEmpty()) {
-            plan.addWarnings("The reversed link also copies this cluster's own " + others.first()
-                    + (others.size() > 1 ? " and " + (others.size() - 1) + " more" : "")
-                    + ". A later switchover makes every copied topic read-only here.");
+            warn(WarningCode.REVERSED_LINK_COPIES_MORE.of(
+                    others,
+                    "The reversed link also copies this cluster's own " + Names.first(others)
+                            + ". A later switchover makes every copied topic read-only here."));
         }
     }
 
@@ -337,7 +357,8 @@ public final class SwitchDecision {
         if (plan.getStepsCount() == 0) {
             plan.addSteps("Nothing to do: no topic needs a resync.");
         } else {
-            plan.addWarnings("A failover before the new copies have caught up promotes incomplete topics.");
+            warn(WarningCode.RESYNC_INCOMPLETE.of(
+                    "A failover before the new copies have caught up promotes incomplete topics."));
         }
     }
 
@@ -371,20 +392,31 @@ public final class SwitchDecision {
     }
 
     private void warnOfProblems() {
-        mirror.getReport().getProblemsList().forEach(this::warnOf);
+        mirror.getReport().getProblemsList().forEach(problem -> warnOf(WarningCode.LINK_PROBLEM, problem));
         if (mirror.getReport().getProblemsCount() >= PROBLEMS_LISTED_MAX) {
-            plan.addWarnings(
-                    "A mirror lists only its first " + PROBLEMS_LISTED_MAX + " problems, so it may have more.");
+            warn(WarningCode.LINK_PROBLEM.of(
+                    "A mirror lists only its first " + PROBLEMS_LISTED_MAX + " problems, so it may have more."));
         }
+        Map<String, List<String>> notes = new LinkedHashMap<>();
         mirror.getPartitionsList().stream()
                 .filter(partition -> partition.getState() == MIRROR_PARTITION_STATE_COPYING
                         && !partition.getMessage().isEmpty())
-                .forEach(partition -> plan.addWarnings(
-                        partition.getTopic() + "-" + partition.getPartition() + ": " + partition.getMessage()));
+                .forEach(partition -> notes.computeIfAbsent(partition.getMessage(), note -> new ArrayList<>())
+                        .add(partition.getTopic() + "-" + partition.getPartition()));
+        MirrorWarnings.add(
+                plan,
+                notes.entrySet().stream()
+                        .map(note -> WarningCode.LINK_PROBLEM.of(
+                                note.getValue(), Names.brief(note.getValue()) + ": " + note.getKey()))
+                        .toList());
     }
 
-    private void warnOf(MirrorProblem problem) {
-        plan.addWarnings(problem.getSubject() + ": " + problem.getMessage());
+    private void warnOf(WarningCode code, MirrorProblem problem) {
+        warn(code.of(problem.getSubject(), problem.getSubject() + ": " + problem.getMessage()));
+    }
+
+    private void warn(PlanWarning warning) {
+        MirrorWarnings.add(plan, warning);
     }
 
     private void enter(MirrorPhase phase) {
@@ -399,6 +431,7 @@ public final class SwitchDecision {
                         .clearFullCopies()
                         .clearReversalProblems()
                         .clearFailoverWarnings()
+                        .clearFindings()
                         .clearUncommittedGroups()
                         .clearUncopiedTopics()
                         .setOptions(request.getOptions()))

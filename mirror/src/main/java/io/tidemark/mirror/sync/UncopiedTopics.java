@@ -3,6 +3,7 @@ package io.tidemark.mirror.sync;
 
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.internal.OwnedNames;
+import io.tidemark.text.internal.Names;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorName;
@@ -46,7 +47,7 @@ final class UncopiedTopics {
         names.removeIf(name -> !OwnedNames.selects(link, name));
         List<String> listed = new ArrayList<>(names.stream().limit(LISTED_MAX).toList());
         if (names.size() > LISTED_MAX) {
-            listed.add("and " + (names.size() - LISTED_MAX) + " more");
+            listed.add(Names.andMore(names.size() - LISTED_MAX).strip());
         } else if (link.getReversesVersion() > 0
                 && link.getSourceBrokersCount() == 0
                 && !mirror.getReport().getError().isEmpty()) {

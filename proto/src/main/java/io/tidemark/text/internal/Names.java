@@ -14,10 +14,22 @@ public final class Names {
     /** The first ten distinct names in order, and the number of the others. */
     public static String brief(Collection<String> names) {
         List<String> sorted = names.stream().distinct().sorted().toList();
-        List<String> listed =
-                sorted.stream().limit(LISTED_MAX).map(Names::readable).toList();
-        int others = sorted.size() - listed.size();
-        return String.join(", ", listed) + (others > 0 ? " and " + others + " more" : "");
+        return some(sorted.stream().map(Names::readable).toList(), LISTED_MAX);
+    }
+
+    /** The first name, and the number of the others. */
+    public static String first(Collection<String> names) {
+        return some(names, 1);
+    }
+
+    /** At most {@code listedMax} names in their given order, and the number of the others. */
+    public static String some(Collection<String> names, int listedMax) {
+        return String.join(", ", names.stream().limit(listedMax).toList()) + andMore(names.size() - listedMax);
+    }
+
+    /** What follows a list that leaves out {@code others} entries, with its leading space; empty if there are none. */
+    public static String andMore(long others) {
+        return others > 0 ? " and " + others + " more" : "";
     }
 
     private static String readable(String name) {

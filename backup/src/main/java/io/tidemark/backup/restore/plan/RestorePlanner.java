@@ -8,6 +8,7 @@ import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.text.internal.StreamsState;
+import io.tidemark.v1.PlanWarning;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -89,6 +90,7 @@ public final class RestorePlanner {
             StreamsState.warning(topics.stream()
                             .map(topic -> topic.destination().name())
                             .toList())
+                    .map(PlanWarning::getMessage)
                     .ifPresent(findings::caveat);
         }
 

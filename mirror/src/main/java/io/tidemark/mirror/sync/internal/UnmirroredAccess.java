@@ -12,8 +12,10 @@ import io.tidemark.mirror.sync.AclSync;
 import io.tidemark.security.Acls;
 import io.tidemark.security.QuotaEntity;
 import io.tidemark.security.internal.Administrators;
-import io.tidemark.text.internal.AccessNotices;
+import io.tidemark.text.internal.MirrorWarnings;
 import io.tidemark.text.internal.Names;
+import io.tidemark.text.internal.UncodedMessages;
+import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.Acl;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.Quota;
@@ -171,30 +173,45 @@ public final class UnmirroredAccess {
             reversed.setSharedAccess(SharedAccess.limited(earlier.revokedAcls(), List.of(), false));
         }
         if (!additions.isEmpty()) {
-            reversed.addFullCopies("Only this cluster has these, and the reversed link copies them to the old source: "
-                    + Names.brief(additions) + ".");
+            MirrorWarnings.addOfReversal(
+                    reversed,
+                    WarningCode.ACCESS_COPIED_BACK.of(
+                            "Only this cluster has these, and the reversed link copies them to the old source: "
+                                    + Names.brief(additions) + "."));
         }
         if (changes.isEmpty()) {
             return;
         }
         changes.values().stream()
                 .limit(LISTED_MAX)
-                .forEach(change -> reversed.addFullCopies(AccessNotices.PREFIX + "the old source " + change + "."));
+                .forEach(change -> MirrorWarnings.addOfReversal(
+                        reversed,
+                        WarningCode.ACCESS_DIFFERS.of(
+                                UncodedMessages.ACCESS_DIFFERS + "the old source " + change + ".")));
         if (changes.size() > LISTED_MAX) {
-            reversed.addFullCopies(AccessNotices.PREFIX + "there are " + (changes.size() - LISTED_MAX) + " more.");
+            MirrorWarnings.addOfReversal(
+                    reversed,
+                    WarningCode.ACCESS_DIFFERS.of(
+                            UncodedMessages.ACCESS_DIFFERS + "there are " + (changes.size() - LISTED_MAX) + " more."));
         }
         if (canWithhold) {
             changes.keySet().stream().filter(key -> !doubtful.contains(key)).forEach(reversed::addWithheldAccess);
         }
         if (canWithhold && doubtful.isEmpty()) {
-            reversed.addFullCopies(
-                    "These changes never reached this cluster, so repeat them here. The reversed link does"
-                            + " not undo them, unless you run `tidemark mirror alter "
-                            + link.getSpec().getName() + " --overwrite-access` on the old source.");
+            MirrorWarnings.addOfReversal(
+                    reversed,
+                    WarningCode.ACCESS_WITHHELD.of(
+                            "These changes never reached this cluster, so repeat them here. The reversed link does"
+                                    + " not undo them, unless you run `tidemark mirror alter "
+                                    + link.getSpec().getName() + " --overwrite-access` on the old source."));
         } else {
-            reversed.addFullCopies("The reversed link overwrites " + (canWithhold ? "the uncertain ones" : "these")
-                    + " on the old source, so repeat here any change that was made there. It keeps changes"
-                    + " if both clusters had feature level " + FeatureLevel.KEPT_REVOCATIONS + " at the switch.");
+            MirrorWarnings.addOfReversal(
+                    reversed,
+                    WarningCode.ACCESS_OVERWRITTEN.of(
+                            "The reversed link overwrites " + (canWithhold ? "the uncertain ones" : "these")
+                                    + " on the old source, so repeat here any change that was made there. It keeps changes"
+                                    + " if both clusters had feature level " + FeatureLevel.KEPT_REVOCATIONS
+                                    + " at the switch."));
         }
     }
 

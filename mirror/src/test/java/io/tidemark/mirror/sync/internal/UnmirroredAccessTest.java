@@ -21,7 +21,7 @@ import io.tidemark.mirror.sync.AclSync;
 import io.tidemark.security.Acls;
 import io.tidemark.security.ScramVerifiers;
 import io.tidemark.security.internal.AccessCopies;
-import io.tidemark.text.internal.AccessNotices;
+import io.tidemark.text.internal.UncodedMessages;
 import io.tidemark.v1.Acl;
 import io.tidemark.v1.AclPatternType;
 import io.tidemark.v1.MirrorAccess;
@@ -96,7 +96,7 @@ class UnmirroredAccessTest {
         west.remove(denial("gone"));
 
         assertThat(west.reverse(east))
-                .filteredOn(line -> line.startsWith(AccessNotices.PREFIX))
+                .filteredOn(line -> line.startsWith(UncodedMessages.ACCESS_DIFFERS))
                 .hasSize(2);
         east.follow(west);
         assertThat(east.acls()).containsExactlyInAnyOrder(denial("new"), grant("later"));
@@ -162,7 +162,7 @@ class UnmirroredAccessTest {
 
         for (int failover = 0; failover < 2; failover++) {
             west.promote();
-            assertThat(west.reverse(east)).anyMatch(line -> line.startsWith(AccessNotices.PREFIX));
+            assertThat(west.reverse(east)).anyMatch(line -> line.startsWith(UncodedMessages.ACCESS_DIFFERS));
             assertThat(east.follow(west).problems()).hasSize(1);
             assertThat(east.acls()).containsExactlyInAnyOrder(grant("app"), denial("gone"));
             east.promote();
@@ -351,6 +351,7 @@ class UnmirroredAccessTest {
                     .clearPromotedAccess()
                     .clearWithheldAccess()
                     .clearSharedAccess()
+                    .clearFindings()
                     .clearFullCopies();
             changes.addTo(source.link, FeatureLevel.LATEST, found.withheld);
             return List.copyOf(source.link.getFullCopiesList());
