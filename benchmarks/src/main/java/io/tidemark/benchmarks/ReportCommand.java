@@ -36,7 +36,7 @@ final class ReportCommand implements Callable<Integer> {
     @Option(names = "--profile", paramLabel = "DIR", description = "Flame graphs to link to.")
     private @Nullable Path profile;
 
-    @Option(names = "--for-manual", description = "Leave out the goals and the results of tidemark-release.")
+    @Option(names = "--for-manual", description = "Leave out the results of tidemark-release.")
     private boolean forManual;
 
     @Override

@@ -8,13 +8,11 @@ import io.tidemark.benchmarks.load.Scenario;
 import io.tidemark.benchmarks.load.Scenarios;
 import io.tidemark.benchmarks.peer.SystemOptions;
 import io.tidemark.benchmarks.peer.Systems;
-import io.tidemark.benchmarks.report.Goal;
 import io.tidemark.benchmarks.report.ResultFile;
 import io.tidemark.benchmarks.report.RunResult;
 import io.tidemark.benchmarks.turns.Suite;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,12 +23,6 @@ import picocli.CommandLine;
 class BenchmarksMainTest {
     @TempDir
     private Path directory = Path.of("");
-
-    @Test
-    void everyGoalIsOfAScenarioThatExists() {
-        assertThat(Goal.ALL).extracting(Goal::scenario).isSubsetOf(withVisits(Scenarios.names()));
-        assertThat(Goal.ALL).extracting(Goal::peer).isSubsetOf(Systems.NAMES);
-    }
 
     @Test
     void scenariosRunInTheirOwnOrder() {
@@ -103,11 +95,5 @@ class BenchmarksMainTest {
     void aMissingReleaseIsAUsageError() {
         assertThat(BenchmarksMain.commandLine().execute("compare", "--suite=builds", "--release-home=" + directory))
                 .isEqualTo(CommandLine.ExitCode.USAGE);
-    }
-
-    private static List<String> withVisits(List<String> names) {
-        List<String> all = new ArrayList<>(names);
-        all.addAll(List.of("cold-start", "idle-memory"));
-        return all;
     }
 }

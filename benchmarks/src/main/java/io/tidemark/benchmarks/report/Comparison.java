@@ -19,22 +19,16 @@ public final class Comparison {
     /** Another distribution of Tidemark, usually the last release. */
     public static final String RELEASE = "tidemark-release";
 
-    /** Tidemark under Kafka's clients. It takes the place of {@link #OWN} in results without that, and has no goals. */
+    /** Tidemark under Kafka's clients. It takes the place of {@link #OWN} in results without that. */
     static final String OWN_KAFKA = "tidemark-kafka";
 
     static final String RELEASE_KAFKA = "tidemark-kafka-release";
 
     private final List<RunResult> results;
     private final String subject;
-    private final boolean showsGoals;
 
     /** Compares these results. */
     public Comparison(List<RunResult> results) {
-        this(results, true);
-    }
-
-    private Comparison(List<RunResult> results, boolean showsGoals) {
-        this.showsGoals = showsGoals;
         this.results = List.copyOf(results);
         subject = ran(results, OWN) && ran(results, "kafka")
                 ? OWN
@@ -57,7 +51,6 @@ public final class Comparison {
      * @param own own median and its interval
      * @param other the peer's
      * @param ratio own to the peer's, within pairs
-     * @param goal what the ratio should be
      */
     public record Row(
             String scenario,
@@ -65,22 +58,14 @@ public final class Comparison {
             String peer,
             MedianInterval own,
             MedianInterval other,
-            MedianInterval ratio,
-            Optional<Goal> goal) {
-        Row withoutGoal() {
-            return new Row(scenario, metric, peer, own, other, ratio, Optional.empty());
-        }
-    }
+            MedianInterval ratio) {}
 
-    /** The comparison for the manual, which holds only current figures: without goals, and without {@link #RELEASE}. */
+    /** The comparison for the manual, which holds only current figures: without {@link #RELEASE}. */
     public Comparison forManual() {
-        return new Comparison(
-                results.stream()
-                        .filter(run ->
-                                !run.system().equals(RELEASE) && !run.system().equals(RELEASE_KAFKA))
-                        .map(Comparison::withoutReleaseNotes)
-                        .toList(),
-                false);
+        return new Comparison(results.stream()
+                .filter(run -> !run.system().equals(RELEASE) && !run.system().equals(RELEASE_KAFKA))
+                .map(Comparison::withoutReleaseNotes)
+                .toList());
     }
 
     /** Takes the release out of lists of systems, and drops the facts and warnings that are about it alone. */
@@ -91,10 +76,6 @@ public final class Comparison {
                 .removeIf(note ->
                         note.getKey().contains(RELEASE) || note.getValue().contains(RELEASE));
         return new RunResult(run.system(), run.scenario(), run.pair(), run.metrics(), notes, run.curves());
-    }
-
-    boolean showsGoals() {
-        return showsGoals;
     }
 
     /** Scenarios in the order in which they first ran. */
@@ -203,7 +184,6 @@ public final class Comparison {
                 peer,
                 MedianInterval.of(List.copyOf(own.values())),
                 MedianInterval.of(List.copyOf(other.values())),
-                MedianInterval.ofRatios(numerators, denominators),
-                system.equals(OWN) ? Goal.of(scenario, metric, peer) : Optional.empty()));
+                MedianInterval.ofRatios(numerators, denominators)));
     }
 }

@@ -11,10 +11,10 @@ public final class HtmlPage {
             + " auto;color:#222}table{border-collapse:collapse;margin:1em 0}td,th{border-bottom:1px solid"
             + " #ddd;padding:3px 10px;text-align:right}td:first-child,th:first-child{text-align:left}svg"
             + " text{font:12px system-ui,sans-serif;"
-            + "fill:#444}.grid{stroke:#e4e4e4}.even{stroke:#888}.goal{stroke:#c60;stroke-width:2}"
+            + "fill:#444}.grid{stroke:#e4e4e4}.even{stroke:#888}"
             + ".interval{stroke:#357;stroke-width:2}.reached{fill:#2a7}.missed{fill:#c33}"
             + ".curve{fill:none;stroke-width:1.5;stroke:#999}.tidemark{stroke:#17c}.kafka{stroke:#c60}"
-            + ".kafka-tuned{stroke:#a3a}.no{color:#c33}.yes{color:#2a7}";
+            + ".kafka-tuned{stroke:#a3a}";
 
     private final Comparison comparison;
     private final PageFacts facts;
@@ -37,11 +37,7 @@ public final class HtmlPage {
                 .append(Markup.escaped(name + ": " + value))
                 .append("</li>"));
         page.append("</ul><p>").append(PageFacts.HOW_TO_READ).append("</p>");
-        List<Comparison.Row> rows = comparison.rows().stream()
-                .map(row -> comparison.showsGoals() ? row : row.withoutGoal())
-                .toList();
-        List<Comparison.Row> goals =
-                rows.stream().filter(row -> row.goal().isPresent()).toList();
+        List<Comparison.Row> rows = comparison.rows();
         if (!facts.flameGraphs().isEmpty()) {
             page.append("<p>Where the processor time went:");
             facts.flameGraphs().forEach(link -> page.append(" <a href='")
@@ -54,11 +50,9 @@ public final class HtmlPage {
         List<Findings> lists = Findings.of(comparison);
         lists.stream().filter(Findings::isWarnings).forEach(list -> appendFindings(page, list));
         Table.of(comparison).forEach(table -> appendTable(page, table));
-        appendPlot(page, "Ratios with goals (orange ticks)", goals);
         appendPlot(page, "Ratios where Kafka is ahead", Findings.losses(rows));
         appendPlot(page, "Ratios to the release", Findings.againstRelease(rows));
         lists.stream().filter(list -> !list.isWarnings()).forEach(list -> appendFindings(page, list));
-        appendShortfalls(page);
         for (String scenario : comparison.scenarios()) {
             appendScenario(page, scenario, rows);
         }
@@ -93,22 +87,6 @@ public final class HtmlPage {
         }
     }
 
-    private void appendShortfalls(StringBuilder page) {
-        List<Shortfall> shortfalls = Shortfall.of(comparison);
-        if (shortfalls.isEmpty() || !comparison.showsGoals()) {
-            return;
-        }
-        page.append("<h2>Missed goals</h2><ul>");
-        for (Shortfall shortfall : shortfalls) {
-            page.append("<li><b>")
-                    .append(Markup.escaped(shortfall.row().scenario()))
-                    .append("</b>, ")
-                    .append(Markup.escaped(shortfall.text()))
-                    .append("</li>");
-        }
-        page.append("</ul>");
-    }
-
     private void appendScenario(StringBuilder page, String scenario, List<Comparison.Row> rows) {
         page.append("<h2>").append(Markup.escaped(scenario)).append("</h2>");
         List<RunResult> runs = comparison.of(scenario);
@@ -120,8 +98,7 @@ public final class HtmlPage {
         for (String curve : curves) {
             page.append("<h3>").append(Markup.escaped(curve)).append("</h3>").append(LatencyPlot.picture(runs, curve));
         }
-        page.append("<table><tr><th>metric<th>Tidemark<th>peer<th>ratio<th>pairs<th>confidence")
-                .append(comparison.showsGoals() ? "<th>goal</tr>" : "</tr>");
+        page.append("<table><tr><th>metric<th>Tidemark<th>peer<th>ratio<th>pairs<th>confidence</tr>");
         rows.stream().filter(row -> row.scenario().equals(scenario)).forEach(row -> appendRow(page, row));
         page.append("</table>");
         if (rows.stream().noneMatch(row -> row.scenario().equals(scenario))) {
@@ -131,11 +108,7 @@ public final class HtmlPage {
         }
     }
 
-    private void appendRow(StringBuilder page, Comparison.Row row) {
-        String goal = row.goal()
-                .map(each -> "<td class='" + (each.isReachedBy(row.ratio().median()) ? "yes'>" : "no'>")
-                        + (each.isMoreBetter() ? "≥ " : "≤ ") + Numbers.text(each.ratio()))
-                .orElse(comparison.showsGoals() ? "<td>" : "");
+    private static void appendRow(StringBuilder page, Comparison.Row row) {
         page.append("<tr><td>")
                 .append(Markup.escaped(row.metric()))
                 .append("<td>")
@@ -150,7 +123,6 @@ public final class HtmlPage {
                 .append(row.ratio().count())
                 .append("<td>")
                 .append(Numbers.percent(row.ratio().confidence()))
-                .append(goal)
                 .append("</tr>");
     }
 }

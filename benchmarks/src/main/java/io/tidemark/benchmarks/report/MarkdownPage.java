@@ -2,10 +2,17 @@
 package io.tidemark.benchmarks.report;
 
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** A comparison as Markdown. */
 public final class MarkdownPage {
+    /** The scenarios and metrics of the summary. */
+    private static final Pattern HEADLINES =
+            Pattern.compile("(throughput-1k|tuned-1k|catch-up-.*) (mbPerSecond|nodeCpuSecondsPerGb)"
+                    + "|fan-out mbPerSecond|latency-10k (ackP(50|99|999)Micros|clientCpuMicrosPerRecord)"
+                    + "|end-to-end endToEndP(50|99)Micros|failover.* firstAckMs|recovery-1000 allReadableMs");
+
     private final Comparison comparison;
     private final PageFacts facts;
 
@@ -37,7 +44,7 @@ public final class MarkdownPage {
         return page.toString();
     }
 
-    /** The tables of the targets and of the main loads; empty if the results have none. */
+    /** The tables of the main results and loads; empty if the results have none. */
     public static String clientTables(Comparison comparison) {
         return Table.of(comparison).stream().map(Table::markdown).collect(Collectors.joining());
     }
@@ -50,7 +57,7 @@ public final class MarkdownPage {
 
     private void appendSummary(StringBuilder page) {
         List<Comparison.Row> rows =
-                comparison.rows().stream().filter(row -> row.goal().isPresent()).toList();
+                comparison.rows().stream().filter(MarkdownPage::isHeadline).toList();
         if (rows.isEmpty()) {
             return;
         }
@@ -61,6 +68,11 @@ public final class MarkdownPage {
             appendCells(page, row);
         }
         page.append('\n');
+    }
+
+    private static boolean isHeadline(Comparison.Row row) {
+        return row.peer().startsWith("kafka")
+                && HEADLINES.matcher(row.scenario() + " " + row.metric()).matches();
     }
 
     private static void appendCells(StringBuilder page, Comparison.Row row) {

@@ -5,7 +5,7 @@ import io.tidemark.charts.Scale;
 import io.tidemark.charts.SvgCanvas;
 import java.util.List;
 
-/** Ratios with their intervals on one logarithmic axis, the line of equality, and each goal. */
+/** Ratios with their intervals on one logarithmic axis, with the line of equality. */
 final class RatioPlot {
     private static final int LEFT = 430;
     private static final int RIGHT = 860;
@@ -33,11 +33,8 @@ final class RatioPlot {
     private static void draw(SvgCanvas canvas, Comparison.Row row, double y) {
         canvas.text(LEFT - 12, y + 4, "end", row.scenario() + " " + row.metric() + " / " + row.peer());
         MedianInterval ratio = row.ratio();
-        row.goal().ifPresent(goal -> canvas.line(X.at(goal.ratio()), y - 8, X.at(goal.ratio()), y + 8, "goal"));
         canvas.line(X.at(ratio.low()), y, X.at(ratio.high()), y, "interval");
-        boolean isReached =
-                row.goal().map(goal -> goal.isReachedBy(ratio.median())).orElseGet(() -> !Findings.isBehind(row));
-        canvas.dot(X.at(ratio.median()), y, isReached ? "reached" : "missed");
+        canvas.dot(X.at(ratio.median()), y, Findings.isBehind(row) ? "missed" : "reached");
         canvas.text(RIGHT + 12, y + 4, "start", Numbers.text(ratio.median()) + " ×");
     }
 }

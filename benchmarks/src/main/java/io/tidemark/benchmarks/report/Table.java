@@ -11,7 +11,7 @@ record Table(String title, String legend, List<String> header, List<List<String>
 
     /** The tables for which there are results. */
     static List<Table> of(Comparison comparison) {
-        return Stream.concat(TargetTable.of(comparison).stream(), ClientTable.of(comparison).stream())
+        return Stream.concat(MainTable.of(comparison).stream(), ClientTable.of(comparison).stream())
                 .toList();
     }
 

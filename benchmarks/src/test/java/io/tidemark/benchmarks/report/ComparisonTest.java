@@ -22,8 +22,6 @@ class ComparisonTest {
             assertThat(row.ratio().count()).isEqualTo(2);
             assertThat(row.ratio().low()).isEqualTo(3);
             assertThat(row.ratio().high()).isEqualTo(4);
-            assertThat(row.goal())
-                    .hasValueSatisfying(goal -> assertThat(goal.ratio()).isEqualTo(2));
         });
     }
 
@@ -48,22 +46,6 @@ class ComparisonTest {
         Comparison comparison = new Comparison(List.of(run("tidemark", 1, 30), run("kafka", 1, 0)));
 
         assertThat(comparison.rows()).isEmpty();
-    }
-
-    @Test
-    void aGoalIsReachedOnItsOwnSideOnly() {
-        assertThat(Goal.of("throughput-1k", "mbPerSecond", "kafka")
-                        .orElseThrow()
-                        .isReachedBy(1.9))
-                .isFalse();
-        assertThat(Goal.of("throughput-1k", "mbPerSecond", "kafka")
-                        .orElseThrow()
-                        .isReachedBy(2.0))
-                .isTrue();
-        assertThat(Goal.of("latency-10k", "ackP99Micros", "kafka").orElseThrow().isReachedBy(0.41))
-                .isFalse();
-        assertThat(Goal.of("latency-10k", "ackP99Micros", "kafka").orElseThrow().isReachedBy(0.4))
-                .isTrue();
     }
 
     static RunResult run(String system, int pair, double mbPerSecond) {

@@ -51,38 +51,22 @@ class PagesTest {
     }
 
     @Test
-    void aGoalThatIsMissedIsListedInTheHtmlReport() {
-        Comparison missed =
-                new Comparison(List.of(ComparisonTest.run("tidemark", 1, 15), ComparisonTest.run("kafka", 1, 10)));
-
-        assertThat(new HtmlPage(missed, FACTS).text())
-                .contains(
-                        "Missed goals",
-                        "<b>throughput-1k</b>, mbPerSecond 1.50 (one pair) times that of kafka instead of ≥ 2.00.");
-        assertThat(new MarkdownPage(missed, FACTS).text())
-                .contains("| 1.50 (one pair) |")
-                .doesNotContain("goal");
-    }
-
-    @Test
-    void theManualsPagesShowNeitherGoalsNorTheRelease() {
+    void theManualsPagesLeaveOutTheRelease() {
         Comparison all = new Comparison(List.of(
                 ComparisonTest.run("tidemark", 1, 5),
                 ComparisonTest.run("kafka", 1, 10),
                 ComparisonTest.run(Comparison.RELEASE, 1, 20),
                 RunResult.method(Map.of("warm-up of tidemark-release", "9 s", "warm-up of kafka", "8 s")),
-                RunResult.warning("keyed was still compiling on tidemark-release, kafka"),
-                RunResult.warning("keyed failed on tidemark-release: timeout")));
+                RunResult.warning("fan-out was still compiling on tidemark-release, kafka"),
+                RunResult.warning("fan-out failed on tidemark-release: timeout")));
         Comparison manual = all.forManual();
 
-        assertThat(new HtmlPage(all, FACTS).text()).contains("Missed goals", "Ratios to the release");
+        assertThat(new HtmlPage(all, FACTS).text()).contains("Ratios to the release");
         assertThat(manual.method()).containsOnlyKeys("warm-up of kafka");
-        assertThat(List.of(
-                        new MarkdownPage(manual, FACTS).text(),
-                        new HtmlPage(manual, FACTS).text().replaceAll("<style>.*</style>", "")))
+        assertThat(List.of(new MarkdownPage(manual, FACTS).text(), new HtmlPage(manual, FACTS).text()))
                 .allSatisfy(page -> assertThat(page)
-                        .contains("keyed was still compiling on kafka", "0.50 (one pair)")
-                        .doesNotContain("release", "goal", "timeout"));
+                        .contains("fan-out was still compiling on kafka", "0.50 (one pair)")
+                        .doesNotContain("release", "timeout"));
     }
 
     @Test

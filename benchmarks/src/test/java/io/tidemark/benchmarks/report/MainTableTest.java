@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-class TargetTableTest {
+class MainTableTest {
     private final Comparison comparison = new Comparison(List.of(
             run(
                     "tidemark-kafka",
@@ -23,29 +23,21 @@ class TargetTableTest {
     @Test
     void aRateHasDiskAndStealBesideIt() {
         assertThat(MarkdownPage.clientTables(comparison))
-                .contains(
-                        "| queue-1 | recordsPerSecond | 110 | 100 | 1.10 (one pair) | 2.00 / 3.00 | 1.00 / 0.00 | ratio ≥ 1.20: MISSED |");
+                .contains("| queue-1 | recordsPerSecond | 110 | 100 | 1.10 (one pair) | 2.00 / 3.00 | 1.00 / 0.00 |");
     }
 
     @Test
-    void onlyATargetForARatioNeedsKafka() {
+    void aResultIsShownWithoutKafkas() {
         assertThat(MarkdownPage.clientTables(comparison))
-                .containsPattern("queue-16 .* not measured")
-                .containsPattern("fromTierToPlain .*: met");
+                .containsPattern("queue-16 .* 500")
+                .containsPattern("fromTierToPlain .* 0.1");
     }
 
     @Test
     void growthIsPerPartition() {
         assertThat(MarkdownPage.clientTables(comparison))
-                .containsPattern("rejoinMs .* 2.00 per partition .* MISSED")
-                .containsPattern("heapPerReplicaKib .* 1.20 per partition .* met");
-    }
-
-    @Test
-    void theManualHasNoTargets() {
-        assertThat(MarkdownPage.clientTables(comparison.forManual()))
-                .contains("queue-1")
-                .doesNotContain("target", "MISSED");
+                .containsPattern("rejoinMs .* 2.00 per partition")
+                .containsPattern("heapPerReplicaKib .* 1.20 per partition");
     }
 
     private static RunResult run(String system, String scenario, Map<String, Double> metrics) {
