@@ -9,6 +9,7 @@ import io.tidemark.chaos.process.Storage;
 import io.tidemark.chaos.runner.internal.Run;
 import io.tidemark.chaos.runner.internal.Runner;
 import io.tidemark.chaos.runner.internal.Workload;
+import io.tidemark.chaos.workload.EvenLoad;
 import io.tidemark.cli.verify.DeliveryProof;
 import io.tidemark.cli.verify.Ledger;
 import io.tidemark.cli.verify.PacedWriter;
@@ -106,7 +107,7 @@ public final class GrayFailover implements Workload {
         List<TopicPartition> partitions = IntStream.range(0, NODES)
                 .mapToObj(partition -> new TopicPartition(topic, partition))
                 .toList();
-        GrayLoad load = new GrayLoad(partitions, fault.recordBytes);
+        EvenLoad load = new EvenLoad(topic, NODES, fault.recordBytes);
         Ledger ledger = new Ledger(0);
         ClientConfig defaults = new ClientConfig(Map.of(
                 "bootstrap.servers",

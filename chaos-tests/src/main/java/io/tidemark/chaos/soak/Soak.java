@@ -7,6 +7,7 @@ import io.tidemark.chaos.process.ProcessCluster;
 import io.tidemark.chaos.runner.internal.Run;
 import io.tidemark.chaos.runner.internal.Runner;
 import io.tidemark.chaos.runner.internal.Workload;
+import io.tidemark.chaos.workload.EvenLoad;
 import io.tidemark.cli.verify.PacedWriter;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.producer.Producer;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Map;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -29,6 +31,7 @@ import picocli.CommandLine.Option;
 public final class Soak implements Workload {
     private static final String TOPIC = "soak";
     private static final int PARTITIONS = 6;
+    private static final int RECORD_BYTES = 1_000;
     private static final Duration WHOLE = Duration.ofSeconds(90);
 
     @Option(names = "--minutes", description = "length of the load in minutes (${DEFAULT-VALUE})")
@@ -84,7 +87,7 @@ public final class Soak implements Workload {
             metadata.addListener(fencings);
             metadata.addListener(demotions);
             long firstTerm = admin.describeQuorum().getTerm();
-            SoakLoad records = new SoakLoad(TOPIC);
+            EvenLoad records = new EvenLoad(TOPIC, PARTITIONS, RECORD_BYTES);
             PacedWriter writer = new PacedWriter(producer, recordsPerS, records);
             try (Burners load = new Burners(burners)) {
                 out.println("load: " + load.count() + " busy threads, " + recordsPerS + " records/s, " + minutes
@@ -100,7 +103,10 @@ public final class Soak implements Workload {
             return new SoakFigures(
                     written.acknowledged(),
                     written.failed(),
-                    records.largestGapMs(),
+                    IntStream.range(0, PARTITIONS)
+                            .mapToLong(records::longestPauseMs)
+                            .max()
+                            .orElseThrow(),
                     fencings.count(),
                     demotions.count(),
                     elections,

@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param acknowledged records that were acknowledged by all in-sync replicas
  * @param failed records that were not
- * @param largestGapMs longest time without an acknowledgement while records were sent, in milliseconds
+ * @param largestGapMs longest time without an acknowledgement in one partition while records were sent, in milliseconds
  * @param fencings brokers that were fenced or registered again, though none was stopped
  * @param demotions demotions of brokers, though none had a fault
  * @param elections elections of the quorum's leader, counted by its term

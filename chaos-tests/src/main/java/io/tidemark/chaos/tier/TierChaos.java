@@ -7,6 +7,7 @@ import io.tidemark.chaos.process.Shell;
 import io.tidemark.chaos.runner.internal.Run;
 import io.tidemark.chaos.runner.internal.Runner;
 import io.tidemark.chaos.runner.internal.Workload;
+import io.tidemark.chaos.workload.EvenLoad;
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.verify.DeliveryProof;
 import io.tidemark.cli.verify.Ledger;
@@ -16,7 +17,6 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.producer.Producer;
-import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.v1.ReplicaDescription;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,8 +26,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -79,7 +77,8 @@ public final class TierChaos implements Workload {
         Ledger ledger = new Ledger(1 << 16);
         try (Producer producer = Producer.create(cluster.config().with("delivery.timeout.ms", "120000"));
                 Admin admin = Admin.create(cluster.config())) {
-            PacedWriter writer = new PacedWriter(producer, RECORDS_PER_S, ledger.recording(TierChaos::record));
+            PacedWriter writer = new PacedWriter(
+                    producer, RECORDS_PER_S, ledger.recording(new EvenLoad(TOPIC, PARTITIONS, RECORD_BYTES)));
             CompletableFuture<Void> writing = writer.start("tier-writer", Long.MAX_VALUE);
             try {
                 strike(run, cluster, admin, store, writer, ledger);
@@ -122,13 +121,6 @@ public final class TierChaos implements Workload {
             }
             run.count("injections of " + fault, 1);
         }
-    }
-
-    private static ProducerRecord record(long number) {
-        byte[] value = new byte[RECORD_BYTES];
-        new Random(number).nextBytes(value);
-        return new ProducerRecord(
-                TOPIC, OptionalInt.of((int) (number % PARTITIONS)), OptionalLong.empty(), null, value, List.of());
     }
 
     private static void awaitWrites(PacedWriter writer, int records) {
