@@ -4,6 +4,7 @@ package io.tidemark.engine.runtime;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.log.LogConfig;
@@ -11,7 +12,13 @@ import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.chronicle.ChronicleLogStore;
 import io.tidemark.engine.log.internal.LogRepair;
+import io.tidemark.engine.log.internal.LogRepair.Range;
+import io.tidemark.engine.log.internal.LogRepair.Stamped;
 import io.tidemark.engine.replication.ProducerStates;
+import io.tidemark.engine.runtime.internal.replica.LogRepairs;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;
 import io.tidemark.record.RecordBatch;
@@ -22,7 +29,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -31,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A transaction whose marker is corrupt has no outcome: its records are neither delivered nor skipped. */
+/** A replay guesses neither the outcome of a transaction nor its first offset from corrupt batches. */
 class CorruptMarkersTest {
     private static final long PRODUCER = 7;
 
@@ -43,6 +53,7 @@ class CorruptMarkersTest {
     enum Fault {
         ENVELOPE(-17, 1),
         CONTROL_FLAG(22, 0x20),
+        TRANSACTIONAL_FLAG(22, 0x10),
         PRODUCER_ID(50, 1),
         OUTCOME(69, 1);
 
@@ -115,6 +126,74 @@ class CorruptMarkersTest {
         append(marker(2, false, 0));
 
         assertThat(isAborted(0)).isFalse();
+    }
+
+    @Test
+    void aReplayNoticesThatTheBatchWhichOpensATransactionHasLostItsFlag() throws IOException {
+        append(records(0));
+        append(marker(1, true, 0));
+        ByteBuffer first = append(records(1));
+        append(records(2));
+        List<Stamped> intact = repair().read(new Range(2, 3)).batches();
+        corrupt(first, Fault.TRANSACTIONAL_FLAG);
+
+        startAndAbort(new Range(2, 3), intact);
+
+        assertThat(isAborted(2)).isTrue();
+    }
+
+    @Test
+    void aReplayWaitsForWhatMayBeThePartitionsFirstTransaction() throws IOException {
+        ByteBuffer first = append(records(0));
+        append(records(1));
+        List<Stamped> intact = repair().read(new Range(0, 1)).batches();
+        corrupt(first, Fault.OUTCOME);
+        failToRepair(new TopicImage(new UUID(2, 2), TransactionTopic.NAME, List.of(), new TreeMap<>()));
+
+        startAndAbort(new Range(0, 1), intact);
+
+        assertThat(isAborted(0)).isTrue();
+    }
+
+    @Test
+    void aClusterWithoutTransactionsDoesNotWaitForSilentReplicas() throws IOException {
+        ByteBuffer plain = records(0);
+        RecordBatch.setTransactional(plain, false);
+        corrupt(append(plain), Fault.OUTCOME);
+        failToRepair(new TopicImage(new UUID(2, 2), "other", List.of(), new TreeMap<>()));
+
+        assertThat(replay().size()).isZero();
+    }
+
+    /** Repeats the repair until it is overdue, because the other replicas are down. */
+    private void failToRepair(TopicImage other) {
+        ClusterImage image = TestCluster.image(1, TestCluster.topic(TestCluster.partition(1, 1, 1, List.of(1))), other);
+        PartitionKey key = new PartitionKey(TestCluster.TOPIC_ID, 0);
+        LogRepairs repairs = new LogRepairs();
+        repairs.attach(new LogRepairs.Broker(
+                1, () -> image, any -> log, (now, same, range) -> Optional.of(List.of()), (same, isIntact) -> {}));
+        repairs.usePeers((broker, same, range) -> Optional.empty());
+        repairs.keeps(key);
+        await().pollInterval(Duration.ofMillis(1)).until(() -> {
+            repairs.tick();
+            return !repairs.isPending(key);
+        });
+        repairs.stop();
+    }
+
+    /** A leader starts before the repair if its replay allows that, and aborts the transaction that it knows of. */
+    private void startAndAbort(Range corrupt, List<Stamped> intact) throws IOException {
+        ProducerStates started;
+        try {
+            started = replay();
+        } catch (DamagedLogException waits) {
+            started = null;
+        }
+        repair().survey();
+        assertThat(repair().rewrite(corrupt, intact)).isTrue();
+        assertThat(repair().survey().ranges()).isEmpty();
+        ProducerStates states = started == null ? replay() : started;
+        append(marker(2, false, states.snapshots().get(0).transaction().openOffset()));
     }
 
     private void abortThenCommit(Fault fault) throws IOException {

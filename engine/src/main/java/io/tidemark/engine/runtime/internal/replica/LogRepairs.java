@@ -12,6 +12,7 @@ import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.wire.ReservedNames;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
@@ -236,8 +237,10 @@ public final class LogRepairs {
         repair.pauseTicks = isIntact ? 0 : Math.min(PAUSE_MAX_TICKS, 1 << (repair.failures - 1));
         repair.isGivenUp =
                 !isIntact && (outcome.verdict() != Verdict.WAITING || repair.failures == ATTEMPTS_BEFORE_GIVING_UP);
-        if (repair.isGivenUp) {
-            repair.log.giveUp(outcome.verdict() == Verdict.LOST);
+        boolean isLost = outcome.verdict() == Verdict.LOST;
+        // Where transactions are in use, any corrupt batch may open one.
+        if (repair.isGivenUp && (isLost || local.image().get().topic(ReservedNames.TRANSACTION_TOPIC) == null)) {
+            repair.log.giveUp(isLost);
         }
         local.onAttempt().accept(key, isIntact);
     }
