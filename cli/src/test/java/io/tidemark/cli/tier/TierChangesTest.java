@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An operator changes a tiered topic or its broker's store. */
 @Tag("full")
@@ -58,8 +60,9 @@ class TierChangesTest {
         assertThat(site.read("orders")).hasSize(120);
     }
 
-    @Test
-    void theOnlyReplicaRepairsItsDiskFromTheStoreAndThenDoesWithoutIt() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theOnlyReplicaRepairsItsDiskFromTheStoreAndThenDoesWithoutIt(boolean isReadFirst) {
         site.run(0, "topic create orders --config remote.storage.enable=true --config segment.bytes=65536");
         site.write("orders", "a", 30);
         List<String> written = site.read("orders");
@@ -67,7 +70,9 @@ class TierChangesTest {
 
         site.whileStopped(() -> corruptFirstSegment("orders"));
 
-        assertThat(site.read("orders")).isEqualTo(written);
+        if (isReadFirst) {
+            assertThat(site.read("orders")).isEqualTo(written);
+        }
         site.run(0, "topic alter orders --set remote.storage.enable=false --set remote.log.delete.on.disable=true");
         Site.eventually(() -> assertThat(site.objects(store, "orders")).isEmpty());
         site.whileStopped(() -> {});

@@ -4,6 +4,7 @@ package io.tidemark.engine.runtime;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.RetentionPolicy;
 import io.tidemark.engine.replication.internal.TierInputs;
+import io.tidemark.engine.runtime.internal.replica.LogRepairs;
 import io.tidemark.engine.runtime.internal.tier.TierJob;
 import io.tidemark.engine.runtime.internal.tier.TierService;
 import io.tidemark.engine.tier.internal.TierException;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Takes a partition out of the tier after tiering was turned off. If the disks begin at offsets 100, 100 and 900, the log start
  * becomes 100, and the store serves 100 to 899 whenever the third replica leads. The row is closed once no disk begins above the log
- * start. Only a leader acts. Shard thread only.
+ * start, and the leader's log is verified. Only a leader acts. Shard thread only.
  */
 final class TierExit {
     private static final long RETRY_MS = 1_000;
@@ -79,7 +80,7 @@ final class TierExit {
             obstacle = "broker(s) " + brokersAt(starts, lowest) + " must be in sync first, because the other disks may"
                     + " lack records that they have; start them, or reassign their replicas";
         } else if (highest <= content.getStartOffset()) {
-            submit(row, TierChange.newBuilder().setLeave(true));
+            closeIfIntact(row, nowMs);
         } else if (!row.getLeavingStartSettled()) {
             // Only once, or the loss of the fullest disk would delete the store's copy too.
             submit(row, TierChange.newBuilder().setSettlesStart(true).setStartOffset(lowest));
@@ -88,6 +89,22 @@ final class TierExit {
         } else {
             obstacle = describe(content.getStartOffset(), lowest, highest, starts);
             search(content, highest, nowMs);
+        }
+    }
+
+    /** An object may be the only intact copy of a batch. The followers can repair their logs from the leader's. */
+    private void closeIfIntact(TierRecord row, long nowMs) {
+        LogRepairs repairs = host.ports.damaged().repairs();
+        if (repairs.isVerified(host.key, host.replica.leaderEpoch())) {
+            submit(row, TierChange.newBuilder().setLeave(true));
+            return;
+        }
+        String problem = repairs.problemOf(host.key);
+        if (problem == null) {
+            obstacle = "its leader is verifying its log";
+        } else {
+            obstacle = "its leader's log is corrupt: " + problem + "; see 'tidemark cluster health'";
+            host.damaged(problem, nowMs);
         }
     }
 

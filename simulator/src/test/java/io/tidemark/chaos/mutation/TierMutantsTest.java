@@ -44,7 +44,7 @@ class TierMutantsTest {
                         site("engine.runtime.RemovedLogs", "checkTier", new Change.Returns(null))),
                 killedBy(
                         OPERATOR + "changesOfTieringAndLostObjectsCostNoRecord",
-                        site("metadata.control.internal.TierRules", "mayHaveShortReplica", NO)),
+                        site("metadata.control.internal.TierRules", "hasObjects", NO)),
                 killedBy(
                         OPERATOR + "oldDisksCostNoLaterUpload",
                         site("engine.tier.internal.NewerRoots", "isHeld", new Change.Returns(true))),

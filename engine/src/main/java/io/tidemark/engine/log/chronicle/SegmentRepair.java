@@ -22,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Repairs the segments of one open log in place. Any thread, but only one may survey and rewrite. */
 final class SegmentRepair implements LogRepair {
@@ -29,6 +30,7 @@ final class SegmentRepair implements LogRepair {
     private final LogState state;
     private final PartitionLog log;
     private final boolean wasShortened;
+    private final AtomicBoolean isAllSuspect = new AtomicBoolean();
 
     SegmentRepair(LogPlace place, LogState state, PartitionLog log, boolean wasShortened) {
         this.place = place;
@@ -42,6 +44,11 @@ final class SegmentRepair implements LogRepair {
         return wasShortened;
     }
 
+    @Override
+    public void suspectAll() {
+        isAllSuspect.set(true);
+    }
+
     /** Scans the segments in which an operation has met corruption, or all of them if that explains nothing. */
     @Override
     public Survey survey() throws IOException {
@@ -49,7 +56,8 @@ final class SegmentRepair implements LogRepair {
         long reports = state.damageReports();
         LogView view = state.view();
         String lostFile = MissingFiles.of(place.files(), view.live());
-        boolean foundAny = locate(view, false) || (lostFile.isEmpty() && locate(view, true));
+        boolean everywhere = isAllSuspect.getAndSet(false);
+        boolean foundAny = locate(view, everywhere) || (!everywhere && lostFile.isEmpty() && locate(view, true));
         List<Range> ranges = new ArrayList<>();
         for (SegmentSpan span : view.live()) {
             for (CorruptRange range : span.corruptRanges()) {

@@ -20,6 +20,9 @@ public interface LogRepair {
     /** Whether the log's recovery has dropped records, which no repair in place brings back. */
     boolean wasShortened();
 
+    /** Makes the next {@link #survey} scan every segment. Does not block. */
+    void suspectAll();
+
     /** Locates the corruption that was reported. If there is none above the log start, the log counts as intact again. */
     Survey survey() throws IOException;
 

@@ -136,9 +136,7 @@ public final class TierRules {
             PartitionImage partition = after.partition(Tiers.key(row));
             changes = changes.put(
                     Tiers.TABLE,
-                    partition != null
-                                    && before.featureLevel() >= FeatureLevel.GRADUAL_TIER_EXIT
-                                    && mayHaveShortReplica(partition, row)
+                    partition != null && before.featureLevel() >= FeatureLevel.GRADUAL_TIER_EXIT && hasObjects(row)
                             ? row.toBuilder()
                                     .setLeavingEpoch(partition.leaderEpoch() + 1)
                                     .build()
@@ -147,11 +145,13 @@ public final class TierRules {
         return null;
     }
 
-    /** Only the leader learns where each disk begins, so it is the leader that closes such a row. */
+    /** Only the leader learns where each disk begins and whether its own is intact, so it is the leader that closes such a row. */
+    private static boolean hasObjects(TierRecord row) {
+        return !row.getContent().getRootKey().isEmpty();
+    }
+
     private static boolean mayHaveShortReplica(@Nullable PartitionImage partition, TierRecord row) {
-        return partition != null
-                && partition.replicas().size() > 1
-                && !row.getContent().getRootKey().isEmpty();
+        return partition != null && partition.replicas().size() > 1 && hasObjects(row);
     }
 
     /** A failback is the only change that takes records out of the tier's end. The new version makes garbage of the uploads in flight. */

@@ -58,7 +58,7 @@ public final class LogRepairs {
     /** One question about each removed log is queued at most. */
     private final ExecutorService questions = thread("tidemark-repair-ask", new LinkedBlockingQueue<>());
 
-    /** The leader epoch in which each log was last scanned because it had become the only replica. */
+    /** The leader epoch in which each log was last scanned before another copy was deleted. */
     private final Map<PartitionKey, Integer> scannedInEpoch = new HashMap<>();
 
     private volatile @Nullable Broker broker;
@@ -263,16 +263,28 @@ public final class LogRepairs {
     /** Empty during a scan. The only replica starts one, since nothing could repair what it finds later. */
     private synchronized Optional<Copy> judge(PartitionKey key) {
         PartitionImage partition = Objects.requireNonNull(broker).image().get().partition(key);
-        if (partition != null
-                && partition.replicas().size() == 1
-                && !Objects.equals(scannedInEpoch.put(key, partition.leaderEpoch()), partition.leaderEpoch())) {
+        boolean isIntact = (partition != null && partition.replicas().size() == 1)
+                ? isVerified(key, partition.leaderEpoch())
+                : isIdle(key);
+        if (isIntact) {
+            return Optional.of(new Copy(true, List.of()));
+        }
+        return problemOf(key) == null ? Optional.empty() : Optional.of(new Copy(false, List.of()));
+    }
+
+    /** Whether a scan of the whole log in this leader epoch has left it intact. Starts that scan, which repairs what it finds. */
+    public synchronized boolean isVerified(PartitionKey key, int leaderEpoch) {
+        LogRepair log = logOf(key);
+        if (log != null && isIdle(key) && !Objects.equals(scannedInEpoch.put(key, leaderEpoch), leaderEpoch)) {
+            log.suspectAll();
             started(key);
         }
+        return isIdle(key) && !attempts.isShutdown();
+    }
+
+    private boolean isIdle(PartitionKey key) {
         Repair repair = repairs.get(key);
-        boolean isIntact = problemOf(key) == null;
-        return isIntact && repair != null && repair.isRunning
-                ? Optional.empty()
-                : Optional.of(new Copy(isIntact, List.of()));
+        return repair == null || (!repair.isRunning && repair.outcome.verdict() == Verdict.INTACT);
     }
 
     /** Asks the in-sync replicas of a partition that has left this broker. The caller waits for the result before it asks again. */
