@@ -50,6 +50,9 @@ final class BrokerDecommission implements Callable<Integer> {
     /** The brokers that have no log whose uploaded records the tier's store has yet to confirm. */
     private final Set<Integer> confirmedIds = new HashSet<>();
 
+    /** The brokers that an earlier run has emptied, and may have confirmed. They matter where the cluster does not record that. */
+    private final Set<Integer> presumedIds = new HashSet<>();
+
     @Parameters(paramLabel = "ID", arity = "1..*", description = "Broker ids.")
     private List<Integer> brokerIds = new ArrayList<>();
 
@@ -106,10 +109,9 @@ final class BrokerDecommission implements Callable<Integer> {
                 return done("cancelled", "are not decommissioned.");
             }
             if (unregister) {
-                // The last step of a removal: the run that emptied these brokers has reported on their logs.
                 admin.describeCluster().getBrokersList().stream()
                         .filter(BrokerDescription::getDecommissioned)
-                        .forEach(broker -> confirmedIds.add(broker.getBrokerId()));
+                        .forEach(broker -> presumedIds.add(broker.getBrokerId()));
             }
             long index = admin.alterBalancer(AlterBalancerRequest.newBuilder()
                     .addAllDecommission(brokerIds)
@@ -165,7 +167,7 @@ final class BrokerDecommission implements Callable<Integer> {
                         + " is no longer decommissioned: it was cancelled, or the broker has registered again");
             }
             if (broker.getReplicas() > 0) {
-                confirmedIds.remove(broker.getBrokerId());
+                doubt(broker.getBrokerId());
                 left.add("broker " + broker.getBrokerId() + " has " + broker.getReplicas() + " replica(s)");
             } else if (!broker.getDown()) {
                 String unconfirmed = unconfirmedLogs(admin, broker.getBrokerId());
@@ -209,7 +211,7 @@ final class BrokerDecommission implements Callable<Integer> {
             if (count + unreachable == 0) {
                 confirmedIds.add(brokerId);
             } else {
-                confirmedIds.remove(brokerId);
+                doubt(brokerId);
             }
             String cause = report.getRemovedTierReplicasList().stream()
                     .filter(log -> !log.getError().isEmpty())
@@ -219,6 +221,16 @@ final class BrokerDecommission implements Callable<Integer> {
             return count == 0 ? "" : " is checking that the tier has the records of " + count + " log(s)" + cause;
         }
         return "";
+    }
+
+    private void doubt(int brokerId) {
+        confirmedIds.remove(brokerId);
+        presumedIds.remove(brokerId);
+    }
+
+    private boolean isConfirmed(BalancerBroker broker) {
+        return confirmedIds.contains(broker.getBrokerId())
+                || (broker.hasTierChecked() ? broker.getTierChecked() : presumedIds.contains(broker.getBrokerId()));
     }
 
     private static boolean hasTier(Admin admin) {
@@ -242,14 +254,20 @@ final class BrokerDecommission implements Callable<Integer> {
                             + " run 'tidemark quorum remove' for each");
         }
         List<Integer> unconfirmed = named(status).stream()
+                .filter(broker -> !isConfirmed(broker))
                 .map(BalancerBroker::getBrokerId)
-                .filter(id -> !confirmedIds.contains(id))
                 .toList();
         boolean isSafe = unconfirmed.isEmpty() || !hasTier(admin);
         if (unregister) {
             named(status).forEach(broker -> admin.unregisterBroker(broker.getBrokerId()));
             done("unregistered", "are empty and unregistered.");
         } else {
+            if (!confirmedIds.isEmpty()) {
+                // A later run cannot ask a broker that has stopped.
+                admin.alterBalancer(AlterBalancerRequest.newBuilder()
+                        .addAllTierChecked(confirmedIds)
+                        .build());
+            }
             done("empty", voters.isEmpty() && isSafe ? "are empty and can be stopped." : "are empty.");
         }
         if (!isSafe) {

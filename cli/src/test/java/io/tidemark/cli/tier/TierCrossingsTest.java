@@ -95,6 +95,20 @@ class TierCrossingsTest {
     }
 
     @Test
+    void aBrokerThatWasStoppedBeforeAnyCheckIsNotUnregisteredAsASuccess() {
+        try (Site site = new Site(store, EmbeddedCluster.builder().nodes(1).brokers(1))) {
+            site.run(0, "broker decommission 2");
+            site.run(0, "topic create kept --partitions 1 --replication-factor 1" + Site.TIERED);
+            site.write("kept", "a", 40);
+            site.awaitRemote("kept", 0, 20);
+            site.cluster.stop(2);
+
+            assertThat(site.run(3, "broker decommission 2 --wait --unregister --timeout 90"))
+                    .contains("tidemark tier verify");
+        }
+    }
+
+    @Test
     void aSlowStoreDoesNotHoldUpTheOtherPartitionsOfAShareConsumer() {
         try (Site site = new Site(
                 store, EmbeddedCluster.builder().nodes(1).set("remote.log.manager.fetch.max.bytes.per.second", "1"))) {

@@ -5,6 +5,7 @@ import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.control.internal.ClusterDraft;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.AlterBalancerRequest;
@@ -40,6 +41,15 @@ final class BalancerChanges {
             cluster.put(BalancerCommands.OVERRIDES, overrides);
         }
         request.getRecommissionList().forEach(id -> cluster.remove(BalancerCommands.DECOMMISSIONS, id));
+        // A voter that does not know the field must decide the same.
+        if (cluster.before().featureLevel() >= FeatureLevel.CHECKED_DECOMMISSIONS) {
+            request.getTierCheckedList().stream()
+                    .map(cluster.rows(BalancerCommands.DECOMMISSIONS)::get)
+                    .filter(Objects::nonNull)
+                    .forEach(row -> cluster.put(
+                            BalancerCommands.DECOMMISSIONS,
+                            row.toBuilder().setTierChecked(true).build()));
+        }
         String refusal = decommission(cluster, request);
         return refusal == null ? cluster.done() : cluster.refused(ErrorCode.ERROR_CODE_INVALID_REQUEST, refusal);
     }

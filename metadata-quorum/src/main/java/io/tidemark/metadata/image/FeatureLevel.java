@@ -161,6 +161,9 @@ public final class FeatureLevel {
     /** After tiering is turned off, the store serves the records that some replicas have on disk and others lack. */
     public static final int GRADUAL_TIER_EXIT = 12;
 
+    /** A decommission records that the tier has confirmed the broker's records. */
+    public static final int CHECKED_DECOMMISSIONS = 12;
+
     /** Leaders merge small tiered objects, so a root may release objects whose records it keeps. */
     public static final int MERGED_OBJECTS = 12;
 

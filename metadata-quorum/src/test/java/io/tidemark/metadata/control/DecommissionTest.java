@@ -15,6 +15,7 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.AlterBalancerRequest;
 import io.tidemark.v1.BalancerSettings;
+import io.tidemark.v1.DecommissionRecord;
 import io.tidemark.v1.ErrorCode;
 import java.util.List;
 import java.util.TreeMap;
@@ -59,6 +60,25 @@ class DecommissionTest {
         five.cluster.start(4, "b");
         five.topic("later", 5, 1);
         assertThat(five.replicas(4)).isEqualTo(1);
+    }
+
+    @Test
+    void theTiersConfirmationLastsOnlyAsLongAsItsDecommission() {
+        five.decommission(4);
+        five.cluster.ok(new BalancerCommands.Alter(AlterBalancerRequest.newBuilder()
+                .addAllTierChecked(List.of(3, 4))
+                .build()));
+        five.decommission(4);
+        assertThat(five.cluster.image.rows(BalancerCommands.DECOMMISSIONS).values())
+                .extracting(DecommissionRecord::getTierChecked)
+                .containsExactly(true);
+
+        five.cluster.ok(new BalancerCommands.Alter(
+                AlterBalancerRequest.newBuilder().addRecommission(4).build()));
+        five.decommission(4);
+        assertThat(five.cluster.image.rows(BalancerCommands.DECOMMISSIONS).values())
+                .extracting(DecommissionRecord::getTierChecked)
+                .containsExactly(false);
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.BalancerBroker;
 import io.tidemark.v1.BalancerMove;
 import io.tidemark.v1.BalancerWait;
+import io.tidemark.v1.DecommissionRecord;
 import io.tidemark.v1.DescribeBalancerResponse;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -35,12 +36,17 @@ final class BalancerDescription {
         }
         replicaCounts(image).forEach((id, replicas) -> {
             BrokerImage broker = image.brokers().get(id);
-            response.addBrokers(BalancerBroker.newBuilder()
+            BalancerBroker.Builder described = response.addBrokersBuilder()
                     .setBrokerId(id)
                     .setReplicas(replicas)
                     .setDecommissioned(BalancerCommands.isDecommissioned(image, id))
                     .setDown(broker == null || broker.fenced())
-                    .setRegistered(broker != null));
+                    .setRegistered(broker != null);
+            if (image.featureLevel() >= FeatureLevel.CHECKED_DECOMMISSIONS) {
+                DecommissionRecord row =
+                        image.rows(BalancerCommands.DECOMMISSIONS).get(id);
+                described.setTierChecked(row != null && row.getTierChecked());
+            }
         });
         BalancerCommands.running(image).forEach((key, goal) -> {
             TopicImage topic = requireNonNull(image.topics().get(key.topicId()));

@@ -175,6 +175,7 @@ public final class ClusterRequests {
         authorizer.require(context, Permission.CLUSTER_ALTER, Authorizer.CLUSTER);
         ControlLimits.check(
                 Math.max(request.getDecommissionCount(), request.getRecommissionCount()), BROKERS_MAX, "brokers");
+        ControlLimits.check(request.getTierCheckedCount(), BROKERS_MAX, "brokers");
         return backend.submit(context, request, new BalancerCommands.Alter(request))
                 .thenApply(answer -> AlterBalancerResponse.newBuilder()
                         .setError(answer.error())
