@@ -2,11 +2,7 @@
 package io.tidemark.mirror.control;
 
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INCONSISTENT_CLUSTER_ID;
-import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_UPDATE_VERSION;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL;
-import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_DRAINING;
-import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILING_BACK;
-import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILING_OVER;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_MIRRORING;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_RESYNC;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_SWITCHOVER;
@@ -28,7 +24,8 @@ import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.Reversal;
 import io.tidemark.mirror.sync.SwitchDecision;
 import io.tidemark.mirror.sync.TopicSync;
-import io.tidemark.mirror.sync.internal.PromotedAccess;
+import io.tidemark.mirror.sync.internal.switches.SwitchRequest.CheckSource;
+import io.tidemark.mirror.sync.internal.switches.SwitchRequest.CommitCutOffsets;
 import io.tidemark.text.internal.MirrorWarnings;
 import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.AlterMirrorRequest;
@@ -37,7 +34,6 @@ import io.tidemark.v1.DescribeMirrorRequest;
 import io.tidemark.v1.MirrorCutOffset;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
-import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.MirrorPlan;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorReport;
@@ -241,48 +237,19 @@ final class LinkOperations {
                 ? ResyncCheck.decide(target, image, mirror, request)
                 : new SwitchDecision(image, mirror, request, wallMs);
         MirrorPlan.Builder plan = decision.plan().toBuilder();
-        ChangeMirror.Builder change = decision.change().toBuilder();
-        MirrorPhase next = change.getLink().getPhase();
-        if (next != mirror.getLink().getPhase()
-                && (next == MIRROR_PHASE_DRAINING || next == MIRROR_PHASE_FAILING_BACK)) {
-            change.setLink(new SourceCheck(target, image, change.getLink(), plan).run());
-        }
-        if (change.getLink().getAborted() && !mirror.getLink().getAborted()) {
-            change.getLinkBuilder().setAbortedMs(target.broker().clock().wallMs());
-        }
-        if (next == MIRROR_PHASE_FAILING_OVER && change.getLink().getPromotedMs() == 0) {
-            change.getLinkBuilder().setPromotedMs(target.promotionTimeMs());
-        }
-        if (next == MIRROR_PHASE_FAILING_OVER && MirrorLinks.isFollowing(mirror.getLink())) {
-            PromotedAccess.record(image, change.getLinkBuilder());
-        }
-        if (request.getExecute()) {
-            boolean promotes = next == MIRROR_PHASE_FAILING_OVER && MirrorLinks.isFollowing(mirror.getLink());
-            if (promotes && MirrorCuts.isNeeded(image, request.getName())) {
-                change.setExpectedVersion(freezeCut(mirror.getLink(), plan, change.getLinkBuilder()));
-            }
-            target.submit(change);
-        }
+        new SwitchCalls(target)
+                .on(CheckSource.class, check -> new SourceCheck(target, image, check.link(), plan).run())
+                .on(CommitCutOffsets.class, commit -> commitCut(commit.paused(), plan, commit.promoted().toBuilder()))
+                .run(machine -> machine.start(mirror.getLink(), decision.change(), request.getExecute()));
         return plan.build();
     }
 
-    /** Pauses a link, which stops its cut, and gives the groups the offsets of that cut. Returns the link's new version. */
-    private long freezeCut(MirrorLink link, MirrorPlan.Builder plan, MirrorLink.Builder promoted) {
-        // A new version would make an earlier attempt fail, which may still be waiting for a group coordinator.
-        target.submit(
-                link.getPaused()
-                        ? Links.change(link)
-                        : Links.change(link).setLink(link.toBuilder().setPaused(true)));
-        ClusterImage image = target.image();
-        MirrorLink paused = find(image, link.getSpec().getName());
-        if (!paused.equals(
-                link.toBuilder().setPaused(true).setVersion(paused.getVersion()).build())) {
-            throw new LinkException(ERROR_CODE_INVALID_UPDATE_VERSION, "the mirror was changed concurrently; retry");
-        }
+    /** Gives the groups the offsets of a paused link's cut, and returns the promoted link. */
+    private MirrorLink commitCut(MirrorLink paused, MirrorPlan.Builder plan, MirrorLink.Builder promoted) {
         ExecutorService pool = Tasks.elasticPool("mirror-cut", PARALLEL_COMMITS);
         try {
             List<MirrorCutOffset> offsets =
-                    MirrorCuts.of(image, link.getSpec().getName()).getOffsetsList();
+                    MirrorCuts.of(target.image(), paused.getSpec().getName()).getOffsetsList();
             List<String> failed = new CutCommits(target, pool)
                     .commit(paused, offsets).stream()
                             .map(MirrorCutOffset::getGroupId)
@@ -301,7 +268,7 @@ final class LinkOperations {
         } finally {
             Tasks.stop(pool);
         }
-        return paused.getVersion();
+        return promoted.build();
     }
 
     /** Describes the link. Before a switchover, it gives a leader change or the next synchronization a moment to finish. */

@@ -118,7 +118,7 @@ final class NameFences {
             SourceSearch search = SourceSearch.run(target, link);
             Links.require(search.found(), "it does not respond");
             try (SourceControl control = new SourceControl(search.address())) {
-                control.liftNameFence(target, link);
+                control.setNameFence(target, link, false);
                 if (link.getSpec().getRedirectClients() && MirrorLinks.isFollowing(link)) {
                     // The producers of a drained source must not keep waiting.
                     MirrorLink ended = link.toBuilder()

@@ -9,9 +9,9 @@ import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.BrokerListeners;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Endpoint;
-import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.internal.SiteMoves;
 import io.tidemark.mirror.sync.Links;
+import io.tidemark.mirror.sync.internal.switches.Announcements;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorProblem;
@@ -46,20 +46,11 @@ final class Redirects {
 
     /** What the source of one of this cluster's links should store. */
     MirrorRedirect of(MirrorLink link) {
-        boolean isPromoted = !MirrorLinks.isFollowing(link);
-        MirrorRedirect.Builder redirect = MirrorRedirect.newBuilder()
-                .setClusterId(target.image().clusterId())
-                .setLink(link.getSpec().getName())
-                .setVersion(link.getVersion())
-                .setCreatedVersion(link.getCreatedVersion())
-                .setEnabled(link.getSpec().getRedirectClients())
-                .setPromoted(isPromoted)
-                .addAllTopics(link.getSpec().getTopicsList())
-                .addAllExcludeTopics(link.getSpec().getExcludeTopicsList());
+        MirrorRedirect.Builder redirect = Announcements.redirect(target.image().clusterId(), link);
         listeners().entrySet().stream().limit(LISTENERS_MAX).forEach(listener -> redirect.addListenersBuilder()
                 .setName(listener.getKey())
                 .setSecurity(security(listener.getKey()))
-                .addAllBrokers(isPromoted ? listener.getValue() : List.of()));
+                .addAllBrokers(redirect.getPromoted() ? listener.getValue() : List.of()));
         return redirect.build();
     }
 

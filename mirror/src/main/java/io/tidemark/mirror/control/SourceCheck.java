@@ -17,6 +17,7 @@ import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.Reversal;
 import io.tidemark.mirror.sync.SwitchoverCheck;
 import io.tidemark.mirror.sync.TopicSync;
+import io.tidemark.mirror.sync.internal.switches.SwitchedTopics;
 import io.tidemark.text.internal.MirrorWarnings;
 import io.tidemark.text.internal.Names;
 import io.tidemark.text.internal.WarningCode;
@@ -206,7 +207,7 @@ final class SourceCheck {
                         + " on the source; run `tidemark features upgrade` there");
         warnOfReversedLink(control);
         ReverseMirrorRequest preview =
-                Failback.reversal(target, control, link, topics, control.stableEnds(topics.affected()), true);
+                Failback.preview(target, control, link, topics, control.stableEnds(topics.affected()));
         if (failback) {
             preview = new AccessReview(target, source, link).addTo(preview, control);
             warnOfDurability(topics);

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.control;
 
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_FENCED_LEADER_EPOCH;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_REQUEST;
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_LEADER_NOT_AVAILABLE;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_NOT_AUTHORIZED;
-import static io.tidemark.v1.TopicState.TOPIC_STATE_PROMOTING;
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNKNOWN_LEADER_EPOCH;
 
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
@@ -22,8 +24,8 @@ import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.mirror.source.SourceAddress;
-import io.tidemark.mirror.sync.Fencing;
 import io.tidemark.mirror.sync.Links;
+import io.tidemark.mirror.sync.internal.switches.Announcements;
 import io.tidemark.v1.AlterMirrorRequest;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.CommittedOffset;
@@ -33,7 +35,6 @@ import io.tidemark.v1.GroupListing;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorNameClaim;
-import io.tidemark.v1.MirrorNameFence;
 import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.ReverseMirrorRequest;
 import io.tidemark.v1.TopicAlteration;
@@ -87,6 +88,12 @@ final class SourceControl implements AutoCloseable {
 
     void requireSource(MirrorLink link) {
         Links.requireSource(link, admin.describeCluster().getClusterId());
+    }
+
+    /** The source's topics as one node knows them, which may lag. */
+    List<TopicDescription> knownTopics(MirrorLink link) {
+        requireSource(link);
+        return admin.describeTopics(List.of());
     }
 
     /** The source's current topics. */
@@ -144,18 +151,10 @@ final class SourceControl implements AutoCloseable {
     }
 
     /**
-     * Makes the source refuse writable topics under the names that the link selects, and returns whether it does. A source
+     * Sets or lifts the fence on the names that the link selects, and returns whether the source has stored that. A source
      * that is too old or denies the request is asked again after a while.
      */
-    boolean fenceNames(TargetCluster target, MirrorLink link) {
-        return setNameFence(target, link, true);
-    }
-
-    void liftNameFence(TargetCluster target, MirrorLink link) {
-        setNameFence(target, link, false);
-    }
-
-    private boolean setNameFence(TargetCluster target, MirrorLink link, boolean active) {
+    boolean setNameFence(TargetCluster target, MirrorLink link, boolean active) {
         long nowMs = target.broker().clock().monotonicMs();
         NameFence last = nameFence;
         if (last == null
@@ -178,15 +177,7 @@ final class SourceControl implements AutoCloseable {
             admin.mirrors()
                     .alter(AlterMirrorRequest.newBuilder()
                             .setName(link.getSpec().getName())
-                            .setNameFence(MirrorNameFence.newBuilder()
-                                    .setClusterId(target.image().clusterId())
-                                    .setLink(link.getSpec().getName())
-                                    .setVersion(link.getVersion())
-                                    .setCreatedVersion(link.getCreatedVersion())
-                                    .setActive(active)
-                                    .setPrefix(link.getSourcePrefix())
-                                    .addAllTopics(link.getSpec().getTopicsList())
-                                    .addAllExcludeTopics(link.getSpec().getExcludeTopicsList()))
+                            .setNameFence(Announcements.nameFence(target.image().clusterId(), link, active))
                             .build());
             return true;
         } catch (TidemarkException refused) {
@@ -225,43 +216,13 @@ final class SourceControl implements AutoCloseable {
         }
     }
 
-    /** Makes the writable source topics read-only, and returns whether all were closed to producers already. */
-    boolean fence(TargetCluster target, MirrorLink link, List<TopicDescription> topics) {
-        List<TopicAlteration> alterations = fencing(target, link).fence(topics);
-        alter(target, link, alterations);
-        return alterations.isEmpty()
-                && topics.stream().noneMatch(topic -> topic.getStatus().getState() == TOPIC_STATE_PROMOTING);
-    }
-
-    /** Undoes the fence of an aborted switchover, and returns whether nothing was left to undo. */
-    boolean unfence(TargetCluster target, MirrorLink link, List<TopicDescription> topics) {
-        List<TopicAlteration> alterations = fencing(target, link).unfence(topics);
-        List<TopicAlteration> openings =
-                alterations.stream().filter(TopicAlteration::hasState).toList();
-        alter(target, link, openings);
+    void alter(List<TopicAlteration> alterations, boolean mayBeDenied) {
         try {
-            alter(
-                    target,
-                    link,
-                    alterations.stream().filter(each -> !each.hasState()).toList());
+            admin.alterTopics(alterations);
         } catch (TidemarkException refused) {
-            // A topic that the link may not alter can be the reason for the abort, and cannot be fenced late either.
-            if (refused.code() != ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {
+            if (!mayBeDenied || refused.code() != ERROR_CODE_NOT_AUTHORIZED) {
                 throw refused;
             }
-        }
-        return openings.isEmpty();
-    }
-
-    Fencing fencing(TargetCluster target, MirrorLink link) {
-        return new Fencing(target.image().clusterId(), link, featureLevel());
-    }
-
-    private void alter(TargetCluster target, MirrorLink link, List<TopicAlteration> alterations) {
-        for (List<TopicAlteration> chunk : Tasks.chunks(alterations, CHUNK)) {
-            // Fails on a coordinator that missed the end of this step, which must not change the source again.
-            target.submit(Links.change(link));
-            admin.alterTopics(chunk);
         }
     }
 

@@ -4,6 +4,7 @@ package io.tidemark.mirror.control;
 import io.tidemark.client.transfer.ReadResult;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.remote.CommandParts;
+import io.tidemark.mirror.sync.internal.switches.SwitchedTopics;
 import io.tidemark.record.Batches;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.text.internal.MirrorWarnings;

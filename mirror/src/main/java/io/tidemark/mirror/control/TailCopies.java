@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.control;
 
-import static io.tidemark.v1.TopicState.TOPIC_STATE_RESTORING;
+import static io.tidemark.v1.ErrorCode.ERROR_CODE_NOT_AUTHORIZED;
 
+import io.tidemark.client.TidemarkException;
 import io.tidemark.client.transfer.ImportChunk;
 import io.tidemark.client.transfer.ReadResult;
 import io.tidemark.client.transfer.TransferPartition;
@@ -10,15 +11,16 @@ import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.mirror.sync.ConfigSync;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.Reversal;
+import io.tidemark.mirror.sync.internal.switches.SwitchRequest.KeepTail;
+import io.tidemark.mirror.sync.internal.switches.SwitchRequest.KeptTail;
+import io.tidemark.mirror.sync.internal.switches.SwitchedTopics;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.TopicDescription;
-import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.stream.IntStream;
@@ -30,16 +32,21 @@ import java.util.stream.IntStream;
 record TailCopies(TargetCluster target, SourceControl control, MirrorLink link, ExecutorService pool) {
     private static final int READ_BYTES = 1 << 20;
 
-    /** The copy that an earlier attempt began. */
-    Optional<TopicDescription> find(List<TopicDescription> all, TopicDescription source) {
-        return all.stream()
-                .filter(topic -> topic.getStatus().getState() == TOPIC_STATE_RESTORING
-                        && topic.getStatus().getOwner().equals(Reversal.tailOwner(link))
-                        && topic.getStatus().getOriginsList().equals(List.of(originOf(source))))
-                .findFirst();
+    KeptTail keep(KeepTail request) {
+        TopicDescription copy = request.copy();
+        try {
+            copy = copy == null ? create(request.name(), request.match().source(), request.status()) : copy;
+            fill(copy, request.match(), request.ends());
+            return new KeptTail(copy, "");
+        } catch (TidemarkException failure) {
+            if (failure.code() != ERROR_CODE_NOT_AUTHORIZED) {
+                throw failure;
+            }
+            return new KeptTail(copy, String.valueOf(failure.getMessage()));
+        }
     }
 
-    TopicDescription create(String name, TopicDescription source) {
+    private TopicDescription create(String name, TopicDescription source, TopicStatus status) {
         Map<String, String> effective = new TreeMap<>();
         control.admin()
                 .describeConfigs(source.getName())
@@ -64,16 +71,11 @@ record TailCopies(TargetCluster target, SourceControl control, MirrorLink link, 
                                 // The original is truncated next, so the copy must survive a power loss.
                                 .putConfigs(TopicConfigs.DURABILITY.name(), "flushed")
                                 .build(),
-                        TopicStatus.newBuilder()
-                                .setState(TOPIC_STATE_RESTORING)
-                                .setOwner(Reversal.tailOwner(link))
-                                .setCleanupHeld(true)
-                                .addOrigins(originOf(source))
-                                .build());
+                        status);
     }
 
     /** Returns once the copy has committed every record from the fork up to the source's final log ends. */
-    void fill(TopicDescription copy, SwitchedTopics.Match match, List<Long> ends) {
+    private void fill(TopicDescription copy, SwitchedTopics.Match match, List<Long> ends) {
         List<Integer> open = IntStream.range(0, ends.size())
                 .filter(number -> ends.get(number) > match.local().forkOffset(number))
                 .boxed()
@@ -104,13 +106,5 @@ record TailCopies(TargetCluster target, SourceControl control, MirrorLink link, 
         ReadResult read = control.read(match.source(), number, from, READ_BYTES);
         Links.require(!read.batches().isEmpty(), "cannot read offset " + from + " of " + read.partition() + " yet");
         return Tasks.await(control.transfer().importChunk(into, new ImportChunk(copied, read.batches(), 0, fork)));
-    }
-
-    private TopicOrigin originOf(TopicDescription source) {
-        return TopicOrigin.newBuilder()
-                .setClusterId(link.getSourceClusterId())
-                .setTopicId(source.getTopicId())
-                .setTopic(source.getName())
-                .build();
     }
 }

@@ -76,13 +76,6 @@ final class TargetCluster implements AutoCloseable {
         return broker.metadata().image();
     }
 
-    /** The {@code promoted_ms} of a link whose promotion begins now. */
-    long promotionTimeMs() {
-        return image().featureLevel() >= FeatureLevel.FAILOVER_TIMES
-                ? broker.clock().wallMs()
-                : 0;
-    }
-
     /** A source's address, with this broker's credentials for it. */
     SourceAddress resolve(String source, MirrorSpec spec) {
         return credentials().resolve(SourceAddress.parse(source, spec.getClientConfigsMap()));

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.mirror.control;
+package io.tidemark.mirror.sync.internal.switches;
 
 import com.google.protobuf.ByteString;
-import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
@@ -12,20 +11,17 @@ import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.mirror.sync.Cuts;
 import io.tidemark.mirror.sync.LinkFilter;
 import io.tidemark.mirror.sync.Links;
-import io.tidemark.mirror.sync.Reversal;
 import io.tidemark.mirror.sync.SwitchoverCheck;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.PartitionRecord;
-import io.tidemark.v1.ReverseMirrorRequest;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicState;
+import io.tidemark.wire.ReservedNames;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -36,12 +32,12 @@ import java.util.stream.Stream;
  * @param copied the link's topics whose source topic still exists under its name
  * @param uncopied once the promotion has begun, the other topics that the link selects. They must not stay writable either.
  */
-record SwitchedTopics(List<TopicDescription> all, List<Match> copied, List<TopicDescription> uncopied) {
+public record SwitchedTopics(List<TopicDescription> all, List<Match> copied, List<TopicDescription> uncopied) {
     /** A local topic and the source topic that it was copied from. */
-    record Match(TopicImage local, TopicDescription source) {}
+    public record Match(TopicImage local, TopicDescription source) {}
 
     /** {@code listing} is called only once the promotion has begun. */
-    static SwitchedTopics of(
+    public static SwitchedTopics of(
             ClusterImage image, MirrorLink link, List<TopicDescription> all, Supplier<List<SourceTopic>> listing) {
         Map<ByteString, TopicDescription> unmatched = new LinkedHashMap<>();
         all.forEach(topic -> unmatched.put(topic.getTopicId(), topic));
@@ -65,14 +61,19 @@ record SwitchedTopics(List<TopicDescription> all, List<Match> copied, List<Topic
         return new SwitchedTopics(all, copied, uncopied);
     }
 
+    /** The source topics of the copied ones. */
+    List<TopicDescription> originals() {
+        return copied.stream().map(Match::source).toList();
+    }
+
     /** The copied and the uncopied topics. */
-    List<TopicDescription> affected() {
+    public List<TopicDescription> affected() {
         return Stream.concat(copied.stream().map(Match::source), uncopied.stream())
                 .toList();
     }
 
     /** The ids of the affected topics in a state. */
-    List<ByteString> idsIn(TopicState state) {
+    public List<ByteString> idsIn(TopicState state) {
         return affected().stream()
                 .filter(topic -> topic.getStatus().getState() == state)
                 .map(TopicDescription::getTopicId)
@@ -82,48 +83,26 @@ record SwitchedTopics(List<TopicDescription> all, List<Match> copied, List<Topic
     /** The partitions of the source's offsets topic. */
     List<PartitionRecord> offsetsPartitions() {
         return all.stream()
-                .filter(topic -> topic.getName().equals(OffsetsTopic.NAME))
+                .filter(topic -> topic.getName().equals(ReservedNames.OFFSETS_TOPIC))
                 .flatMap(topic -> topic.getPartitionsList().stream())
                 .toList();
     }
 
     /** Why the source could not be drained; empty if it could. */
-    String obstacle(MirrorLink link) {
+    public String obstacle(MirrorLink link) {
         boolean lacksCoordinator = !link.getSpec().getSkipGroups()
                 && offsetsPartitions().stream().anyMatch(partition -> partition.getLeader() < 0);
         return lacksCoordinator
-                ? "a partition of the source's " + OffsetsTopic.NAME + " has no leader"
+                ? "a partition of the source's " + ReservedNames.OFFSETS_TOPIC + " has no leader"
                 : SwitchoverCheck.ofSource(affected());
     }
 
     /** A topic that the source itself mirrors is written elsewhere, so its writes cannot be moved from there. */
-    void requireOriginals() {
+    public void requireOriginals() {
         for (Match match : copied) {
             Links.require(
                     !TopicStates.isCopy(match.source().getStatus().getState()),
                     "source topic " + match.source().getName() + " is itself a mirror topic; switch that mirror first");
         }
-    }
-
-    /** {@code ends} has the log ends of the affected topics. */
-    ReverseMirrorRequest reversal(ClusterImage image, MirrorLink link, Map<String, List<Long>> ends) {
-        return reversal(
-                image,
-                link,
-                ends,
-                (reversal, match) -> reversal.add(
-                        match.local(),
-                        Objects.requireNonNull(ends.get(match.source().getName()))));
-    }
-
-    /** {@code adder} adds each copied topic. */
-    ReverseMirrorRequest reversal(
-            ClusterImage image, MirrorLink link, Map<String, List<Long>> ends, BiConsumer<Reversal, Match> adder) {
-        Reversal reversal = new Reversal(
-                image, link, all.stream().map(TopicDescription::getName).toList());
-        copied.forEach(match -> adder.accept(reversal, match));
-        uncopied.forEach(topic -> reversal.addUncopied(
-                topic.getTopicId(), topic.getName(), Objects.requireNonNull(ends.get(topic.getName()))));
-        return reversal.request();
     }
 }
