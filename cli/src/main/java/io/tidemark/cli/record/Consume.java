@@ -206,8 +206,8 @@ public final class Consume implements Callable<Integer> {
                 String.valueOf(Math.max(1, recordsMax)));
         OutputStream out = new BufferedOutputStream(session.terminal().rawOut(), OUT_BUFFER_SIZE);
         try (GroupConsumer consumer = session.clients().groupConsumer(config(settings))) {
-            RecordWriter writer = writer(out);
-            new GroupReader(session.terminal(), writer, out).copy(consumer, topic, maxRecords);
+            RecordPrinter printer = RecordPrinter.of(session.terminal(), writer(out), out);
+            new GroupReader(printer, System::nanoTime).copy(consumer, topic, maxRecords);
         } finally {
             out.flush();
         }

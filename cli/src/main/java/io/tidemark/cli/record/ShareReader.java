@@ -2,7 +2,6 @@
 package io.tidemark.cli.record;
 
 import io.tidemark.cli.terminal.ExitCode;
-import io.tidemark.cli.terminal.OutputPipe;
 import io.tidemark.cli.terminal.Printable;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.client.TidemarkException;
@@ -28,8 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Prints the records that a share group gives to this member, and accepts them once they are printed: each at least once. A record
- * that it does not print uses up no delivery. A pipe gets one record at a time, because a reader that stops early discards what it has
- * read ahead. That record counts as printed once it has left the pipe.
+ * that it does not print uses up no delivery.
  */
 final class ShareReader {
     private static final Duration POLL = Duration.ofMillis(500);
@@ -40,18 +38,14 @@ final class ShareReader {
     private static final String RESET = "share.auto.offset.reset";
 
     private final Terminal terminal;
-    private final RecordWriter writer;
-    private final OutputStream out;
-    private volatile @Nullable OutputPipe pipe;
+    private final RecordPrinter output;
     private long printed;
     private boolean isOutputGone;
     private boolean isAccepted = true;
 
     ShareReader(Terminal terminal, RecordWriter writer, OutputStream out) {
         this.terminal = terminal;
-        this.writer = writer;
-        this.out = out;
-        this.pipe = terminal.pipe().orElse(null);
+        this.output = RecordPrinter.of(terminal, writer, out);
     }
 
     /** Unlike every other way to consume, a new share group prints none of the existing records by default. */
@@ -106,8 +100,9 @@ final class ShareReader {
         long dueNanos = System.nanoTime() + RENEW_NANOS;
         try {
             while (done < end && !isStopped.getAsBoolean()) {
-                List<ShareRecord> part = records.subList(done, pipe == null ? end : done + 1);
-                Future<Boolean> printing = printer.submit(() -> print(part));
+                List<ShareRecord> part = output.nextPart(records.subList(done, end));
+                Future<Boolean> printing = printer.submit(() ->
+                        output.print(part.stream().map(ShareRecord::record).toList()));
                 Boolean isPrinted = await(printing, dueNanos);
                 for (; isPrinted == null && !isStopped.getAsBoolean(); isPrinted = await(printing, dueNanos)) {
                     if (renews && !renew(consumer, records.subList(done, end))) {
@@ -139,25 +134,6 @@ final class ShareReader {
         isAccepted &= commit(consumer);
         records.forEach(record -> consumer.acknowledge(record, Acknowledgement.RENEW));
         return commit(consumer);
-    }
-
-    /** Returns whether the output has taken the records. */
-    private boolean print(List<ShareRecord> records) throws IOException {
-        for (ShareRecord record : records) {
-            writer.write(record.record());
-        }
-        out.flush();
-        OutputPipe watched = pipe;
-        if (terminal.isOutputGone()) {
-            return false;
-        }
-        OutputPipe.Outcome outcome = watched == null ? OutputPipe.Outcome.READ : watched.awaitRead();
-        if (outcome == OutputPipe.Outcome.DEFERRED) {
-            pipe = null;
-            terminal.warn("the program that started this command is not reading its output, so records are accepted"
-                    + " before they are read; read the output while the command runs");
-        }
-        return outcome != OutputPipe.Outcome.UNREAD;
     }
 
     /** Null if the records are still being printed at that time. */

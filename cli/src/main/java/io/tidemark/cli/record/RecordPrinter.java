@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.record;
+
+import io.tidemark.cli.terminal.OutputPipe.Outcome;
+import io.tidemark.cli.terminal.Terminal;
+import io.tidemark.client.consumer.ConsumerRecord;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Prints records for a member of a group, which must know what the output has taken. A pipe gets one record at a time, because a reader
+ * that stops early discards what it has read ahead. That record counts as printed once it has left the pipe.
+ */
+final class RecordPrinter {
+    private final Terminal terminal;
+    private final RecordWriter writer;
+    private final OutputStream out;
+    private volatile @Nullable Pipe pipe;
+
+    /** An output whose reader can be watched. */
+    interface Pipe {
+        Outcome awaitRead() throws IOException;
+    }
+
+    RecordPrinter(Terminal terminal, RecordWriter writer, OutputStream out, @Nullable Pipe pipe) {
+        this.terminal = terminal;
+        this.writer = writer;
+        this.out = out;
+        this.pipe = pipe;
+    }
+
+    static RecordPrinter of(Terminal terminal, RecordWriter writer, OutputStream out) {
+        return new RecordPrinter(
+                terminal,
+                writer,
+                out,
+                terminal.pipe().<Pipe>map(pipe -> pipe::awaitRead).orElse(null));
+    }
+
+    /** The first of these records, as many as one {@link #print} may take. */
+    <T> List<T> nextPart(List<T> records) {
+        return pipe == null ? records : records.subList(0, 1);
+    }
+
+    /** Returns whether the output has taken the records. */
+    boolean print(List<ConsumerRecord> records) throws IOException {
+        for (ConsumerRecord record : records) {
+            writer.write(record);
+        }
+        out.flush();
+        Pipe watched = pipe;
+        if (terminal.isOutputGone()) {
+            return false;
+        }
+        Outcome outcome = watched == null ? Outcome.READ : watched.awaitRead();
+        if (outcome == Outcome.DEFERRED) {
+            pipe = null;
+            terminal.warn("the program that started this command is not reading its output, so records count as"
+                    + " consumed before they are read; read the output while the command runs");
+        }
+        return outcome != Outcome.UNREAD;
+    }
+}

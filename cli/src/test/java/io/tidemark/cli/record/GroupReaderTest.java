@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.record;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.cli.terminal.OutputPipe.Outcome;
+import io.tidemark.cli.terminal.Terminal;
+import io.tidemark.client.TopicPartition;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.consumer.GroupConsumer;
+import io.tidemark.client.producer.Producer;
+import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.testkit.EmbeddedCluster;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Tag("ci")
+@Timeout(60)
+class GroupReaderTest {
+    private static final EmbeddedCluster CLUSTER = EmbeddedCluster.of(1, Map.of("offsets.topic.num.partitions", "1"));
+
+    private final ByteArrayOutputStream pipe = new ByteArrayOutputStream();
+    private final AtomicLong nanos = new AtomicLong();
+
+    @AfterAll
+    static void stop() {
+        CLUSTER.close();
+    }
+
+    @Test
+    void aRecordThatIsStillInThePipeWhenItsReaderEndsIsNotCommitted() throws IOException {
+        write("heads");
+
+        assertThat(consume("heads", 5, () -> pipe.size() <= 4 ? Outcome.READ : Outcome.UNREAD))
+                .isEqualTo("a\nb\nc\n");
+
+        assertThat(consume("heads", 3, () -> Outcome.READ)).isEqualTo("c\nd\ne\n");
+    }
+
+    @Test
+    void aSlowReaderGetsEachRecordOnceAndItsProgressIsCommitted() throws IOException {
+        write("slow");
+        try (GroupConsumer observer = member("slow")) {
+            List<TopicPartition> partitions = List.of(new TopicPartition("slow", 0));
+            List<Long> committed = new ArrayList<>();
+
+            String read = consume("slow", 5, () -> {
+                observer.committed(partitions).values().forEach(each -> committed.add(each.offset()));
+                nanos.addAndGet(TimeUnit.MINUTES.toNanos(1));
+                return Outcome.READ;
+            });
+
+            assertThat(read).isEqualTo("a\nb\nc\nd\ne\n");
+            assertThat(committed).containsExactly(1L, 2L, 3L, 4L);
+        }
+    }
+
+    private static void write(String topic) {
+        try (Admin admin = Admin.create(CLUSTER.clientConfig())) {
+            admin.createTopic(topic, 1, 1, Map.of());
+        }
+        try (Producer producer = Producer.create(CLUSTER.clientConfig())) {
+            for (String value : List.of("a", "b", "c", "d", "e")) {
+                producer.send(ProducerRecord.of(topic, null, value.getBytes(StandardCharsets.UTF_8)))
+                        .join();
+            }
+        }
+    }
+
+    private static GroupConsumer member(String group) {
+        return GroupConsumer.create(CLUSTER.clientConfig()
+                .with("group.id", group)
+                .with("enable.auto.commit", "false")
+                .with("auto.offset.reset", "earliest"));
+    }
+
+    /** Returns what the group of the topic's name writes into the pipe. */
+    private String consume(String topic, int recordsMax, RecordPrinter.Pipe reader) throws IOException {
+        pipe.reset();
+        Terminal terminal = new Terminal(pipe, OutputStream.nullOutputStream(), false, false);
+        RecordPrinter printer = new RecordPrinter(terminal, new RecordWriter(pipe, false, null, false), pipe, reader);
+        try (GroupConsumer consumer = member(topic)) {
+            new GroupReader(printer, nanos::get).copy(consumer, topic, recordsMax);
+        }
+        return pipe.toString(StandardCharsets.UTF_8);
+    }
+}
