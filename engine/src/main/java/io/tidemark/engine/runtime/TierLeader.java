@@ -5,6 +5,8 @@ import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.log.OffsetOutOfRangeException;
 import io.tidemark.engine.log.RetainedSegment;
 import io.tidemark.engine.replication.internal.TierInputs;
+import io.tidemark.engine.runtime.TierRun.Kind;
+import io.tidemark.engine.runtime.TierRun.Phase;
 import io.tidemark.engine.runtime.internal.tier.RepairJob;
 import io.tidemark.engine.runtime.internal.tier.RootCheck;
 import io.tidemark.engine.runtime.internal.tier.TierJob;
@@ -20,7 +22,6 @@ import io.tidemark.engine.tier.internal.TierKey;
 import io.tidemark.engine.tier.internal.TierPace;
 import io.tidemark.engine.tier.internal.TierPolicy;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.metadata.image.internal.Tiers;
@@ -37,8 +38,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A leader's duties towards the tier in one leader epoch: it opens the row, commits the log start, and runs one job at a time. A
- * job belongs to the row that it began with, and ends when the image shows another. Shard thread only.
+ * A leader's work for a tiered partition during one leader epoch. It runs one {@link TierRun job} at a time: first a check of the
+ * store, then repairs and uploads as they become due. {@link TierStart} maintains the log start beside them. Shard thread only.
+ *
+ * <p>The <i>row</i> is the partition's {@link TierRecord} in the metadata. A <i>root</i> is the object that lists the uploaded
+ * records. A job writes a new root, and commits it by asking the controller to name it in the row.
  */
 final class TierLeader {
     private static final Logger LOG = LoggerFactory.getLogger(TierLeader.class);
@@ -53,54 +57,61 @@ final class TierLeader {
     private final HeadWriter head;
     private final TierAudit audit = new TierAudit();
     private final TierPace pace;
-    private @Nullable Running running;
-    private boolean needsCheck = true;
-    private boolean hasChecked;
+    private final TierStart logStart;
 
-    /** Describes the held roots of the last check, which is repeated at {@link #heldDueMs} to notice their release. */
+    private State state = State.UNCHECKED;
+
+    /** The current job, if any. Results of any other job arrive too late, and are ignored. */
+    private @Nullable TierRun running;
+
+    /** Describes the roots of another history that the last check preserved for the operator. Empty if there are none. */
     private String held = "";
 
+    /** When to check again, to notice that the operator has released those roots. {@link #NEVER} if there are none. */
     private long heldDueMs = NEVER;
 
-    /** The first data objects of the row in {@link #oldestVersion}. */
+    /** The first data objects of the tier, which retention deletes next. Valid only while the row has {@link #oldestVersion}. */
     private List<RetainedSegment> oldest = List.of();
 
+    /** The row's version when the last upload job ended, or -1 before the first. */
     private long oldestVersion = -1;
 
-    /** The row's start when the last upload began. Takeovers learn the start from the store. */
+    /**
+     * The row's start when the last finished upload job began, or -1. If the row has another one now, a new root is needed, because a
+     * cluster that takes the topic over learns the start from the root.
+     */
     private long publishedStart = -1;
 
-    private TierExpiry expiry = TierExpiry.getDefaultInstance();
-    private long expiredOffset;
-    private long submittedStart = -1;
-    private long resubmitStartMs;
-    private boolean isStartInFlight;
+    /** Since when stable records have waited above the tier's end. {@link #NEVER} if there are none; restarts when the end rises. */
     private long backlogSinceMs = NEVER;
+
+    /** Since when an upload has been due. {@link #NEVER} if none is; restarts when the tier's end rises. */
     private long dueSinceMs = NEVER;
+
+    /** {@link #check} neither starts nor resumes a job before this time. Never more than {@link #RETRY_MAX_MS} ahead. */
     private long retryMs = Long.MIN_VALUE;
+
+    /** The failures since the last finished upload job. Invariant: if it is positive, {@link #error} has been set. */
     private int failures;
+
+    /** The latest failure. Only a finished upload job clears it, so one runs even if there is nothing to upload. */
     private String error = "";
 
-    private enum Kind {
-        /** Looks for roots that the row lacks. */
-        CHECK,
-        /** Looks for lost objects, and uploads their records again. */
-        REPAIR,
-        UPLOAD
-    }
-
-    private static final class Running {
-        final TierJob job;
-        final TierRecord base;
-        final Kind kind;
-        TierJob.@Nullable Done done;
-        boolean isBusy;
-
-        Running(TierJob job, TierRecord base, Kind kind) {
-            this.job = job;
-            this.base = base;
-            this.kind = kind;
-        }
+    /**
+     * Whether the row is known to cover all that the store holds. Uploads and repairs start only in {@link #CHECKED}.
+     *
+     * <pre>
+     * UNCHECKED, IN_DOUBT --a check ends--------------> CHECKED
+     * CHECKED             --records turn out missing--> IN_DOUBT
+     * </pre>
+     */
+    private enum State {
+        /** The store may have a newer root, from the previous leader or from a commit that the quorum has lost. */
+        UNCHECKED,
+        /** The row has taken up every root that it can use. */
+        CHECKED,
+        /** An object is lost, or the disk begins above the tier's end. A newer root may have the records. */
+        IN_DOUBT
     }
 
     TierLeader(PartitionHost host, TierService service, TierInputs core) {
@@ -110,6 +121,7 @@ final class TierLeader {
         this.leaderEpoch = host.replica.leaderEpoch();
         this.head = new HeadWriter(host, service);
         this.pace = new TierPace(service::paceMs);
+        this.logStart = new TierStart(host, service, core, this::addressed);
     }
 
     boolean isCurrent() {
@@ -117,7 +129,7 @@ final class TierLeader {
     }
 
     boolean hasChecked() {
-        return hasChecked;
+        return state != State.UNCHECKED;
     }
 
     String heldRecords() {
@@ -140,41 +152,8 @@ final class TierLeader {
         running = null;
     }
 
-    /**
-     * Opens a closed row, or raises the row's start to the one that the core wants. The local start is left to {@link #onGap},
-     * because the store may have earlier records whose row a recovered quorum has lost.
-     */
     void commitStart(TierRecord row, long nowMs) {
-        long start = core.wantedStartOffset();
-        if (!row.getClosed() && (start <= row.getContent().getStartOffset() || mayHideRoot(row, start))) {
-            return;
-        }
-        boolean isAwaited = core.wantedStartOffset() > expiredOffset;
-        if (isStartInFlight && isAwaited) {
-            service.commits().hurry();
-        } else if (!isStartInFlight && (start > submittedStart || nowMs >= resubmitStartMs)) {
-            isStartInFlight = true;
-            submittedStart = start;
-            TierChange change = addressed(TierChange.newBuilder())
-                    .setStartOffset(start)
-                    .setLogEndOffset(host.log().logEndOffset())
-                    .build();
-            service.commits()
-                    .submit(
-                            change,
-                            isAwaited,
-                            outcome -> host.log.deliver((same, answeredMs) -> {
-                                isStartInFlight = false;
-                                resubmitStartMs = answeredMs + RETRY_MS;
-                                same.afterInputs(answeredMs);
-                            }));
-        }
-    }
-
-    /** A start that empties the tier takes the next version, which may be that of a lost commit with records above the start. */
-    private boolean mayHideRoot(TierRecord row, long start) {
-        TierContent content = row.getContent();
-        return !content.getRootKey().isEmpty() && start >= content.getEndOffset() && start < core.localStartOffset();
+        logStart.commit(row, nowMs);
     }
 
     private TierChange.Builder addressed(TierChange.Builder change) {
@@ -183,17 +162,18 @@ final class TierLeader {
                 .setLeaderEpoch(leaderEpoch);
     }
 
+    /** Does whatever is due. A job whose row has been replaced ends first. */
     void check(TierRecord row, TopicImage topic, TierPolicy policy, long nowMs) {
-        Running job = running;
+        TierRun job = running;
         if (job != null && !isSame(job.base, row)) {
             onReplaced(job, row, nowMs);
         }
-        expire(row, policy, nowMs);
-        commitStart(row, nowMs);
+        logStart.expire(row, policy, oldestVersion == row.getVersion() ? oldest : List.of(), nowMs);
+        logStart.commit(row, nowMs);
         if (row.getClosed()) {
             return;
         }
-        if (hasChecked) {
+        if (hasChecked()) {
             head.check(row.getContent(), nowMs);
         }
         TierPolicy.Upload upload = dueUpload(row, policy, nowMs);
@@ -203,7 +183,7 @@ final class TierLeader {
         if (running == null) {
             running = next(row, topic, policy, upload, nowMs);
         }
-        if (running != null && !running.isBusy) {
+        if (running != null && !running.isInFlight()) {
             advance(running);
         }
     }
@@ -213,10 +193,11 @@ final class TierLeader {
                 && base.getContent().getEndOffset() == row.getContent().getEndOffset();
     }
 
-    private void onReplaced(Running job, TierRecord row, long nowMs) {
+    /** The image shows a successor of the job's row. If that names the job's root, its commit has succeeded. */
+    private void onReplaced(TierRun job, TierRecord row, long nowMs) {
         running = null;
         retryMs = Long.MIN_VALUE;
-        TierChange change = job.done == null ? null : job.done.change();
+        TierChange change = job.change();
         if (job.done != null
                 && change != null
                 && change.getContent().getRootKey().equals(row.getContent().getRootKey())) {
@@ -228,11 +209,10 @@ final class TierLeader {
         }
     }
 
-    private void onFinished(Running job, TierJob.Done done, long version, long nowMs) {
+    private void onFinished(TierRun job, TierJob.Done done, long version, long nowMs) {
         running = null;
         if (job.kind == Kind.CHECK) {
-            needsCheck = false;
-            hasChecked = true;
+            state = State.CHECKED;
             onHeld(((RootCheck) job.job).held(), nowMs);
             return;
         }
@@ -264,27 +244,6 @@ final class TierLeader {
         audit.onEnded(host.state().replicas(), service.deleteDelayMs(), nowMs);
     }
 
-    private void expire(TierRecord row, TierPolicy policy, long nowMs) {
-        long start = policy.start(
-                row.getClosed() ? Tiers.emptyAt(0) : row.getContent(),
-                oldestVersion == row.getVersion() ? oldest : List.of(),
-                host.log(),
-                host.shard.wallMs(),
-                host.state().highWatermark());
-        if (start > (row.getClosed() ? 0 : row.getContent().getStartOffset())) {
-            if (start > expiry.getEndOffset()
-                    && host.ports.image().get().featureLevel() >= FeatureLevel.TIER_EXPIRIES) {
-                expiry = policy.expiry(start);
-            }
-            raiseStart(start, nowMs);
-        }
-    }
-
-    private void raiseStart(long offset, long nowMs) {
-        expiredOffset = Math.max(expiredOffset, offset);
-        host.accept((r, now, out) -> r.onTrimRequested(offset, now, out), nowMs);
-    }
-
     private TierPolicy.@Nullable Upload dueUpload(TierRecord row, TierPolicy policy, long nowMs) {
         long endOffset = row.getContent().getEndOffset();
         long stableOffset = Tiers.isLeaving(row)
@@ -299,19 +258,20 @@ final class TierLeader {
         return upload;
     }
 
-    private @Nullable Running next(
+    /** The most urgent job that is due: a check, a repair or an upload. An upload without records only renews the root. */
+    private @Nullable TierRun next(
             TierRecord row, TopicImage topic, TierPolicy policy, TierPolicy.@Nullable Upload upload, long nowMs) {
         ClusterImage image = host.ports.image().get();
         String prefix = TierKey.prefix(Tiers.id(image), host.key);
         TierContent content = row.getContent();
-        if (needsCheck || nowMs >= heldDueMs) {
+        if (state != State.CHECKED || nowMs >= heldDueMs) {
             NewerRoots roots = new NewerRoots(
                     row,
                     host.replica.epochs(),
                     core.localStartOffset(),
                     host.log().logEndOffset());
             boolean wasFailedBack = topic.status().getTruncationsCount() > 0;
-            return new Running(new RootCheck(roots, prefix, host.log(), wasFailedBack, image), row, Kind.CHECK);
+            return new TierRun(new RootCheck(roots, prefix, host.log(), wasFailedBack, image), row, Kind.CHECK);
         }
         if (core.localStartOffset() > content.getEndOffset()) {
             onGap(row, nowMs);
@@ -326,18 +286,18 @@ final class TierLeader {
                         describe(topic),
                         policy.objectBytes(),
                         LocalCopy.of(host).source());
-                return new Running(repair, row, Kind.REPAIR);
+                return new TierRun(repair, row, Kind.REPAIR);
             }
             endAudit(nowMs);
         }
-        boolean isSurveyed = oldestVersion == row.getVersion()
+        boolean isRootCurrent = oldestVersion == row.getVersion()
                 && (publishedStart == content.getStartOffset()
                         || !pace.admitsRoot(content.getStartOffset(), oldest, nowMs));
-        if (upload == null && isSurveyed && error.isEmpty()) {
+        if (upload == null && isRootCurrent && error.isEmpty()) {
             return null;
         }
         TierPolicy.Upload due = upload == null ? new TierPolicy.Upload(0, 0) : upload;
-        return new Running(
+        return new TierRun(
                 new UploadJob(
                         row,
                         prefix,
@@ -351,10 +311,15 @@ final class TierLeader {
 
     private TierRoot describe(TopicImage topic) {
         TierRoot root = TierSource.describe(host.ports.image().get(), topic, host.shard.wallMs());
+        TierExpiry expiry = logStart.expiry();
         return expiry.getEndOffset() > 0 ? root.toBuilder().setExpiry(expiry).build() : root;
     }
 
-    /** The disk begins above the tier's end, and the store has no root that closes the gap. */
+    /**
+     * The disk begins above the tier's end, and the check has found no root with the records between. For example, the tier ends at
+     * 100 and the disk begins at 150. If offsets 100 to 149 were deleted before tiering began, or if no root ever listed them and no
+     * follower has them, the log now starts at 150. Otherwise they may still be recovered, so the leader reports them and waits.
+     */
     private void onGap(TierRecord row, long nowMs) {
         long localStart = core.localStartOffset();
         boolean wasDeleted = localStart <= row.getLooseEndOffset() && !row.getRecovered();
@@ -362,37 +327,43 @@ final class TierLeader {
         boolean isUnlisted = localStart <= row.getLooseEndOffset()
                 || row.getContent().getRootKey().isEmpty();
         if (wasDeleted || (isUnlisted && !mayBeOnFollower)) {
-            raiseStart(localStart, nowMs);
+            logStart.raise(localStart, nowMs);
             return;
         }
-        needsCheck = true;
+        doubtRow();
         onFailure(
                 "offsets " + row.getContent().getEndOffset() + " to " + (localStart - 1) + " are neither on this broker"
                         + " nor in a complete root; " + advice(row),
                 nowMs);
     }
 
+    private void doubtRow() {
+        if (state == State.CHECKED) {
+            state = State.IN_DOUBT;
+        }
+    }
+
     private String advice(TierRecord row) {
         return LossAdvice.ofLeader(row.getContent(), core.localStartOffset(), core.followerStarts());
     }
 
-    private void advance(Running job) {
-        TierChange change = job.done == null ? null : job.done.change();
+    private void advance(TierRun job) {
+        TierChange change = job.change();
         if (change != null) {
             commit(job, change);
             return;
         }
         try {
             service.attached().run(job.job, step -> host.log.deliver((same, endedMs) -> onStep(job, step, endedMs)));
-            job.isBusy = true;
+            job.phase = Phase.WORKING;
         } catch (TierException detached) {
             running = null;
             error = detached.getMessage();
         }
     }
 
-    private void onStep(Running job, TierJob.Step step, long nowMs) {
-        job.isBusy = false;
+    private void onStep(TierRun job, TierJob.Step step, long nowMs) {
+        job.phase = Phase.READY;
         if (!job.equals(running) || !isCurrent()) {
             return;
         }
@@ -408,9 +379,9 @@ final class TierLeader {
         }
     }
 
-    /** Sends a change that changes nothing, which the controller accepts only from the current leader. */
-    private void confirm(Running job) {
-        job.isBusy = true;
+    /** Asks whether this broker still leads, with an empty change. The controller refuses it from a deposed leader. */
+    private void confirm(TierRun job) {
+        job.phase = Phase.CONFIRMING;
         service.commits()
                 .submit(
                         addressed(TierChange.newBuilder())
@@ -418,7 +389,7 @@ final class TierLeader {
                                 .build(),
                         false,
                         outcome -> host.log.deliver((same, nowMs) -> {
-                            job.isBusy = false;
+                            job.phase = Phase.READY;
                             if (job.equals(running) && outcome != ErrorCode.ERROR_CODE_UNSPECIFIED) {
                                 running = null;
                                 retryMs = nowMs + RETRY_MS;
@@ -426,9 +397,12 @@ final class TierLeader {
                         }));
     }
 
-    /** The same change is sent until the image shows some successor of its row, so an unknown outcome needs no new upload. */
-    private void commit(Running job, TierChange change) {
-        job.isBusy = true;
+    /**
+     * Asks the controller to name the job's root in the row. The request applies only to the row that the job began with, so it is
+     * safe to repeat. After a timeout it is simply sent again, until the image shows a newer row.
+     */
+    private void commit(TierRun job, TierChange change) {
+        job.phase = Phase.COMMITTING;
         TierChange fenced = addressed(change.toBuilder())
                 .setExpectedVersion(job.base.getVersion())
                 .setExpectedEndOffset(job.base.getContent().getEndOffset())
@@ -438,7 +412,7 @@ final class TierLeader {
                         fenced,
                         false,
                         outcome -> host.log.deliver((same, nowMs) -> {
-                            job.isBusy = false;
+                            job.phase = Phase.AWAITING_ROW;
                             if (job.equals(running)) {
                                 retryMs = nowMs + RETRY_MS;
                                 if (outcome == ErrorCode.ERROR_CODE_INVALID_REQUEST) {
@@ -452,7 +426,7 @@ final class TierLeader {
                         }));
     }
 
-    private void onFailed(Running job, Exception cause, long nowMs) {
+    private void onFailed(TierRun job, Exception cause, long nowMs) {
         if (cause instanceof TierException failed && failed.kind() == TierException.Kind.UNAVAILABLE) {
             // The job keeps the objects that it has uploaded.
             onFailure(failed.getMessage(), nowMs);
@@ -460,7 +434,7 @@ final class TierLeader {
         }
         running = null;
         if (cause instanceof TierException lost) {
-            needsCheck = true;
+            doubtRow();
             if (job.kind == Kind.UPLOAD) {
                 audit.onLoss(job.base.getContent().getRootKey());
             } else if (job.kind == Kind.REPAIR) {
