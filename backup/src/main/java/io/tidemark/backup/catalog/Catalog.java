@@ -23,7 +23,13 @@ public final class Catalog {
     private final SortedMap<Integer, Timeline> timelines = new TreeMap<>();
     private final Map<UUID, SortedMap<Integer, List<Timeline>>> partitions = new TreeMap<>();
 
-    /** Every partition of every topic needs at least one timeline. */
+    /**
+     * Every partition of every topic needs at least one timeline.
+     *
+     * @deprecated use {@link #Catalog(long, Collection, Collection, List)}
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public Catalog(long listedMs, Collection<TopicHistory> topics, Collection<Timeline> timelines) {
         this(listedMs, topics, timelines, List.of());
     }

@@ -28,7 +28,13 @@ public record GroupSnapshot(List<Part> parts) {
             long lastArrivalMs,
             Map<String, String> offsets,
             @Nullable Long earlyCommitMs) {
-        /** Without a commit time from a clock that was ahead. */
+        /**
+         * Without a commit time from a clock that was ahead.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
+        @SuppressWarnings("InlineMeSuggester")
         public Part(int timelineId, long startOffset, long endOffset, long lastArrivalMs, Map<String, String> offsets) {
             this(timelineId, startOffset, endOffset, lastArrivalMs, offsets, null);
         }

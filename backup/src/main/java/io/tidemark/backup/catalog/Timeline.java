@@ -150,7 +150,13 @@ public record Timeline(
             boolean forked,
             @Nullable List<Window> filteredTimes,
             @Nullable Long lastLateMs) {
-        /** Without the times of a filter or of a late record. */
+        /**
+         * Without the times of a filter or of a late record.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
+        @SuppressWarnings("InlineMeSuggester")
         public Transactions(
                 long latenessMs,
                 Map<String, Long> pendingOffsets,
@@ -161,13 +167,25 @@ public record Timeline(
             this(latenessMs, pendingOffsets, misdated, filtered, sharedUntilMs, forked, null, null);
         }
 
-        /** Of a history that the source has not lost. */
+        /**
+         * Of a history that the source has not lost.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
+        @SuppressWarnings("InlineMeSuggester")
         public Transactions(
                 long latenessMs, Map<String, Long> pendingOffsets, List<Window> misdated, boolean filtered) {
             this(latenessMs, pendingOffsets, misdated, filtered, 0, false);
         }
 
-        /** Of a backup of all topics. */
+        /**
+         * Of a backup of all topics.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
+        @SuppressWarnings("InlineMeSuggester")
         public Transactions(long latenessMs, Map<String, Long> pendingOffsets, List<Window> misdated) {
             this(latenessMs, pendingOffsets, misdated, false);
         }

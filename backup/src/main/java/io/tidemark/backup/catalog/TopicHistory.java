@@ -32,7 +32,13 @@ public record TopicHistory(
             boolean deleted,
             TopicSettings settings,
             @Nullable Window truncatedUnread) {
-        /** A version that does not follow a truncation. */
+        /**
+         * A version that does not follow a truncation.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
+        @SuppressWarnings("InlineMeSuggester")
         public Version(long seenMs, boolean deleted, TopicSettings settings) {
             this(seenMs, deleted, settings, null);
         }

@@ -48,7 +48,13 @@ public record TopicSettings(
         failoversMs = failoversMs == null || failoversMs.isEmpty() ? null : List.copyOf(failoversMs);
     }
 
-    /** A topic that has not failed over, as a backup sees it from which ACLs hide nothing. */
+    /**
+     * A topic that has not failed over, as a backup sees it from which ACLs hide nothing.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public TopicSettings(
             String name,
             int partitionCount,
@@ -73,7 +79,13 @@ public record TopicSettings(
                 null);
     }
 
-    /** A topic that no failback has truncated. */
+    /**
+     * A topic that no failback has truncated.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public TopicSettings(
             String name,
             int partitionCount,
@@ -85,7 +97,13 @@ public record TopicSettings(
         this(name, partitionCount, replicationFactor, configs, inheritedConfigs, readOnly, mirror, null);
     }
 
-    /** A topic that is not a mirror. */
+    /**
+     * A topic that is not a mirror.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public TopicSettings(
             String name,
             int partitionCount,

@@ -195,7 +195,10 @@ public final class Repository {
      *
      * @param startMs records that the cluster had deleted by this time are not needed
      * @param untilMs nor are those that arrived after this time, which is not before {@code startMs}
+     * @deprecated use {@link #select(Set, long, long, GroupSnapshot)}
      */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public Selection select(Set<Integer> timelineIds, long startMs, long untilMs) {
         return select(timelineIds, startMs, untilMs, GroupSnapshot.EMPTY);
     }

@@ -21,7 +21,13 @@ public record Verification(
         List<String> problems,
         List<Loss> losses,
         long unreadPacks) {
-    /** The result of reading every pack. */
+    /**
+     * The result of reading every pack.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public Verification(
             long objects, long bytes, long records, long badObjects, List<String> problems, List<Loss> losses) {
         this(objects, bytes, records, badObjects, problems, losses, 0);

@@ -103,8 +103,8 @@ class CatalogLimitTest {
                     0,
                     true,
                     List.of(
-                            new TopicHistory.Version(ms, false, settings),
-                            new TopicHistory.Version(ms + 5, true, settings))));
+                            new TopicHistory.Version(ms, false, settings, null),
+                            new TopicHistory.Version(ms + 5, true, settings, null))));
             timelines.add(new Timeline(
                     PARTITIONS + i, id, 0, 0, ms, 0, 0, 0, ms + 2, List.of(), Timeline.Resume.opened(ms, 0)));
         }

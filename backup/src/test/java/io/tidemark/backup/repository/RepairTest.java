@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.catalog.GroupSnapshot;
 import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.format.Author;
@@ -218,7 +219,7 @@ class RepairTest {
         source.backUp(copy);
 
         assertThat(Repository.open(copy, null)
-                        .select(Set.of(0), source.nowMs(), Long.MAX_VALUE)
+                        .select(Set.of(0), source.nowMs(), Long.MAX_VALUE, GroupSnapshot.EMPTY)
                         .packs())
                 .flatMap(Pack::chunks)
                 .anyMatch(chunk -> chunk.endOffset() == 7);

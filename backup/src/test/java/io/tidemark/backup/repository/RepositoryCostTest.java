@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.tidemark.backup.catalog.Chunk;
+import io.tidemark.backup.catalog.GroupSnapshot;
 import io.tidemark.backup.catalog.Pack;
 import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.format.Author;
@@ -163,7 +164,8 @@ class RepositoryCostTest {
         writer.commit(
                 state -> Change.of(new Change.Removal(Set.of(), Set.of(), Map.of(), Map.of(), 0, indexes, List.of())));
 
-        Selection selection = Repository.open(counted, null).select(Set.of(0), source.nowMs(), Long.MAX_VALUE);
+        Selection selection =
+                Repository.open(counted, null).select(Set.of(0), source.nowMs(), Long.MAX_VALUE, GroupSnapshot.EMPTY);
 
         assertThat(selection.packs()).hasSize(1);
         assertThat(calls).hasSizeLessThan(350);

@@ -146,7 +146,7 @@ class GroupSnapshotTest {
                 .parts()
                 .get(0);
         GroupSnapshot.Part emptied = new GroupSnapshot.Part(
-                part.timelineId(), part.startOffset(), part.endOffset(), part.lastArrivalMs(), Map.of());
+                part.timelineId(), part.startOffset(), part.endOffset(), part.lastArrivalMs(), Map.of(), null);
         source.store.replace(key, codec.encode(key, new GroupSnapshot(List.of(emptied))));
         commitHourly(1);
 

@@ -250,7 +250,8 @@ class TransactionEdgesTest extends TransactionalSource {
                                     part.startOffset(),
                                     part.endOffset(),
                                     part.lastArrivalMs(),
-                                    part.offsets()))
+                                    part.offsets(),
+                                    null))
                             .toList();
             source.store.replace(key, codec.encode(key, new GroupSnapshot(parts)));
         }

@@ -29,7 +29,13 @@ public record BrokerContext(
         EngineMetrics metrics,
         Clock clock,
         @Nullable TransactionRequests transactions) {
-    /** A context without transactions. */
+    /**
+     * A context without transactions.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public BrokerContext(
             NodeConfig config,
             BrokerIdentity identity,

@@ -71,7 +71,13 @@ public final class LifecycleThread implements LifecycleActions, ImageListener, A
                 Executors.newSingleThreadScheduledExecutor(new NamedThreads("tidemark-lifecycle")));
     }
 
-    /** A lifecycle that has not started, on a given thread. */
+    /**
+     * A lifecycle that has not started, on a given thread.
+     *
+     * @deprecated use {@link #LifecycleThread(LifecycleTimes, Function, Parts, ScheduledExecutorService)}
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public LifecycleThread(
             LifecycleTimes times, RegisterBroker registration, Parts parts, ScheduledExecutorService thread) {
         this(times, image -> registration, parts, thread);

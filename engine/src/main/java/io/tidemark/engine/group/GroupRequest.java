@@ -70,7 +70,13 @@ public sealed interface GroupRequest
             SortedMap<PartitionKey, Long> replacesUpTo,
             SortedMap<PartitionKey, Integer> leaderEpochs)
             implements GroupRequest {
-        /** A commit without leader epochs. */
+        /**
+         * A commit without leader epochs.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
+        @SuppressWarnings("InlineMeSuggester")
         public Commit(
                 String groupId,
                 String memberId,

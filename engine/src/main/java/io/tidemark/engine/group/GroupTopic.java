@@ -13,7 +13,13 @@ import java.util.UUID;
  * @param discarded whether only a subscription to its name gets it, and none to a regex
  */
 public record GroupTopic(UUID topicId, List<SortedSet<String>> racks, boolean discarded) {
-    /** A topic that is in use. */
+    /**
+     * A topic that is in use.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public GroupTopic(UUID topicId, List<SortedSet<String>> racks) {
         this(topicId, racks, false);
     }

@@ -30,7 +30,13 @@ public record GroupTopics(
         SortedSet<String> moved,
         SortedMap<UUID, List<LogFork>> promotions) {
 
-    /** Topics of which none has moved. */
+    /**
+     * Topics of which none has moved.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public GroupTopics(
             SortedMap<String, GroupTopic> byName,
             SortedSet<UUID> known,
@@ -43,7 +49,13 @@ public record GroupTopics(
     /** A commit above the offset that is no later than the time refers to records that are gone. */
     public record Truncation(long offset, long timeMs) {}
 
-    /** Topics without truncations. */
+    /**
+     * Topics without truncations.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public GroupTopics(
             SortedMap<String, GroupTopic> byName,
             SortedSet<UUID> known,
@@ -52,7 +64,13 @@ public record GroupTopics(
         this(byName, known, held, forks, new TreeMap<>());
     }
 
-    /** Topics without mirrors. */
+    /**
+     * Topics without mirrors.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public GroupTopics(SortedMap<String, GroupTopic> byName, SortedSet<UUID> known) {
         this(byName, known, new TreeSet<>(), new TreeMap<>());
     }

@@ -59,7 +59,13 @@ public sealed interface KafkaGroupRequest extends GroupRequest {
             SortedMap<PartitionKey, CommittedOffset> offsets,
             boolean knowsMemberEpochs)
             implements KafkaGroupRequest {
-        /** In the newest version. */
+        /**
+         * In the newest version.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
+        @SuppressWarnings("InlineMeSuggester")
         public CommitOffsets(String groupId, Identity caller, SortedMap<PartitionKey, CommittedOffset> offsets) {
             this(groupId, caller, offsets, true);
         }

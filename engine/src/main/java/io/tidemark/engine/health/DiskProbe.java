@@ -31,7 +31,13 @@ public final class DiskProbe {
         this.thread = Executors.newSingleThreadExecutor(threads);
     }
 
-    /** Starts one write. The caller starts the next only after this one is done. */
+    /**
+     * Starts one write. The caller starts the next only after this one is done.
+     *
+     * @deprecated use {@link #start(Runnable)}
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public Future<?> start() {
         return start(() -> {});
     }

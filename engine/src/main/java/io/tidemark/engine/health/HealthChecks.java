@@ -50,7 +50,10 @@ public final class HealthChecks {
      * @param timeoutMs the wait after which a check fails; 0 disables all checks
      * @param workers the workers that requests wait for
      * @param diskProbe starts a write and an fsync in the data directory without blocking
+     * @deprecated use {@link #HealthChecks(int, long, List, Supplier, PeerProbe, NetworkLag)}
      */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public HealthChecks(
             int brokerId, long timeoutMs, List<Progress> workers, Supplier<Future<?>> diskProbe, PeerProbe peerProbe) {
         this(brokerId, timeoutMs, workers, diskProbe, peerProbe, new NetworkLag(List.of()));

@@ -52,7 +52,13 @@ public record CompactionPolicy(
                 null);
     }
 
-    /** A policy for a log without retention by time. */
+    /**
+     * A policy for a log without retention by time.
+     *
+     * @deprecated use {@link #CompactionPolicy(long, double, int, long, long, long, long, long)}
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public CompactionPolicy(
             long deleteRetentionMs,
             double minDirtyShare,
@@ -64,7 +70,13 @@ public record CompactionPolicy(
         this(deleteRetentionMs, minDirtyShare, memoryBytes, bytesPerSecond, keepTombstonesFrom, minLagMs, maxLagMs, -1);
     }
 
-    /** A policy without lag limits. */
+    /**
+     * A policy without lag limits.
+     *
+     * @deprecated use {@link #CompactionPolicy(long, double, int, long, long, long, long, long)}
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public CompactionPolicy(
             long deleteRetentionMs,
             double minDirtyShare,

@@ -24,7 +24,12 @@ public final class DenseBatches {
     private long seenStamp = ArrivalStamp.NONE;
     private long expiredStamp = ArrivalStamp.NONE;
 
-    /** @param startOffset the first offset of the output */
+    /**
+     * @param startOffset the first offset of the output
+     * @deprecated use {@link #DenseBatches(StampedSink, long)}
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public DenseBatches(long startOffset, Sink sink) {
         this((batch, stamp) -> sink.add(batch), startOffset);
     }
@@ -50,7 +55,13 @@ public final class DenseBatches {
         void add(ByteBuffer batch, long stamp) throws IOException;
     }
 
-    /** A batch that is kept whole or in part. A placeholder for expired tombstones merges with those before it. */
+    /**
+     * A batch that is kept whole or in part. A placeholder for expired tombstones merges with those before it.
+     *
+     * @deprecated use {@link #keep(ByteBuffer, long)}
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public void keep(ByteBuffer batch) throws IOException {
         keep(batch, ArrivalStamp.NONE);
     }
@@ -83,7 +94,13 @@ public final class DenseBatches {
         seenEndOffset = emittedEndOffset;
     }
 
-    /** A batch of which nothing is left. */
+    /**
+     * A batch of which nothing is left.
+     *
+     * @deprecated use {@link #drop(ByteBuffer, long)}
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public void drop(ByteBuffer batch) throws IOException {
         drop(batch, ArrivalStamp.NONE);
     }

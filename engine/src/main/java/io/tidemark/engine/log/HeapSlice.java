@@ -21,7 +21,10 @@ public final class HeapSlice implements LogSlice {
      *
      * @param sizeBytes the sum of their bytes
      * @param endOffset offset after the last record; the requested offset when there is none
+     * @deprecated use {@link #HeapSlice(int, long, List)}
      */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public HeapSlice(List<ByteBuffer> buffers, int sizeBytes, long endOffset) {
         this(
                 sizeBytes,

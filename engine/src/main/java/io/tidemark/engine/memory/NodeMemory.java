@@ -33,7 +33,13 @@ public record NodeMemory(
         MemoryPool nodeReceive,
         MemoryPool responses,
         MemoryPool largeReceive) {
-    /** With a pool for large requests that is sized for the limits. */
+    /**
+     * With a pool for large requests that is sized for the limits.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public NodeMemory(
             MemoryLimits limits,
             MemoryPool fetch,

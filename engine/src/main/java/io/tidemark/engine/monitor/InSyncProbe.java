@@ -11,7 +11,11 @@ public final class InSyncProbe {
     /**
      * Why the broker is not in sync; empty if it is. It names no topic, because the probe needs no credentials. Replicas that
      * a reassignment is adding do not count: no redundancy depends on them yet, and a throttled copy can take hours.
+     *
+     * @deprecated use {@link #problem(ClusterImage, int, long, boolean)}
      */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public static String problem(ClusterImage image, int brokerId, long brokerEpoch) {
         return problem(image, brokerId, brokerEpoch, true);
     }

@@ -25,7 +25,13 @@ public record BrokerSnapshot(
         List<TierDeletionFailure> tierDeletionFailures,
         List<RemovedTierReplica> removedTierReplicas,
         List<CorruptReplica> losses) {
-    /** For a broker without a store. */
+    /**
+     * For a broker without a store.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public BrokerSnapshot(long wallMs, long diskUsableBytes, long diskTotalBytes, List<PartitionSnapshot> partitions) {
         this(wallMs, diskUsableBytes, diskTotalBytes, partitions, List.of(), List.of(), List.of());
     }

@@ -30,7 +30,13 @@ public record PartitionSnapshot(
     /** It did not happen. */
     public static final long NEVER = -1;
 
-    /** Of a replica that is not corrupt. */
+    /**
+     * Of a replica that is not corrupt.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public PartitionSnapshot(
             String topic,
             UUID topicId,
@@ -44,7 +50,13 @@ public record PartitionSnapshot(
         this(topic, topicId, partition, state, sizeBytes, sinceWeakWriteMs, offline, lastStableOffset, tier, null);
     }
 
-    /** Of a partition that is not tiered. */
+    /**
+     * Of a partition that is not tiered.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public PartitionSnapshot(
             String topic,
             UUID topicId,

@@ -150,7 +150,13 @@ public sealed interface Effect {
                     0);
         }
 
-        /** A read of a log without open transactions. */
+        /**
+         * A read of a log without open transactions.
+         *
+         * @deprecated use {@link #ServeFetch(long, long, int, long, int, long, long, long, long, long, boolean, long)}
+         */
+        @Deprecated(since = "0.5.0")
+        @SuppressWarnings("InlineMeSuggester")
         public ServeFetch(
                 long replyToken,
                 long fetchOffset,
@@ -393,7 +399,13 @@ public sealed interface Effect {
             ProduceInput.Transaction transaction,
             GrantPosition position)
             implements Effect {
-        /** A request without a position. */
+        /**
+         * A request without a position.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
+        @SuppressWarnings("InlineMeSuggester")
         public RequestGrant(
                 long requestId, long producerId, short producerEpoch, ProduceInput.Transaction transaction) {
             this(requestId, producerId, producerEpoch, transaction, GrantPosition.UNKNOWN);

@@ -126,7 +126,13 @@ public sealed interface FetchInput {
             long deadlineMs,
             long arrivalFloorMs)
             implements FetchInput {
-        /** A fetch without an arrival floor. */
+        /**
+         * A fetch without an arrival floor.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
+        @SuppressWarnings("InlineMeSuggester")
         public Follower(
                 long replyToken,
                 ReplicaLife replica,

@@ -44,7 +44,13 @@ public sealed interface ImportInput {
             int producerLimit)
             implements ImportInput {
 
-        /** An import that creates no producer state. */
+        /**
+         * An import that creates no producer state.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
+        @SuppressWarnings("InlineMeSuggester")
         public Append(
                 long replyToken,
                 String owner,

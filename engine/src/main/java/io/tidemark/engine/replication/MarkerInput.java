@@ -20,13 +20,25 @@ public record MarkerInput(
         boolean hasRoom,
         long floorOffset) {
 
-    /** A marker without a floor. */
+    /**
+     * A marker without a floor.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public MarkerInput(
             long replyToken, TransactionMarker marker, OptionalInt leaderEpoch, long deadlineMs, boolean hasRoom) {
         this(replyToken, marker, leaderEpoch, deadlineMs, hasRoom, 0);
     }
 
-    /** A marker for any leader epoch, for which there is room. */
+    /**
+     * A marker for any leader epoch, for which there is room.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public MarkerInput(long replyToken, TransactionMarker marker, long deadlineMs) {
         this(replyToken, marker, OptionalInt.empty(), deadlineMs, true);
     }

@@ -50,7 +50,13 @@ public record PartitionAssignment(
         boolean isCompacted,
         int minRacks,
         Map<Integer, String> racks) {
-    /** An assignment without a minimum of racks. */
+    /**
+     * An assignment without a minimum of racks.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public PartitionAssignment(
             long metadataIndex,
             List<Integer> replicas,
@@ -89,7 +95,13 @@ public record PartitionAssignment(
                 Collections.emptyMap());
     }
 
-    /** An assignment of an uncompacted topic, under which any replica may be an eligible leader. */
+    /**
+     * An assignment of an uncompacted topic, under which any replica may be an eligible leader.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public PartitionAssignment(
             long metadataIndex,
             List<Integer> replicas,
@@ -124,7 +136,13 @@ public record PartitionAssignment(
                 false);
     }
 
-    /** An assignment of a writable topic. */
+    /**
+     * An assignment of a writable topic.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public PartitionAssignment(
             long metadataIndex,
             List<Integer> replicas,
@@ -156,7 +174,13 @@ public record PartitionAssignment(
                 WriteAccess.LEGACY);
     }
 
-    /** An assignment under which acks=all waits for the broker's lease. */
+    /**
+     * An assignment under which acks=all waits for the broker's lease.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public PartitionAssignment(
             long metadataIndex,
             List<Integer> replicas,

@@ -36,7 +36,13 @@ public record ProduceInput(
      * @param user the user whose share the request for a grant counts towards
      */
     public record Transaction(String transactionalId, boolean addsPartition, String user) {
-        /** For a caller that has no share. */
+        /**
+         * For a caller that has no share.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
+        @SuppressWarnings("InlineMeSuggester")
         public Transaction(String transactionalId, boolean addsPartition) {
             this(transactionalId, addsPartition, FairShare.EXEMPT);
         }

@@ -49,7 +49,10 @@ public final class FetchRequests {
      * @param rack as in a fetch
      * @param ended runs at most once, on any thread and possibly before this returns; it must not block or throw
      * @return null if the partition cannot be watched now
+     * @deprecated use {@link #watch(RequestContext, FetchPartition, String, Isolation, Runnable)}
      */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public @Nullable Fetch watch(RequestContext context, FetchPartition wanted, String rack, Runnable ended) {
         return watch(context, wanted, rack, Isolation.ISOLATION_READ_COMMITTED, ended);
     }

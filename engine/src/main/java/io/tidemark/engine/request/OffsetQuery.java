@@ -14,7 +14,13 @@ import java.util.OptionalInt;
 public record OffsetQuery(
         PartitionRef partition, OffsetInput.Spec spec, long argument, OptionalInt leaderEpoch, boolean readsCommitted) {
 
-    /** A read-committed look-up. */
+    /**
+     * A read-committed look-up.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public OffsetQuery(PartitionRef partition, OffsetInput.Spec spec, long argument, OptionalInt leaderEpoch) {
         this(partition, spec, argument, leaderEpoch, true);
     }

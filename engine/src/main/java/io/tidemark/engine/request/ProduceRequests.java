@@ -86,20 +86,8 @@ public final class ProduceRequests {
      */
     public void produce(
             RequestContext context, ProduceRequest request, Runnable delaying, Consumer<ProduceResponse> answer) {
-        produce(context, new Write(request, null), delaying, answer);
-    }
-
-    /**
-     * A request whose batch may travel beside it.
-     *
-     * @param batch replaces the request's, unless it is null. It is copied, so the caller holds it only until its call returns.
-     */
-    public record Write(ProduceRequest request, @Nullable PooledBytes batch) {}
-
-    /** As {@link #produce(RequestContext, ProduceRequest, Runnable, Consumer)}. */
-    public void produce(RequestContext context, Write write, Runnable delaying, Consumer<ProduceResponse> answer) {
         if (!quota.mayDelay(context)) {
-            produceUnpaced(context, write, leaderEpoch -> false, answer);
+            produceUnpaced(context, request, leaderEpoch -> false, answer);
             return;
         }
         long arrivalMs = quota.nowMs();
@@ -122,7 +110,7 @@ public final class ProduceRequests {
                     .setThrottleTimeMs(throttleMs)
                     .build());
         } else {
-            produceUnpaced(context, write, leaderEpoch -> false, paced);
+            produceUnpaced(context, request, leaderEpoch -> false, paced);
         }
     }
 
@@ -132,28 +120,34 @@ public final class ProduceRequests {
                 && response.getError() == ErrorCode.ERROR_CODE_OVERLOADED;
     }
 
-    /** Writes and charges one batch without any delay, for a listener that waits out {@link ByteRateQuota#throttleMs} before it reads a request. */
+    /** @deprecated use {@link #produceUnpaced(RequestContext, ProduceRequest, IntPredicate, Consumer)} */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public void produceUnpaced(RequestContext context, ProduceRequest request, Consumer<ProduceResponse> answer) {
         produceUnpaced(context, request, leaderEpoch -> false, answer);
     }
 
     /**
-     * As {@link #produceUnpaced(RequestContext, ProduceRequest, Consumer)}, for a listener that lets a producer without state
-     * resume at any sequence.
+     * Writes and charges one batch without any delay, for a listener that waits out {@link ByteRateQuota#throttleMs} before it reads a
+     * request. A producer without state may resume at any sequence.
      *
      * @param mayResume given the leader epoch, whether no earlier batch of the producer can still be unwritten. It runs on
      *     the shard, after every batch that was submitted earlier has been appended or refused, and must not block.
      */
     public void produceUnpaced(
             RequestContext context, ProduceRequest request, IntPredicate mayResume, Consumer<ProduceResponse> answer) {
-        produceUnpaced(context, new Write(request, null), mayResume, answer);
+        TopicAccess.Resolved target = resolve(context, request);
+        write(context, target, request, mayResume, traffic.write(target, answer));
     }
 
-    /** As {@link #produceUnpaced(RequestContext, ProduceRequest, IntPredicate, Consumer)}. */
-    public void produceUnpaced(
-            RequestContext context, Write write, IntPredicate mayResume, Consumer<ProduceResponse> answer) {
-        TopicAccess.Resolved target = resolve(context, write.request);
-        write(context, target, write, mayResume, traffic.write(target, answer));
+    /**
+     * @deprecated use {@link #produceUnlessOpening(RequestContext, ProduceRequest, int, IntPredicate, Consumer)}
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
+    public boolean produceUnlessOpening(
+            RequestContext context, ProduceRequest request, int brokerId, Consumer<ProduceResponse> answer) {
+        return produceUnlessOpening(context, request, brokerId, leaderEpoch -> false, answer);
     }
 
     /**
@@ -163,28 +157,12 @@ public final class ProduceRequests {
      * @return false if the caller has to submit the batch again; {@code answer} is not called then
      */
     public boolean produceUnlessOpening(
-            RequestContext context, ProduceRequest request, int brokerId, Consumer<ProduceResponse> answer) {
-        return produceUnlessOpening(context, request, brokerId, leaderEpoch -> false, answer);
-    }
-
-    /** As above, with the {@code mayResume} of {@link #produceUnpaced(RequestContext, ProduceRequest, IntPredicate, Consumer)}. */
-    public boolean produceUnlessOpening(
             RequestContext context,
             ProduceRequest request,
             int brokerId,
             IntPredicate mayResume,
             Consumer<ProduceResponse> answer) {
-        return produceUnlessOpening(context, new Write(request, null), brokerId, mayResume, answer);
-    }
-
-    /** As {@link #produceUnlessOpening(RequestContext, ProduceRequest, int, IntPredicate, Consumer)}. */
-    public boolean produceUnlessOpening(
-            RequestContext context,
-            Write write,
-            int brokerId,
-            IntPredicate mayResume,
-            Consumer<ProduceResponse> answer) {
-        TopicAccess.Resolved target = resolve(context, write.request);
+        TopicAccess.Resolved target = resolve(context, request);
         TopicImage topic = target.topic();
         PartitionKey key = target.key();
         if (topic != null
@@ -193,8 +171,49 @@ public final class ProduceRequests {
                 && topic.partitions().get(key.partition()).leader() == brokerId) {
             return false;
         }
-        write(context, target, write, mayResume, traffic.write(target, answer));
+        write(context, target, request, mayResume, traffic.write(target, answer));
         return true;
+    }
+
+    /**
+     * A request whose batch may travel beside it.
+     *
+     * @param batch replaces the request's, unless it is null. It is copied, so the caller holds it only until its call returns.
+     * @deprecated put the batch into the request
+     */
+    @Deprecated(since = "0.5.0")
+    public record Write(ProduceRequest request, @Nullable PooledBytes batch) {
+        private ProduceRequest joined() {
+            return batch == null
+                    ? request
+                    : request.toBuilder()
+                            .setBatch(ByteString.copyFrom(batch.bytes()))
+                            .build();
+        }
+    }
+
+    /** @deprecated use {@link #produce(RequestContext, ProduceRequest, Runnable, Consumer)} */
+    @Deprecated(since = "0.5.0")
+    public void produce(RequestContext context, Write write, Runnable delaying, Consumer<ProduceResponse> answer) {
+        produce(context, write.joined(), delaying, answer);
+    }
+
+    /** @deprecated use {@link #produceUnpaced(RequestContext, ProduceRequest, IntPredicate, Consumer)} */
+    @Deprecated(since = "0.5.0")
+    public void produceUnpaced(
+            RequestContext context, Write write, IntPredicate mayResume, Consumer<ProduceResponse> answer) {
+        produceUnpaced(context, write.joined(), mayResume, answer);
+    }
+
+    /** @deprecated use {@link #produceUnlessOpening(RequestContext, ProduceRequest, int, IntPredicate, Consumer)} */
+    @Deprecated(since = "0.5.0")
+    public boolean produceUnlessOpening(
+            RequestContext context,
+            Write write,
+            int brokerId,
+            IntPredicate mayResume,
+            Consumer<ProduceResponse> answer) {
+        return produceUnlessOpening(context, write.joined(), brokerId, mayResume, answer);
     }
 
     private TopicAccess.Resolved resolve(RequestContext context, ProduceRequest request) {
@@ -214,10 +233,9 @@ public final class ProduceRequests {
     private void write(
             RequestContext context,
             TopicAccess.Resolved target,
-            Write write,
+            ProduceRequest request,
             IntPredicate mayResume,
             Consumer<ProduceResponse> answer) {
-        ProduceRequest request = write.request;
         TopicImage topic = target.topic();
         PartitionKey key = target.key();
         if (topic == null || key == null) {
@@ -229,7 +247,7 @@ public final class ProduceRequests {
                     ErrorCode.ERROR_CODE_INVALID_REQUEST, "timeout_ms must be 0 to " + TIMEOUT_LIMIT_MS));
             return;
         }
-        BatchDecoder.Decoded decoded = decode(context, topic, write);
+        BatchDecoder.Decoded decoded = decode(context, topic, request);
         ByteBuffer batch = decoded.batch();
         if (batch == null) {
             answer.accept(ProduceCall.refused(decoded.error(), decoded.message()));
@@ -261,16 +279,15 @@ public final class ProduceRequests {
         }
     }
 
-    private BatchDecoder.Decoded decode(RequestContext context, TopicImage topic, Write write) {
-        ByteBuffer sent = FieldBytes.inPlace(
-                write.batch == null ? write.request.getBatch() : ByteString.copyFrom(write.batch.bytes()));
+    private BatchDecoder.Decoded decode(RequestContext context, TopicImage topic, ProduceRequest request) {
+        ByteBuffer sent = FieldBytes.inPlace(request.getBatch());
         boolean isKafka = context.listener().equals(BrokerListeners.KAFKA);
         int maxBytes = settings.maxMessageBytes(topic);
         boolean needsKeys = settings.compaction(topic) != null;
         BatchPolicy policy = settings.batchPolicy(topic, isKafka);
         return isKafka && sent.hasRemaining()
                 ? decoder.decodeFromKafka(sent, maxBytes, needsKeys, policy)
-                : decoder.decode(write.request, sent, maxBytes, needsKeys, policy);
+                : decoder.decode(request, sent, maxBytes, needsKeys, policy);
     }
 
     private @Nullable Refusal transactionFault(ProduceRequest request, ByteBuffer batch) {

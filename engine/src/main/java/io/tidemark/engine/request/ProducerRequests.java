@@ -35,7 +35,13 @@ public final class ProducerRequests {
      */
     public record ActiveProducer(
             long producerId, short producerEpoch, int lastSequence, long lastTimestampMs, long transactionStartOffset) {
-        /** A producer without an open transaction. */
+        /**
+         * A producer without an open transaction.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
+        @SuppressWarnings("InlineMeSuggester")
         public ActiveProducer(long producerId, short producerEpoch, int lastSequence, long lastTimestampMs) {
             this(producerId, producerEpoch, lastSequence, lastTimestampMs, -1);
         }

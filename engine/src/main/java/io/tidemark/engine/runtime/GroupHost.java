@@ -86,7 +86,13 @@ public final class GroupHost implements ImageListener {
      * @param minInsyncReplicas this node's default for new topics
      */
     public record Settings(GroupSettings groups, int partitionCount, int replicationFactor, int minInsyncReplicas) {
-        /** Settings with the built-in min.insync.replicas. */
+        /**
+         * Settings with the built-in min.insync.replicas.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
+        @SuppressWarnings("InlineMeSuggester")
         public Settings(GroupSettings groups, int partitionCount, int replicationFactor) {
             this(groups, partitionCount, replicationFactor, OffsetsTopic.MIN_INSYNC_REPLICAS);
         }

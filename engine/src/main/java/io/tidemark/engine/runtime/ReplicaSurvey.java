@@ -31,7 +31,13 @@ public final class ReplicaSurvey {
             long highWatermark,
             PartitionLog log,
             MirrorCuts.Visibility visibility) {
-        /** A partition that hides no batch. */
+        /**
+         * A partition that hides no batch.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
+        @SuppressWarnings("InlineMeSuggester")
         public LedLog(PartitionKey key, int leaderEpoch, long logStartOffset, long highWatermark, PartitionLog log) {
             this(key, leaderEpoch, logStartOffset, highWatermark, log, MirrorCuts.Visibility.ALL);
         }

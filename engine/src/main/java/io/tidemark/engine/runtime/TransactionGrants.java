@@ -38,7 +38,13 @@ public interface TransactionGrants {
             boolean addsPartition,
             String user,
             GrantPosition position) {
-        /** A request without a position. */
+        /**
+         * A request without a position.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
+        @SuppressWarnings("InlineMeSuggester")
         public Request(
                 PartitionKey partition,
                 String transactionalId,
@@ -49,7 +55,13 @@ public interface TransactionGrants {
             this(partition, transactionalId, producerId, producerEpoch, addsPartition, user, GrantPosition.UNKNOWN);
         }
 
-        /** For a caller that has no share. */
+        /**
+         * For a caller that has no share.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
+        @SuppressWarnings("InlineMeSuggester")
         public Request(
                 PartitionKey partition,
                 String transactionalId,

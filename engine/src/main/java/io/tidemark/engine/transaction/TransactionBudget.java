@@ -33,7 +33,13 @@ public final class TransactionBudget {
     /** Both together. */
     private final Account all;
 
-    /** Ids may fill {@code limitBytes}. Participants may take half as much again, so that known ids keep working. */
+    /**
+     * Ids may fill {@code limitBytes}. Participants may take half as much again, so that known ids keep working.
+     *
+     * @deprecated use {@link #TransactionBudget(long, LongFunction)}
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public TransactionBudget(long limitBytes) {
         this(limitBytes, Account.ALONE);
     }

@@ -46,7 +46,13 @@ public sealed interface TransactionRequest {
             long endOffset,
             long openOffset)
             implements TransactionRequest {
-        /** For records at any offset. */
+        /**
+         * For records at any offset.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
+        @SuppressWarnings("InlineMeSuggester")
         public Verify(String transactionalId, ProducerEpoch producer, TransactionParticipant participant) {
             this(transactionalId, producer, participant, 0, -1);
         }
@@ -65,7 +71,13 @@ public sealed interface TransactionRequest {
             @Nullable String connection,
             boolean checksConnection)
             implements TransactionRequest {
-        /** An end whose connection is checked. */
+        /**
+         * An end whose connection is checked.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
+        @SuppressWarnings("InlineMeSuggester")
         public End(String transactionalId, ProducerEpoch producer, boolean commit, @Nullable String connection) {
             this(transactionalId, producer, commit, connection, true);
         }

@@ -65,12 +65,24 @@ public final class EventLoops implements Helpers, AutoCloseable {
     private volatile @Nullable Logins logins;
     private volatile ClientListeners listeners = new ClientListeners(List.of());
 
-    /** Starts no thread until one is needed. */
+    /**
+     * Starts no thread until one is needed.
+     *
+     * @deprecated use {@link #EventLoops(int, NodeMemory, NodeTls)}
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public EventLoops(int servingThreads) {
         this(servingThreads, NodeMemory.of(MemoryLimits.ofJvm()));
     }
 
-    /** With explicit budgets for everything that these threads receive and send. */
+    /**
+     * With explicit budgets for everything that these threads receive and send.
+     *
+     * @deprecated use {@link #EventLoops(int, NodeMemory, NodeTls)}
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public EventLoops(int servingThreads, NodeMemory memory) {
         this(servingThreads, memory, null);
     }

@@ -96,7 +96,13 @@ public final class GrpcServer implements AutoCloseable {
         return Math.max(2 * maxBatchBytes, MESSAGE_MIN_BYTES) + SLACK_BYTES;
     }
 
-    /** Starts to listen without ACLs; throws when the address is taken. */
+    /**
+     * Starts to listen without ACLs; throws when the address is taken.
+     *
+     * @deprecated use {@link #start(InetSocketAddress, EventLoops, int, Services, Authorizer)}
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public static GrpcServer start(InetSocketAddress address, EventLoops loops, int maxBatchBytes, Services services)
             throws IOException {
         return start(address, loops, maxBatchBytes, services, Authorizer.ALLOW_ALL);

@@ -43,7 +43,13 @@ public final class PeerProbeClient implements PeerProbe, AutoCloseable {
 
     private record Connection(long brokerEpoch, ManagedChannel channel) {}
 
-    /** A client that abandons a probe, and its connection, after {@code timeoutMs}. */
+    /**
+     * A client that abandons a probe, and its connection, after {@code timeoutMs}.
+     *
+     * @deprecated use {@link #PeerProbeClient(long, NodeDialer)}
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public PeerProbeClient(long timeoutMs) {
         this(timeoutMs, NodeDialer.PLAINTEXT);
     }

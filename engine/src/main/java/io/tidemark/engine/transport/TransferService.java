@@ -12,7 +12,13 @@ import io.tidemark.v1.TransferServiceGrpc;
 public final class TransferService extends TransferServiceGrpc.TransferServiceImplBase {
     private final ImportRequests imports;
 
-    /** With the budgets of a node. */
+    /**
+     * With the budgets of a node.
+     *
+     * @deprecated use {@link #TransferService(DataPath, int)}
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public TransferService(DataPath path) {
         this(path, 0);
     }

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.tidemark.engine.log.LogStore;
+import io.tidemark.engine.memory.MemoryLimits;
+import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.runtime.Clock;
@@ -82,7 +84,7 @@ final class LocalBrokers {
                         "controller.quorum.voters",
                         "1@127.0.0.1:1:2"));
         MetadataClient metadata = quorum.client();
-        EventLoops loops = new EventLoops(2);
+        EventLoops loops = new EventLoops(2, NodeMemory.of(MemoryLimits.ofJvm()), null);
         BrokerRole role = new BrokerRole(
                 config,
                 new FormattedDirectory(dir, "test-cluster", id, UUID.nameUUIDFromBytes(new byte[] {(byte) id})),
@@ -97,7 +99,8 @@ final class LocalBrokers {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), portOf(id)),
                 loops,
                 config.maxMessageBytes(),
-                role.services(new BrokerExtensions(), Authorizer.ALLOW_ALL));
+                role.services(new BrokerExtensions(), Authorizer.ALLOW_ALL),
+                Authorizer.ALLOW_ALL);
         role.start();
         running.put(id, new Running(role, server, loops, metadata));
     }

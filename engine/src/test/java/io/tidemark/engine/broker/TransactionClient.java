@@ -126,7 +126,7 @@ final class TransactionClient {
     }
 
     void endKeepingEpoch(boolean commit) {
-        succeed(new TransactionRequest.End(id, producer, commit, "connection"));
+        succeed(new TransactionRequest.End(id, producer, commit, "connection", true));
     }
 
     void succeed(TransactionRequest request) {

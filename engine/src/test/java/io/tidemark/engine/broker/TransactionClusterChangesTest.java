@@ -178,7 +178,7 @@ class TransactionClusterChangesTest {
         wallShiftMs.set(-IDLE_MS);
         TransactionClient idle = new TransactionClient(brokers, client, "idle");
         idle.write(TOPIC, "saved");
-        var repeated = new TransactionRequest.End("idle", idle.producer(), true, null);
+        var repeated = new TransactionRequest.End("idle", idle.producer(), true, null, true);
         assertThat(idle.end(true)).isEqualTo(ERROR_CODE_UNSPECIFIED);
         ClusterClient.await(
                 "its markers are written",

@@ -4,6 +4,7 @@ package io.tidemark.engine.group;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.metadata.image.PartitionKey;
+import java.util.Collections;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
@@ -19,7 +20,15 @@ class ArrivingGroupTest {
         CoordinatorRig rig = new CoordinatorRig(new GroupBudget(1 << 24, 1), 3_000);
         var offsets = Map.of(new PartitionKey(new UUID(1, 1), 0), new CommittedOffset(5, leaderEpoch, "", 0));
         rig.call(new GroupRequest.Commit(
-                "g", "", "", 0, 0, OptionalInt.empty(), new TreeMap<>(offsets), new TreeMap<>()));
+                "g",
+                "",
+                "",
+                0,
+                0,
+                OptionalInt.empty(),
+                new TreeMap<>(offsets),
+                new TreeMap<>(),
+                Collections.emptySortedMap()));
 
         var joined = rig.submit(rig.join("", "", false, "range"));
         rig.commitAll();

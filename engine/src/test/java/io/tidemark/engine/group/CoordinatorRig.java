@@ -161,7 +161,10 @@ final class CoordinatorRig {
 
     static KafkaGroupRequest.CommitOffsets commit(KafkaGroupRequest.Identity caller, long offset) {
         return new KafkaGroupRequest.CommitOffsets(
-                "g", caller, new TreeMap<>(Map.of(TestTopics.key("a", 0), new CommittedOffset(offset, -1, "", 1_000))));
+                "g",
+                caller,
+                new TreeMap<>(Map.of(TestTopics.key("a", 0), new CommittedOffset(offset, -1, "", 1_000))),
+                true);
     }
 
     /** A KIP-848 heartbeat. Without a regex, it leaves the member unchanged. */

@@ -93,7 +93,8 @@ class ForkedCommitsTest {
         var sent = new KafkaGroupRequest.CommitOffsets(
                 "g",
                 new KafkaGroupRequest.Identity(memberId, "", -1),
-                new TreeMap<>(Map.of(KEY, new CommittedOffset(offset, LogForks.UNCHECKED_EPOCH, "", 0))));
+                new TreeMap<>(Map.of(KEY, new CommittedOffset(offset, LogForks.UNCHECKED_EPOCH, "", 0))),
+                true);
         assertThat(OffsetChanges.store(new GroupDraft(group, any -> true), sent, TOPICS))
                 .isEqualTo(
                         isTold
@@ -155,7 +156,8 @@ class ForkedCommitsTest {
         var sent = new KafkaGroupRequest.CommitOffsets(
                 "g",
                 new KafkaGroupRequest.Identity("", "", -1),
-                new TreeMap<>(Map.of(KEY, new CommittedOffset(offset, leaderEpoch, "", wallMs))));
+                new TreeMap<>(Map.of(KEY, new CommittedOffset(offset, leaderEpoch, "", wallMs))),
+                true);
         GroupDraft draft = new GroupDraft(group, any -> true);
         OffsetChanges.store(draft, sent, TOPICS);
         group = draft.group();

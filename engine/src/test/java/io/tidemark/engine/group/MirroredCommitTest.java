@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,9 +22,22 @@ import org.junit.jupiter.params.provider.CsvSource;
 class MirroredCommitTest {
     private static final PartitionKey KEY = new PartitionKey(new UUID(1, 1), 0);
     private static final GroupTime NOW = new GroupTime(0, 0);
-    private static final GroupTopics UNFORKED = new GroupTopics(new TreeMap<>(), new TreeSet<>(Set.of(KEY.topicId())));
-    private static final GroupTopics FORKED =
-            new GroupTopics(UNFORKED.byName(), UNFORKED.known(), UNFORKED.held(), new TreeMap<>(Map.of(KEY, 7L)));
+    private static final GroupTopics UNFORKED = new GroupTopics(
+            new TreeMap<>(),
+            new TreeSet<>(Set.of(KEY.topicId())),
+            new TreeSet<>(),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            new TreeSet<>(),
+            new TreeMap<>());
+    private static final GroupTopics FORKED = new GroupTopics(
+            UNFORKED.byName(),
+            UNFORKED.known(),
+            UNFORKED.held(),
+            new TreeMap<>(Map.of(KEY, 7L)),
+            new TreeMap<>(),
+            new TreeSet<>(),
+            new TreeMap<>());
 
     private final GroupCoordinator coordinator =
             new GroupCoordinator(1, new GroupSettings(10_000, 3_000, 60_000, 10, 1 << 20), UNFORKED);
@@ -51,9 +65,27 @@ class MirroredCommitTest {
         TreeSet<UUID> ids = new TreeSet<>(Set.of(KEY.topicId()));
         for (long wallMs = 0; wallMs <= 1_040; wallMs += 10) {
             OffsetChanges.expire(
-                    draft, new GroupTopics(new TreeMap<>(), ids, ids, new TreeMap<>()), Map.of(), 100, wallMs);
+                    draft,
+                    new GroupTopics(
+                            new TreeMap<>(),
+                            ids,
+                            ids,
+                            new TreeMap<>(),
+                            new TreeMap<>(),
+                            new TreeSet<>(),
+                            new TreeMap<>()),
+                    Map.of(),
+                    100,
+                    wallMs);
         }
-        GroupTopics promoted = new GroupTopics(new TreeMap<>(), ids);
+        GroupTopics promoted = new GroupTopics(
+                new TreeMap<>(),
+                ids,
+                new TreeSet<>(),
+                new TreeMap<>(),
+                new TreeMap<>(),
+                new TreeSet<>(),
+                new TreeMap<>());
         OffsetChanges.expire(draft, promoted, Map.of(), 100, 1_090);
         assertThat(draft.group().offsets())
                 .containsEntry(KEY, new CommittedOffset(5, CommittedOffset.MIRRORED, "", 1_000));
@@ -87,7 +119,9 @@ class MirroredCommitTest {
                 UNFORKED.known(),
                 UNFORKED.held(),
                 UNFORKED.forks(),
-                new TreeMap<>(Map.of(KEY, new GroupTopics.Truncation(7, 0))));
+                new TreeMap<>(Map.of(KEY, new GroupTopics.Truncation(7, 0))),
+                new TreeSet<>(),
+                new TreeMap<>());
         coordinator.onTopics(truncated, NOW, effects::add);
         assertThat(describedWithoutFork()).isEqualTo(expected);
     }
@@ -125,7 +159,8 @@ class MirroredCommitTest {
                 0,
                 OptionalInt.empty(),
                 new TreeMap<>(Map.of(KEY, new CommittedOffset(offset, leaderEpoch, "", 0))),
-                new TreeMap<>(Map.of(KEY, replacesUpTo)));
+                new TreeMap<>(Map.of(KEY, replacesUpTo)),
+                Collections.emptySortedMap());
     }
 
     private long commit(long offset, int leaderEpoch, long replacesUpTo) {

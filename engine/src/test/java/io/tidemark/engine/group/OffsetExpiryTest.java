@@ -73,7 +73,8 @@ class OffsetExpiryTest {
         rig.call(new KafkaGroupRequest.CommitOffsets(
                 "g",
                 new Identity("", "", -1),
-                new TreeMap<>(Map.of(TestTopics.key("a", 0), offset, TestTopics.key("wide", 0), offset))));
+                new TreeMap<>(Map.of(TestTopics.key("a", 0), offset, TestTopics.key("wide", 0), offset)),
+                true));
     }
 
     private Group expiredAt(long wallMs) {

@@ -55,7 +55,7 @@ class ProtocolMigrationTest {
         assertThat(rig.error(new ClassicHeartbeat("g", identity(rejoined)))).isEqualTo(GroupError.NONE);
         for (PartitionKey key : ALL) {
             var late = new KafkaGroupRequest.CommitOffsets(
-                    "g", identity(old), new TreeMap<>(Map.of(key, new CommittedOffset(6, -1, "", 1_000))));
+                    "g", identity(old), new TreeMap<>(Map.of(key, new CommittedOffset(6, -1, "", 1_000))), true);
             assertThat(rig.error(late)).isEqualTo(kept.contains(key) ? GroupError.NONE : GroupError.ILLEGAL_GENERATION);
         }
     }

@@ -256,7 +256,14 @@ class ShareGroupsTest {
         GroupDraft draft = new GroupDraft(rig.group(), any -> true);
         OffsetChanges.clampToForks(
                 draft,
-                new GroupTopics(new TreeMap<>(), new TreeSet<>(), new TreeSet<>(), new TreeMap<>(Map.of(KEY, 15L))));
+                new GroupTopics(
+                        new TreeMap<>(),
+                        new TreeSet<>(),
+                        new TreeSet<>(),
+                        new TreeMap<>(Map.of(KEY, 15L)),
+                        new TreeMap<>(),
+                        new TreeSet<>(),
+                        new TreeMap<>()));
         assertThat(draft.group().offsets().get(KEY))
                 .isEqualTo(stored().withShare(ShareStates.resetIn(1, ShareStates.clip(RANGES, 15))));
     }

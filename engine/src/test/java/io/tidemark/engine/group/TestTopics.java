@@ -32,13 +32,20 @@ public final class TestTopics {
         for (int partition = 0; partition < partitionCount; partition++) {
             replicas.add(new TreeSet<>(List.of(racks.get(partition % racks.size()))));
         }
-        byName.put(name, new GroupTopic(id(name), replicas));
+        byName.put(name, new GroupTopic(id(name), replicas, false));
         return this;
     }
 
     public GroupTopics build() {
         SortedSet<UUID> known = new TreeSet<>();
         byName.values().forEach(topic -> known.add(topic.topicId()));
-        return new GroupTopics(new TreeMap<>(byName), known);
+        return new GroupTopics(
+                new TreeMap<>(byName),
+                known,
+                new TreeSet<>(),
+                new TreeMap<>(),
+                new TreeMap<>(),
+                new TreeSet<>(),
+                new TreeMap<>());
     }
 }

@@ -46,10 +46,16 @@ class HealthChecksTest {
     }
 
     private HealthChecks checks(long timeoutMs) {
-        return new HealthChecks(4, timeoutMs, List.of(new Worker()), () -> diskWrite, peer -> {
-            probed.add(peer.brokerId());
-            return response;
-        });
+        return new HealthChecks(
+                4,
+                timeoutMs,
+                List.of(new Worker()),
+                () -> diskWrite,
+                peer -> {
+                    probed.add(peer.brokerId());
+                    return response;
+                },
+                new NetworkLag(List.of()));
     }
 
     private static ClusterImage brokers(int... ids) {

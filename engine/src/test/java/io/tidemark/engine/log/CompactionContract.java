@@ -468,7 +468,8 @@ public abstract class CompactionContract {
 
     @Test
     void compactsNoEarlierThanTheMinimumLagAndNoLaterThanTheMaximum() throws IOException {
-        CompactionPolicy policy = new CompactionPolicy(0, 1, 1 << 20, Long.MAX_VALUE, Long.MAX_VALUE, 5_000, 20_000);
+        CompactionPolicy policy =
+                new CompactionPolicy(0, 1, 1 << 20, Long.MAX_VALUE, Long.MAX_VALUE, 5_000, 20_000, -1);
         write("a=1", "a=2");
         seal();
         harness.setClockMs(4_000);

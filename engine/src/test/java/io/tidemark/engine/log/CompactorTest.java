@@ -32,7 +32,7 @@ class CompactorTest {
 
     @Test
     void looksAtNoMoreKeysThanItsMemoryHolds() throws IOException {
-        Compactor compactor = new Compactor(POLICY, 0, 2000);
+        Compactor compactor = new Compactor(POLICY, 0, Long.MAX_VALUE, 2000, null);
         long taken = 0;
         while (taken < 1000 && compactor.map(batch(taken, -1, "key" + taken))) {
             taken++;
@@ -46,7 +46,7 @@ class CompactorTest {
         ByteBuffer marker = new TransactionMarker(7, (short) 0, 1, true, 1000).toBatch(0);
         BatchBuilder sameKey = new BatchBuilder(Compression.NONE);
         sameKey.append(1000, BatchRecords.of(marker).iterator().next().keyCopy(), new byte[1], List.of());
-        Compactor compactor = new Compactor(POLICY, 0, 2000);
+        Compactor compactor = new Compactor(POLICY, 0, Long.MAX_VALUE, 2000, null);
         assertThat(compactor.map(marker) && compactor.map(sameKey.build(1, 0))).isTrue();
 
         assertThat(compactor.filter(marker)).matches(kept -> kept != null && RecordBatch.count(kept) == 1);
@@ -54,7 +54,7 @@ class CompactorTest {
 
     @Test
     void countsProducersAsWell() throws IOException {
-        Compactor compactor = new Compactor(POLICY, 0, 2000);
+        Compactor compactor = new Compactor(POLICY, 0, Long.MAX_VALUE, 2000, null);
         long taken = 0;
         while (taken < 1000 && compactor.map(batch(taken, taken, "key"))) {
             taken++;
@@ -94,7 +94,7 @@ class CompactorTest {
 
     @Test
     void takesTheSameKeysAgainAndAgain() throws IOException {
-        Compactor compactor = new Compactor(POLICY, 0, 2000);
+        Compactor compactor = new Compactor(POLICY, 0, Long.MAX_VALUE, 2000, null);
         for (int i = 0; i < 1000; i++) {
             assertThat(compactor.map(batch(i, -1, "key" + i % 10))).isTrue();
         }

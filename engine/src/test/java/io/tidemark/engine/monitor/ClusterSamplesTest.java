@@ -75,17 +75,17 @@ class ClusterSamplesTest {
     @Test
     void aDeletedTopicIsNoOutage() throws IOException {
         assertThat(series(ClusterSamples.of(DELETED, 0, 10))).contains("cluster_partitions_leaderless 0.0");
-        assertThat(InSyncProbe.problem(DELETED, 1, BROKER_EPOCH)).isEmpty();
+        assertThat(InSyncProbe.problem(DELETED, 1, BROKER_EPOCH, true)).isEmpty();
         assertThat(elections(DELETED, image(inSync(2)))).isEmpty();
     }
 
     @Test
     void theProbeWaitsForEveryReplicaOfTheCurrentRegistration() {
-        assertThat(InSyncProbe.problem(image(inSync(1, 2, 3), inSync(1, 2)), 3, BROKER_EPOCH))
+        assertThat(InSyncProbe.problem(image(inSync(1, 2, 3), inSync(1, 2)), 3, BROKER_EPOCH, true))
                 .contains("out of sync: 1");
-        assertThat(InSyncProbe.problem(image(inSync(1, 2, 3)), 3, BROKER_EPOCH + 1))
+        assertThat(InSyncProbe.problem(image(inSync(1, 2, 3)), 3, BROKER_EPOCH + 1, true))
                 .contains("not registered");
-        assertThat(InSyncProbe.problem(image(inSync(1, 3), ADDING_THREE), 3, BROKER_EPOCH))
+        assertThat(InSyncProbe.problem(image(inSync(1, 3), ADDING_THREE), 3, BROKER_EPOCH, true))
                 .isEmpty();
     }
 

@@ -78,7 +78,7 @@ class ArrivalTimeTest {
         node.assign(assigned().isr(1).minIsr(1).mode(Mode.IMPORT));
         assertThat(read().completeUntilMs()).isZero();
         node.importing(new ImportInput.Append(
-                1, OWNER, OptionalInt.empty(), OptionalLong.of(0), List.of(), 0, 30_000, 0, FAR));
+                1, OWNER, OptionalInt.empty(), OptionalLong.of(0), List.of(), 0, 30_000, 0, FAR, 0));
         assertThat(read().completeUntilMs()).isEqualTo(30_000);
         node.assign(assigned().epochs(2, 2).isr(1).minIsr(1).mode(Mode.PROMOTING));
         assertThat(read().arrivalFloorMs()).isEqualTo(30_000);

@@ -6,6 +6,7 @@ import static io.tidemark.engine.replication.ReplicaFixture.assigned;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.record.TransactionMarker;
+import io.tidemark.security.FairShare;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -16,8 +17,10 @@ import org.junit.jupiter.api.Test;
 class DeposedLeaderTest {
     private static final long PRODUCER = 7;
     private static final long FETCH_TOKENS = 100;
-    private static final ProduceInput.Transaction VERSION_1 = new ProduceInput.Transaction("id", false);
-    private static final ProduceInput.Transaction VERSION_2 = new ProduceInput.Transaction("id", true);
+    private static final ProduceInput.Transaction VERSION_1 =
+            new ProduceInput.Transaction("id", false, FairShare.EXEMPT);
+    private static final ProduceInput.Transaction VERSION_2 =
+            new ProduceInput.Transaction("id", true, FairShare.EXEMPT);
 
     private final ReplicaFixture leader = ReplicaFixture.leading();
 

@@ -5,6 +5,7 @@ import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -138,7 +139,12 @@ final class InteractionScript {
                 Boolean.parseBoolean(metadata.getOrDefault("predecessor", "false")),
                 eligible,
                 registered,
-                Boolean.parseBoolean(metadata.getOrDefault("needs-lease", "false")));
+                Boolean.parseBoolean(metadata.getOrDefault("needs-lease", "false")),
+                WriteAccess.LEGACY,
+                ids(metadata.getOrDefault("replicas", "1,2,3")),
+                false,
+                1,
+                Collections.emptyMap());
     }
 
     /** {@code produce BROKER TOKEN [records=1] [acks=-1] [wait=10000] [known=LE] [pid= pepoch= seq=] [same=TOKEN]}. */

@@ -75,7 +75,7 @@ class LeaderImportsTest {
         send(1, Batches.stored(0, 3, 0), 500);
         node.appended(3);
         node.importing(
-                new ImportInput.Append(2, OWNER, OptionalInt.empty(), OptionalLong.of(3), List.of(), 2, 0, 0, FAR));
+                new ImportInput.Append(2, OWNER, OptionalInt.empty(), OptionalLong.of(3), List.of(), 2, 0, 0, FAR, 0));
         node.fetch(node.fetchOf(2, 3));
         assertThat(node.fetch(node.fetchOf(3, 3)))
                 .contains(new Effect.TrimLog(2))
@@ -87,7 +87,7 @@ class LeaderImportsTest {
     @Test
     void onlyTheOwnerChangesTheLog() {
         assertThat(node.importing(new ImportInput.Append(
-                        1, "other", OptionalInt.empty(), OptionalLong.of(0), List.of(), 0, 0, 0, FAR)))
+                        1, "other", OptionalInt.empty(), OptionalLong.of(0), List.of(), 0, 0, 0, FAR, 0)))
                 .containsExactly(rejected(1, ReplicaError.IMPORT_FENCED, false, 1, 1, 0, 0));
         assertThat(node.produce(2, Batches.ofRecords(1), 1))
                 .containsExactly(rejected(2, ReplicaError.TOPIC_NOT_WRITABLE, false, 1, 1, 0, 0));
@@ -156,7 +156,8 @@ class LeaderImportsTest {
                 0,
                 0,
                 100,
-                FAR));
+                FAR,
+                0));
     }
 
     private static Effect completed(long token, long endOffset, long logStartOffset) {

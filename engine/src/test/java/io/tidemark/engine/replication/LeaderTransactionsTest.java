@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.TransactionMarker;
+import io.tidemark.security.FairShare;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +19,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaderTransactionsTest {
     private static final long PRODUCER = 7;
-    private static final ProduceInput.Transaction VERSION_1 = new ProduceInput.Transaction("id", false);
-    private static final ProduceInput.Transaction VERSION_2 = new ProduceInput.Transaction("id", true);
+    private static final ProduceInput.Transaction VERSION_1 =
+            new ProduceInput.Transaction("id", false, FairShare.EXEMPT);
+    private static final ProduceInput.Transaction VERSION_2 =
+            new ProduceInput.Transaction("id", true, FairShare.EXEMPT);
 
     private final ReplicaFixture leader = ReplicaFixture.leading();
 
@@ -127,7 +130,7 @@ class LeaderTransactionsTest {
     @Test
     void aGrantHoldsForOneLeaderEpochAndOneTransactionalId() {
         open(0, 0);
-        asked(send(0, 1, new ProduceInput.Transaction("other", false)));
+        asked(send(0, 1, new ProduceInput.Transaction("other", false, FairShare.EXEMPT)));
 
         assertThat(errors(leader.assign(assigned().epochs(2, 2)))).containsExactly(ReplicaError.NOT_LEADER_OR_FOLLOWER);
 

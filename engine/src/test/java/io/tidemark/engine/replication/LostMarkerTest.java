@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.record.ClosedTransaction;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.TransactionMarker;
+import io.tidemark.security.FairShare;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,8 @@ class LostMarkerTest {
     private static final long PRODUCER = 7;
     private static final long NUMBER = 1_000_000;
     private static final int CLEAN = -1;
-    private static final ProduceInput.Transaction VERSION_1 = new ProduceInput.Transaction("id", false);
+    private static final ProduceInput.Transaction VERSION_1 =
+            new ProduceInput.Transaction("id", false, FairShare.EXEMPT);
 
     private static ReplicaFixture leader(int lastUncleanEpoch) {
         ReplicaFixture leader = replica(1, open(0));

@@ -5,6 +5,7 @@ import static io.tidemark.engine.replication.ReplicaFixture.assigned;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.record.TransactionMarker;
+import io.tidemark.security.FairShare;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,8 +25,8 @@ class MarkerBelowMinimumTest {
 
     @BeforeEach
     void fill() {
-        List<Effect> asked =
-                leader.produce(1, Batches.ofProducer(1, PRODUCER, 0, 0), new ProduceInput.Transaction("id", false));
+        List<Effect> asked = leader.produce(
+                1, Batches.ofProducer(1, PRODUCER, 0, 0), new ProduceInput.Transaction("id", false, FairShare.EXEMPT));
         leader.grant((Effect.RequestGrant) asked.get(0), 5);
         leader.appended(1);
         leader.write(3);

@@ -2,6 +2,7 @@
 package io.tidemark.engine.replication;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -157,6 +158,12 @@ final class ModelController {
                 -1,
                 false,
                 lives.stream().filter(life -> !fenced.contains(life.brokerId())).toList(),
-                List.copyOf(lives)));
+                List.copyOf(lives),
+                true,
+                WriteAccess.LEGACY,
+                replicas,
+                false,
+                1,
+                Collections.emptyMap()));
     }
 }

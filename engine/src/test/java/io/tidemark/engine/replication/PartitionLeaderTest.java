@@ -153,7 +153,7 @@ class PartitionLeaderTest {
         @Test
         void answersEmptyWhenTheTimeIsOver() {
             FetchInput.Follower fetch = new FetchInput.Follower(
-                    200, life(2), 1, 0, 0, OptionalInt.empty(), 0, 0, false, false, 1_000, leader.nowMs + 500);
+                    200, life(2), 1, 0, 0, OptionalInt.empty(), 0, 0, false, false, 1_000, leader.nowMs + 500, 0);
             leader.fetch(fetch);
 
             assertThat(leader.tick(499)).isEmpty();

@@ -115,11 +115,12 @@ final class ReplicaFixture {
     }
 
     List<Effect> marker(long token, TransactionMarker marker) {
-        return take(() -> replica.onMarker(new MarkerInput(token, marker, FAR), nowMs, effects::add));
+        return take(() -> replica.onMarker(
+                new MarkerInput(token, marker, OptionalInt.empty(), FAR, true, 0), nowMs, effects::add));
     }
 
     List<Effect> marker(long token, TransactionMarker marker, int leaderEpoch) {
-        MarkerInput input = new MarkerInput(token, marker, OptionalInt.of(leaderEpoch), FAR, true);
+        MarkerInput input = new MarkerInput(token, marker, OptionalInt.of(leaderEpoch), FAR, true, 0);
         return take(() -> replica.onMarker(input, nowMs, effects::add));
     }
 

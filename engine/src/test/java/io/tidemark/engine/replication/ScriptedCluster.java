@@ -127,7 +127,8 @@ final class ScriptedCluster {
                 sent.wantsProducers(),
                 isRead || sent.hasReaders(),
                 1_000,
-                nowMs + waitMs);
+                nowMs + waitMs,
+                0);
         ScriptedNode leader = node(sent.leader());
         leader.run(() -> leader.replica.onFetch(input, nowMs, leader.out()));
         return true;

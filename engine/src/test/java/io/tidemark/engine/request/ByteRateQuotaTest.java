@@ -113,6 +113,7 @@ class ByteRateQuotaTest {
                         SteppedBroker.write(0, Compression.NONE, 1, 9 * RATE).toBuilder()
                                 .setLeaderEpoch(9)
                                 .build(),
+                        leaderEpoch -> false,
                         written::add);
         broker.run();
         assertThat(broker.path().quotas().produce().throttleMs(LIMITED)).isZero();

@@ -44,7 +44,7 @@ class CompactionGrowthTest {
     }
 
     private static ByteBuffer compacted(ByteBuffer batch, int records) throws IOException {
-        Compactor compactor = new Compactor(POLICY, 0, records, 2_000);
+        Compactor compactor = new Compactor(POLICY, 0, records, 2_000, null);
         assertThat(compactor.map(batch)).isTrue();
         return Objects.requireNonNull(compactor.filter(batch));
     }

@@ -107,6 +107,7 @@ class ProduceRequestsTest {
                         SteppedBroker.peer(peer),
                         SteppedBroker.write(0, Compression.NONE, 1, 1),
                         brokerId,
+                        leaderEpoch -> false,
                         response -> outcomes.add(response.getError()));
         broker.run();
         return taken;
@@ -127,6 +128,7 @@ class ProduceRequestsTest {
 
     @ParameterizedTest
     @EnumSource(Compression.class)
+    @SuppressWarnings("deprecation")
     void theMemoryOfAPooledBatchCanBeReusedBeforeItIsAppendedOrComparedWithItsOriginal(Compression codec) {
         BatchBuffers pool = new BatchBuffers(broker.path().memory().limits());
         byte[] value = new byte[BatchBuffers.MIN_BYTES];

@@ -81,7 +81,8 @@ class ReplicaWireTest {
                         wantsProducers,
                         hasReaders,
                         1_000,
-                        9));
+                        9,
+                        0));
         assertThat(ReplicaWire.keyOf(arrived)).isEqualTo(key);
         assertThat(arrived.getFetchId()).isEqualTo(fetchId);
     }

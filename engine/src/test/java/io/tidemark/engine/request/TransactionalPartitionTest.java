@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.engine.memory.MemoryLimits;
+import io.tidemark.engine.replication.GrantPosition;
 import io.tidemark.engine.replication.OffsetInput;
 import io.tidemark.engine.replication.OpenTransaction;
 import io.tidemark.engine.runtime.SteppedBroker;
@@ -20,6 +21,7 @@ import io.tidemark.record.Compression;
 import io.tidemark.record.Crc;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.TransactionMarker;
+import io.tidemark.security.FairShare;
 import io.tidemark.v1.AbortedTransaction;
 import io.tidemark.v1.Acks;
 import io.tidemark.v1.ErrorCode;
@@ -312,7 +314,10 @@ class TransactionalPartitionTest {
         CompletableFuture<Map<PartitionKey, List<OpenTransaction>>> open = transactions.open();
         broker.run();
 
-        assertThat(asked).hasSize(2).containsOnly(new TransactionGrants.Request(KEY, "id-1", 1, (short) 0, true));
+        assertThat(asked)
+                .hasSize(2)
+                .containsOnly(new TransactionGrants.Request(
+                        KEY, "id-1", 1, (short) 0, true, FairShare.EXEMPT, GrantPosition.UNKNOWN));
         assertThat(open.join()).containsOnlyKeys(KEY);
         assertThat(open.join().get(KEY)).singleElement().satisfies(transaction -> {
             assertThat(transaction.firstOffset()).isEqualTo(3);

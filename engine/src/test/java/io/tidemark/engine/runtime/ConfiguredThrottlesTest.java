@@ -11,6 +11,7 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.RecoveryState;
 import io.tidemark.metadata.image.TopicImage;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -38,7 +39,22 @@ class ConfiguredThrottlesTest {
         }
         List<Integer> none = List.of();
         PartitionImage partition = new PartitionImage(
-                List.of(1, 2, 3), none, none, isr, none, none, 1, 0, 0, 1, RecoveryState.RECOVERED, 0, 0, none);
+                List.of(1, 2, 3),
+                none,
+                none,
+                isr,
+                none,
+                none,
+                1,
+                0,
+                0,
+                1,
+                RecoveryState.RECOVERED,
+                0,
+                0,
+                none,
+                1,
+                Collections.emptySortedMap());
         image = new ClusterImage(
                 1,
                 "c",

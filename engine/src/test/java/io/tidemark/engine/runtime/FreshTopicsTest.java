@@ -43,7 +43,11 @@ class FreshTopicsTest {
                 new SteppedBroker(directory, new MemoryLimits(16 << 20, 16 << 20), Authorizer.ALLOW_ALL)) {
             broker.apply(metadata.image);
             GroupHost host = new GroupHost(
-                    new GroupHost.Settings(new GroupSettings(3_000, 500, 1_000_000, 100, 1 << 20), 1, 1),
+                    new GroupHost.Settings(
+                            new GroupSettings(3_000, 500, 1_000_000, 100, 1 << 20),
+                            1,
+                            1,
+                            OffsetsTopic.MIN_INSYNC_REPLICAS),
                     1,
                     metadata,
                     broker.path().directory(),

@@ -45,7 +45,13 @@ class GrantSharesTest {
     @Test
     void offsetsThatWaitForAGrantCountTowardsTheirUsersShare() {
         GroupSettings settings = new GroupSettings(3_000, 500, 1_000_000, 100, 1 << 20);
-        GroupHost host = new GroupHost(new GroupHost.Settings(settings, 1, 3), 1, metadata, null, null, null);
+        GroupHost host = new GroupHost(
+                new GroupHost.Settings(settings, 1, 3, OffsetsTopic.MIN_INSYNC_REPLICAS),
+                1,
+                metadata,
+                null,
+                null,
+                null);
         List<String> users = new ArrayList<>();
         List<Consumer<TransactionResult>> waiting = new ArrayList<>();
         TransactionalCommits commits = new GroupRequests(

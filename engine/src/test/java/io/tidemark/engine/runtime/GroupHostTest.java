@@ -12,7 +12,8 @@ class GroupHostTest {
     void createsTheOffsetsTopicOnlyOnceItKnowsTheBrokers() {
         RecordingMetadata metadata = new RecordingMetadata();
         GroupSettings groups = new GroupSettings(3_000, 500, 1_000_000, 100, 1 << 20);
-        GroupHost host = new GroupHost(new GroupHost.Settings(groups, 1, 3), 1, metadata, null, null, null);
+        GroupHost host = new GroupHost(
+                new GroupHost.Settings(groups, 1, 3, OffsetsTopic.MIN_INSYNC_REPLICAS), 1, metadata, null, null, null);
 
         host.createTopic();
         assertThat(metadata.commands).isEmpty();

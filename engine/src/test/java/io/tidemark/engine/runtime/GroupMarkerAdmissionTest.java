@@ -17,7 +17,8 @@ class GroupMarkerAdmissionTest {
     @SuppressWarnings("NullAway") // A host whose thread never starts needs no partitions.
     void pendingRequestsOfClientsDoNotKeepOutTheMarkerOfATransaction() {
         GroupHost host = new GroupHost(
-                new GroupHost.Settings(new GroupSettings(3_000, 500, 1_000_000, 100, 1 << 20), 1, 3),
+                new GroupHost.Settings(
+                        new GroupSettings(3_000, 500, 1_000_000, 100, 1 << 20), 1, 3, OffsetsTopic.MIN_INSYNC_REPLICAS),
                 1,
                 new RecordingMetadata(),
                 null,

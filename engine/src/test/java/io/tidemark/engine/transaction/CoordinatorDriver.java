@@ -3,6 +3,7 @@ package io.tidemark.engine.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.engine.memory.internal.Account;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ProducerEpoch;
@@ -64,7 +65,7 @@ final class CoordinatorDriver {
     }
 
     CoordinatorDriver(long memoryBytes) {
-        this(new TransactionBudget(memoryBytes));
+        this(new TransactionBudget(memoryBytes, Account.ALONE));
     }
 
     CoordinatorDriver(TransactionBudget budget) {
@@ -102,7 +103,7 @@ final class CoordinatorDriver {
 
     /** An end of version 2. */
     static TransactionRequest end(ProducerEpoch producer, boolean commit) {
-        return new TransactionRequest.End(ID, producer, commit, null);
+        return new TransactionRequest.End(ID, producer, commit, null, true);
     }
 
     static TransactionRequest addOn(int connection, ProducerEpoch producer, List<TransactionParticipant> participants) {
@@ -110,7 +111,7 @@ final class CoordinatorDriver {
     }
 
     static TransactionRequest endOn(int connection, ProducerEpoch producer, boolean commit) {
-        return new TransactionRequest.End(ID, producer, commit, "client:" + connection);
+        return new TransactionRequest.End(ID, producer, commit, "client:" + connection, true);
     }
 
     Reply send(TransactionRequest request) {

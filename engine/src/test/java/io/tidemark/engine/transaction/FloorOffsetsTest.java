@@ -80,7 +80,7 @@ class FloorOffsetsTest {
     void aGrantWithoutAnOffsetLeavesNoFloor() {
         add(0);
         add(1);
-        driver.call(new TransactionRequest.Verify(ID, producer, partition(0)));
+        driver.call(new TransactionRequest.Verify(ID, producer, partition(0), 0, -1));
         driver.call(grant(producer, partition(1)));
         driver.call(grant(producer, partition(2)));
         add(2);

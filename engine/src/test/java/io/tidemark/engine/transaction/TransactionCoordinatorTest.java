@@ -39,7 +39,7 @@ class TransactionCoordinatorTest {
     void grantsANumberOnlyOnceTheParticipantIsCommitted() {
         Reply first = driver.send(grant(producer, partition(0)));
         Reply repeated = driver.send(grant(producer, partition(0)));
-        Reply verified = driver.send(new TransactionRequest.Verify(ID, producer, partition(0)));
+        Reply verified = driver.send(new TransactionRequest.Verify(ID, producer, partition(0), 0, -1));
         assertThat(List.of(first, repeated, verified)).allMatch(Reply::isWaiting);
 
         driver.commitAppends();
@@ -233,10 +233,10 @@ class TransactionCoordinatorTest {
     @Test
     void answersThatADeposedCoordinatorWouldGetWrongNeedItsLeadership() {
         driver.call(addOn(1, producer, List.of(partition(0))));
-        assertThat(driver.send(new TransactionRequest.Verify(ID, producer, partition(0)))
+        assertThat(driver.send(new TransactionRequest.Verify(ID, producer, partition(0), 0, -1))
                         .needsLeadership())
                 .isFalse();
-        assertThat(driver.send(new TransactionRequest.Verify(ID, producer, partition(1)))
+        assertThat(driver.send(new TransactionRequest.Verify(ID, producer, partition(1), 0, -1))
                         .needsLeadership())
                 .isTrue();
         assertThat(driver.send(grant(pair(100, 1), partition(0))).needsLeadership())

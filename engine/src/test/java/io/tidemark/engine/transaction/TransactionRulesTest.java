@@ -109,7 +109,7 @@ class TransactionRulesTest {
 
     @Test
     void versionOneOnlyVerifiesParticipants() {
-        var verify = new TransactionRequest.Verify(ID, producer, partition(0));
+        var verify = new TransactionRequest.Verify(ID, producer, partition(0), 0, -1);
         assertThat(driver.errorOf(verify)).isEqualTo(ERROR_CODE_INVALID_TRANSACTION_STATE);
         driver.call(addOn(1, producer, List.of(partition(0))));
         assertThat(driver.call(verify).getNumber()).isEqualTo(START_MS);
@@ -180,7 +180,7 @@ class TransactionRulesTest {
 
         assertThat(List.of(
                         grant(producer, partition(0)),
-                        new TransactionRequest.Verify(ID, producer, partition(0)),
+                        new TransactionRequest.Verify(ID, producer, partition(0), 0, -1),
                         end(producer, true),
                         endOn(1, producer, true)))
                 .allMatch(request -> driver.errorOf(request) == ERROR_CODE_INVALID_PRODUCER_EPOCH);

@@ -9,6 +9,7 @@ import io.grpc.StatusRuntimeException;
 import io.tidemark.engine.request.AuditLog;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.request.ShareRefusals;
 import io.tidemark.engine.security.acl.AclAuthorizer;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.v1.AuthorizationMode;
@@ -26,7 +27,7 @@ class AccessCallsTest {
     @ParameterizedTest
     @EnumSource(names = {"AUTHORIZATION_MODE_OFF", "AUTHORIZATION_MODE_AUDIT", "AUTHORIZATION_MODE_ENFORCE"})
     void aStartingNodeServesItsSecurityTablesToNobody(AuthorizationMode mode) {
-        AclAuthorizer authorizer = new AclAuthorizer(mode, Set.of(ADMIN), AuditLog.NONE);
+        AclAuthorizer authorizer = new AclAuthorizer(mode, Set.of(ADMIN), AuditLog.NONE, ShareRefusals.NONE);
         AccessCalls calls = new AccessCalls(authorizer);
         List<MethodDescriptor<?, ?>> methods = List.of(
                 SecurityServiceGrpc.getDescribeAclsMethod(),

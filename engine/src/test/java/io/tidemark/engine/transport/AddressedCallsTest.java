@@ -10,6 +10,8 @@ import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.tidemark.engine.memory.MemoryLimits;
+import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.transport.internal.Addressee;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.Endpoint;
@@ -41,7 +43,7 @@ class AddressedCallsTest {
     private static final UUID LISTENING = new UUID(1, 1);
     private static final UUID STOPPED = new UUID(2, 2);
 
-    private final EventLoops loops = new EventLoops(1);
+    private final EventLoops loops = new EventLoops(1, NodeMemory.of(MemoryLimits.ofJvm()), null);
     private final TransactionPeerClient transactions = new TransactionPeerClient(loops, Runnable::run);
     private final LagClient lag = new LagClient(loops, 60_000);
     private final List<Server> servers = new ArrayList<>();

@@ -101,7 +101,7 @@ class AdminServiceTest {
                 1,
                 1,
                 1_000_000,
-                () -> new BrokerSnapshot(0, 0, 0, List.of())));
+                () -> new BrokerSnapshot(0, 0, 0, List.of(), List.of(), List.of(), List.of())));
     }
 
     private ErrorCode described(long imageIndex) {

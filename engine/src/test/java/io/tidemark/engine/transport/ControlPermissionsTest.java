@@ -241,7 +241,7 @@ class ControlPermissionsTest {
                 1,
                 1,
                 Map.of(),
-                () -> new BrokerSnapshot(0, 0, 0, List.of()),
+                () -> new BrokerSnapshot(0, 0, 0, List.of(), List.of(), List.of(), List.of()),
                 authorizer);
     }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class EventLoopsBuffersTest {
     @Test
     void aStoppedNodeGivesUpItsPoolWhileHeldBatchesStayValid() {
-        EventLoops loops = new EventLoops(1, NodeMemory.of(new MemoryLimits(16 << 20, 16 << 20)));
+        EventLoops loops = new EventLoops(1, NodeMemory.of(new MemoryLimits(16 << 20, 16 << 20)), null);
         BatchBuffers pool = loops.batchBuffers();
         PooledBytes held = Objects.requireNonNull(pool.take(100_000));
         held.bytes().putLong(0, 7);

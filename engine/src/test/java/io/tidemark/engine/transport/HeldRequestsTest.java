@@ -14,6 +14,7 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.StreamObserver;
 import io.tidemark.engine.log.memory.MemoryLogStore;
 import io.tidemark.engine.memory.MemoryLimits;
+import io.tidemark.engine.request.Authorizer;
 import io.tidemark.v1.AdminServiceGrpc;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.CreateTopicResponse;
@@ -58,7 +59,8 @@ class HeldRequestsTest extends ListenerFixture {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 loops,
                 1 << 20,
-                new GrpcServer.Services(List.of(new SlowGroups()), List.of(new BlockingAdmin())));
+                new GrpcServer.Services(List.of(new SlowGroups()), List.of(new BlockingAdmin())),
+                Authorizer.ALLOW_ALL);
         channel = connect(node, ConnectionKind.CLIENT);
     }
 

@@ -57,7 +57,8 @@ abstract class ListenerFixture {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 loops,
                 1 << 20,
-                new GrpcServer.Services(services, List.of()).withDirect(moreServices()));
+                new GrpcServer.Services(services, List.of()).withDirect(moreServices()),
+                Authorizer.ALLOW_ALL);
     }
 
     @Nullable

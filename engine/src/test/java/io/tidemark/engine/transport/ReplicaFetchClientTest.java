@@ -3,6 +3,8 @@ package io.tidemark.engine.transport;
 
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.tidemark.engine.memory.MemoryLimits;
+import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.FetchReply;
 import io.tidemark.engine.runtime.BrokerIdentity;
@@ -28,7 +30,7 @@ class ReplicaFetchClientTest {
             new PartitionKey(new UUID(1, 2), 0),
             new Effect.SendFetch(1, LEADER, 0, 0, 0, OptionalInt.empty(), 0, 0, false, false)));
 
-    private final EventLoops loops = new EventLoops(1);
+    private final EventLoops loops = new EventLoops(1, NodeMemory.of(MemoryLimits.ofJvm()), null);
     private final ReplicaFetchClient client = new ReplicaFetchClient(
             new BrokerIdentity(1), loops, new ReplicaFetchClient.FetchSettings(100, 1_000, 1 << 20));
     private final CompletableFuture<String> broken = new CompletableFuture<>();

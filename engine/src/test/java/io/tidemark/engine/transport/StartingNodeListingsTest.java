@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.grpc.MethodDescriptor;
 import io.tidemark.engine.request.AuditLog;
 import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.request.ShareRefusals;
 import io.tidemark.engine.request.admin.AdminRequests;
 import io.tidemark.engine.security.acl.AclAuthorizer;
 import io.tidemark.v1.AdminServiceGrpc;
@@ -31,7 +32,7 @@ class StartingNodeListingsTest {
             SecurityServiceGrpc.getDescribeAclsMethod());
 
     private final AclAuthorizer authorizer =
-            new AclAuthorizer(AuthorizationMode.AUTHORIZATION_MODE_OFF, Set.of(), AuditLog.NONE);
+            new AclAuthorizer(AuthorizationMode.AUTHORIZATION_MODE_OFF, Set.of(), AuditLog.NONE, ShareRefusals.NONE);
     private final AdminRequests requests = new AdminRequests(ControlPermissionsTest.backend(authorizer));
 
     @Test

@@ -8,6 +8,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.stub.StreamObserver;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.NodeMemory;
+import io.tidemark.engine.request.Authorizer;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.pki.CertificateAuthority;
@@ -63,7 +64,8 @@ class TlsGateTest {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 loops,
                 1 << 20,
-                new GrpcServer.Services(List.of(new ThreadName()), List.of())));
+                new GrpcServer.Services(List.of(new ThreadName()), List.of()),
+                Authorizer.ALLOW_ALL));
     }
 
     /** Responds with the name of the connection's thread. */

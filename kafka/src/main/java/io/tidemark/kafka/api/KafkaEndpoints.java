@@ -17,7 +17,13 @@ public final class KafkaEndpoints {
     private final Map<String, Endpoint> self;
     private final String listener;
 
-    /** For a broker that has only {@code kafka.listener}. */
+    /**
+     * For a broker that has only {@code kafka.listener}.
+     *
+     * @deprecated use {@link #KafkaEndpoints(int, Map)}
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public KafkaEndpoints(int selfId, Endpoint self) {
         this(selfId, Map.of(BrokerListeners.KAFKA, self));
     }

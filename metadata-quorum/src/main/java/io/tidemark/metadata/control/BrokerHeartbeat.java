@@ -14,7 +14,13 @@ import io.tidemark.metadata.command.ClusterCommand.BrokerLife;
  */
 public record BrokerHeartbeat(
         BrokerLife broker, long appliedIndex, boolean wantUnfence, boolean wantShutdown, HealthReport health) {
-    /** The heartbeat of a broker that runs no health checks. */
+    /**
+     * The heartbeat of a broker that runs no health checks.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public BrokerHeartbeat(BrokerLife broker, long appliedIndex, boolean wantUnfence, boolean wantShutdown) {
         this(broker, appliedIndex, wantUnfence, wantShutdown, HealthReport.NONE);
     }

@@ -64,7 +64,13 @@ public final class ControllerDuties {
     private long nextRebalanceMs;
     private List<PartitionKey> lastRebalanced = List.of();
 
-    /** Takes over with full leases for all brokers of the image that are not fenced. */
+    /**
+     * Takes over with full leases for all brokers of the image that are not fenced.
+     *
+     * @deprecated use {@link #ControllerDuties(DutyConfig, int, ClusterImage, long)}
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public ControllerDuties(DutyConfig config, ClusterImage image, long nowMs) {
         this(config, LOG_COMPARISON_WAIT_MS, image, nowMs);
     }

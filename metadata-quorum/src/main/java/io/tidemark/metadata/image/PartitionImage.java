@@ -68,7 +68,13 @@ public record PartitionImage(
         return Collections.unmodifiableSortedMap(racks);
     }
 
-    /** A partition without a minimum of racks. */
+    /**
+     * A partition without a minimum of racks.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public PartitionImage(
             List<Integer> replicas,
             List<Integer> adding,

@@ -43,7 +43,13 @@ public final class QuorumForwarder extends ControllerServiceGrpc.ControllerServi
     private final QuorumPeers peers;
     private final Semaphore inFlight = new Semaphore(IN_FLIGHT_MAX);
 
-    /** Looks for the controller among the given voters and the controllers that they name. */
+    /**
+     * Looks for the controller among the given voters and the controllers that they name.
+     *
+     * @deprecated use {@link #QuorumForwarder(String, Supplier, NodeDialer)}
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public QuorumForwarder(String clusterId, Supplier<List<VoterAddress>> voters) {
         this(clusterId, voters, NodeDialer.PLAINTEXT);
     }

@@ -22,7 +22,13 @@ public final class QuorumPeers implements AutoCloseable {
     private final QuorumChannels channels;
     private boolean closed;
 
-    /** With a thread and an event loop of its own. */
+    /**
+     * With a thread and an event loop of its own.
+     *
+     * @deprecated use {@link #QuorumPeers(String, NodeDialer)}
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public QuorumPeers(String name) {
         this(name, NodeDialer.PLAINTEXT);
     }

@@ -26,7 +26,13 @@ public record QuorumView(
         long appliedIndex,
         List<QuorumMember> voters,
         long generation) {
-    /** A view of a quorum that has never been recovered. */
+    /**
+     * A view of a quorum that has never been recovered.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public QuorumView(
             String clusterId,
             QuorumMember self,

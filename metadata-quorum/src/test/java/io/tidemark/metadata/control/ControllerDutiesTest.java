@@ -30,7 +30,8 @@ class ControllerDutiesTest {
     private static final UUID MANY = new UUID(8, 8);
 
     private final TestCluster cluster = TestCluster.withPartition(2, 1, 2, 0);
-    private final ControllerDuties duties = new ControllerDuties(CONFIG, cluster.image, 0);
+    private final ControllerDuties duties =
+            new ControllerDuties(CONFIG, ControllerDuties.LOG_COMPARISON_WAIT_MS, cluster.image, 0);
 
     @Test
     void silentBrokersAreFencedTogetherWhenTheirLeasesEnd() {
@@ -55,19 +56,20 @@ class ControllerDutiesTest {
         BrokerLife late = cluster.life(1);
         assertThat(due(1_500)).containsExactly(new FenceBrokers(List.of(late)));
 
-        HeartbeatVerdict onItsWay =
-                duties.onHeartbeat(cluster.image, new BrokerHeartbeat(late, late.brokerEpoch(), false, false), 1_510);
+        HeartbeatVerdict onItsWay = duties.onHeartbeat(
+                cluster.image, new BrokerHeartbeat(late, late.brokerEpoch(), false, false, HealthReport.NONE), 1_510);
         assertThat(onItsWay.fenced()).isTrue();
         assertThat(due(2_100)).as("named until it is done").containsExactly(new FenceBrokers(List.of(late)));
 
         cluster.fence(1);
-        duties.onHeartbeat(cluster.image, new BrokerHeartbeat(late, late.brokerEpoch(), true, false), 2_200);
+        duties.onHeartbeat(
+                cluster.image, new BrokerHeartbeat(late, late.brokerEpoch(), true, false, HealthReport.NONE), 2_200);
         assertThat(due(2_200)).containsExactly(new UnfenceBroker(late));
 
         cluster.ok(new UnfenceBroker(late));
         assertThat(due(2_210)).isEmpty();
-        HeartbeatVerdict back =
-                duties.onHeartbeat(cluster.image, new BrokerHeartbeat(late, late.brokerEpoch(), false, false), 2_220);
+        HeartbeatVerdict back = duties.onHeartbeat(
+                cluster.image, new BrokerHeartbeat(late, late.brokerEpoch(), false, false, HealthReport.NONE), 2_220);
         assertThat(back.fenced()).isFalse();
     }
 
@@ -122,10 +124,12 @@ class ControllerDutiesTest {
         cluster.ok(cluster.registration(1));
         BrokerLife life = cluster.life(1);
 
-        duties.onHeartbeat(cluster.image, new BrokerHeartbeat(life, life.brokerEpoch() - 1, true, false), 100);
+        duties.onHeartbeat(
+                cluster.image, new BrokerHeartbeat(life, life.brokerEpoch() - 1, true, false, HealthReport.NONE), 100);
         assertThat(due(100)).isEmpty();
 
-        duties.onHeartbeat(cluster.image, new BrokerHeartbeat(life, life.brokerEpoch(), true, false), 200);
+        duties.onHeartbeat(
+                cluster.image, new BrokerHeartbeat(life, life.brokerEpoch(), true, false, HealthReport.NONE), 200);
         assertThat(due(200)).containsExactly(new UnfenceBroker(life));
     }
 
@@ -139,7 +143,8 @@ class ControllerDutiesTest {
             cluster.ok(new ClusterCommand.NoOp());
         }
 
-        duties.onHeartbeat(cluster.image, new BrokerHeartbeat(life, life.brokerEpoch(), true, false), 200);
+        duties.onHeartbeat(
+                cluster.image, new BrokerHeartbeat(life, life.brokerEpoch(), true, false, HealthReport.NONE), 200);
 
         assertThat(due(200)).containsExactly(new UnfenceBroker(life));
     }
@@ -151,7 +156,8 @@ class ControllerDutiesTest {
         cluster.fence(1);
         cluster.ok(cluster.registration(1));
 
-        HeartbeatVerdict verdict = duties.onHeartbeat(cluster.image, new BrokerHeartbeat(old, 99, true, false), 100);
+        HeartbeatVerdict verdict =
+                duties.onHeartbeat(cluster.image, new BrokerHeartbeat(old, 99, true, false, HealthReport.NONE), 100);
 
         assertThat(verdict.error()).isEqualTo(ErrorCode.ERROR_CODE_STALE_BROKER_EPOCH);
         assertThat(due(100)).isEmpty();
@@ -159,7 +165,10 @@ class ControllerDutiesTest {
 
     @Test
     void anUnknownBrokerGetsBrokerNotRegistered() {
-        assertThat(duties.onHeartbeat(cluster.image, new BrokerHeartbeat(new BrokerLife(8, 1), 1, true, false), 0)
+        assertThat(duties.onHeartbeat(
+                                cluster.image,
+                                new BrokerHeartbeat(new BrokerLife(8, 1), 1, true, false, HealthReport.NONE),
+                                0)
                         .error())
                 .isEqualTo(ErrorCode.ERROR_CODE_BROKER_NOT_REGISTERED);
     }
@@ -281,11 +290,15 @@ class ControllerDutiesTest {
 
     private void alive(int brokerId, long nowMs) {
         duties.onHeartbeat(
-                cluster.image, new BrokerHeartbeat(cluster.life(brokerId), cluster.image.index(), false, false), nowMs);
+                cluster.image,
+                new BrokerHeartbeat(cluster.life(brokerId), cluster.image.index(), false, false, HealthReport.NONE),
+                nowMs);
     }
 
     private HeartbeatVerdict leave(int brokerId, long nowMs) {
         return duties.onHeartbeat(
-                cluster.image, new BrokerHeartbeat(cluster.life(brokerId), cluster.image.index(), false, true), nowMs);
+                cluster.image,
+                new BrokerHeartbeat(cluster.life(brokerId), cluster.image.index(), false, true, HealthReport.NONE),
+                nowMs);
     }
 }

@@ -15,12 +15,16 @@ import org.junit.jupiter.api.Test;
 
 class ControllerHandoverTest {
     private final TestCluster cluster = DemotingTest.partition(2, 0, 1, 2);
-    private final ControllerDuties duties = new ControllerDuties(DutyConfig.withLease(1_500), cluster.image, 0);
+    private final ControllerDuties duties = new ControllerDuties(
+            DutyConfig.withLease(1_500), ControllerDuties.LOG_COMPARISON_WAIT_MS, cluster.image, 0);
     private final ControllerHandover handover = new ControllerHandover(0, 1_500);
 
     private @Nullable String due(HealthGrade storage, long nowMs, int... heard) {
         for (int brokerId : heard) {
-            duties.onHeartbeat(cluster.image, new BrokerHeartbeat(cluster.life(brokerId), 0, false, false), nowMs);
+            duties.onHeartbeat(
+                    cluster.image,
+                    new BrokerHeartbeat(cluster.life(brokerId), 0, false, false, HealthReport.NONE),
+                    nowMs);
             handover.onHeartbeat(brokerId, nowMs);
         }
         return handover.due(cluster.image, duties, storage, nowMs);

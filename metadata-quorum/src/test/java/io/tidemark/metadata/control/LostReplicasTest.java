@@ -115,7 +115,8 @@ class LostReplicasTest {
 
     @Nested
     class UncleanRecovery {
-        private final ControllerDuties duties = new ControllerDuties(CONFIG, cluster.image, 0);
+        private final ControllerDuties duties =
+                new ControllerDuties(CONFIG, ControllerDuties.LOG_COMPARISON_WAIT_MS, cluster.image, 0);
 
         @Test
         void theLongestLogOfTheHighestEpochLeadsOnceAllHaveReported() {

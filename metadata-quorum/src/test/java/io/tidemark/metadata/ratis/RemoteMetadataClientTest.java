@@ -13,6 +13,7 @@ import io.tidemark.metadata.command.ClusterCommand.AllocateProducerIds;
 import io.tidemark.metadata.command.ClusterCommand.BrokerLife;
 import io.tidemark.metadata.command.ClusterCommand.FenceBrokers;
 import io.tidemark.metadata.command.CommandAnswer;
+import io.tidemark.metadata.control.HealthReport;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
@@ -197,7 +198,7 @@ class RemoteMetadataClientTest {
     }
 
     private static Heartbeat heartbeat(BrokerLife life) {
-        return new Heartbeat(life, 0, false, false);
+        return new Heartbeat(life, 0, false, false, HealthReport.NONE);
     }
 
     /** Checks that each change starts where the last one ended. */

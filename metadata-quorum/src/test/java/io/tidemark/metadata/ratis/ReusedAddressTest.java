@@ -7,6 +7,7 @@ import io.tidemark.metadata.client.Heartbeat;
 import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.command.ClusterCommand.AllocateProducerIds;
 import io.tidemark.metadata.command.ClusterCommand.BrokerLife;
+import io.tidemark.metadata.control.HealthReport;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.remote.RemoteMetadataClient;
 import io.tidemark.v1.ErrorCode;
@@ -36,7 +37,7 @@ class ReusedAddressTest {
             quorum.kill(1);
             Await.until("the client has lost the controller", () -> client.controllerId() < 0);
 
-            var beat = client.heartbeat(new Heartbeat(new BrokerLife(7, 1), 0, false, false));
+            var beat = client.heartbeat(new Heartbeat(new BrokerLife(7, 1), 0, false, false, HealthReport.NONE));
             var command = client.submit(new AllocateProducerIds(1), 60_000);
             quorum.startAll();
 

@@ -6,6 +6,7 @@ import io.tidemark.metadata.client.HeartbeatAnswer;
 import io.tidemark.metadata.command.ClusterCommand.BrokerLife;
 import io.tidemark.metadata.command.ClusterCommand.RegisterBroker;
 import io.tidemark.metadata.command.CommandAnswer;
+import io.tidemark.metadata.control.HealthReport;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.image.FeatureLevel;
@@ -127,8 +128,8 @@ final class TestBroker implements AutoCloseable {
 
     private void beat() {
         boolean fenced = !isUnfencedIn(client);
-        var unused = client.heartbeat(
-                        new Heartbeat(life(), client.image().index(), fenced && !wantShutdown, wantShutdown))
+        var unused = client.heartbeat(new Heartbeat(
+                        life(), client.image().index(), fenced && !wantShutdown, wantShutdown, HealthReport.NONE))
                 .thenAccept(this::onAnswer);
     }
 

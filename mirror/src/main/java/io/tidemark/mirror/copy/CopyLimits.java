@@ -19,7 +19,13 @@ public record CopyLimits(long bufferBytes, int batchMaxBytes, int chunkBytes) {
 
     private static final int FETCH_LIMIT_BYTES = 16 << 20;
 
-    /** The limits for a JVM. Responses pass through direct memory before they reach the heap. */
+    /**
+     * The limits for a JVM. Responses pass through direct memory before they reach the heap.
+     *
+     * @deprecated use {@link #of(long, long, int)}
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public static CopyLimits of(long heapBytes, long directBytes) {
         return of(heapBytes, directBytes, 0);
     }

@@ -23,7 +23,13 @@ public record CopyTask(
         Fork fork,
         boolean chained,
         boolean storesReplacements) {
-    /** For a cluster at the latest feature level. */
+    /**
+     * For a cluster at the latest feature level.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public CopyTask(
             PartitionKey key,
             String topic,

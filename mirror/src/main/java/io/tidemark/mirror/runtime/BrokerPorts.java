@@ -52,7 +52,10 @@ public final class BrokerPorts implements CopyPorts {
      *
      * @param loop see {@link CopyPorts#post}
      * @param closer closes sources, which blocks
+     * @deprecated use {@link #BrokerPorts(ImportRequests, FetchRequests, MetadataClient, Function, Executor, Executor)}
      */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public BrokerPorts(
             ImportRequests imports,
             MetadataClient metadata,

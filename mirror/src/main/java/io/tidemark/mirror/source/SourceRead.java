@@ -67,7 +67,13 @@ public sealed interface SourceRead {
                     history == null ? Long.MAX_VALUE : history.requestedStartOffset());
         }
 
-        /** Without an open transaction. */
+        /**
+         * Without an open transaction.
+         *
+         * @deprecated use {@link #Records(ByteBuffer, long, long, History, ReadSession, long)}
+         */
+        @Deprecated(since = "0.5.0")
+        @SuppressWarnings("InlineMeSuggester")
         public Records(
                 ByteBuffer batches,
                 long logStartOffset,
@@ -77,7 +83,13 @@ public sealed interface SourceRead {
             this(batches, logStartOffset, highWatermark, history, session, highWatermark);
         }
 
-        /** Without a session. */
+        /**
+         * Without a session.
+         *
+         * @deprecated use {@link #Records(ByteBuffer, long, long, History, ReadSession, long)}
+         */
+        @Deprecated(since = "0.5.0")
+        @SuppressWarnings("InlineMeSuggester")
         public Records(ByteBuffer batches, long logStartOffset, long highWatermark, @Nullable History history) {
             this(batches, logStartOffset, highWatermark, history, null);
         }
@@ -152,7 +164,13 @@ public sealed interface SourceRead {
                     Long.MAX_VALUE);
         }
 
-        /** For complete batches. */
+        /**
+         * For complete batches.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
+        @SuppressWarnings("InlineMeSuggester")
         public History(
                 List<Long> arrivalTimesMs,
                 long approximateEndOffset,

@@ -290,7 +290,7 @@ final class TieredCluster {
         CompletableFuture<List<ListedOffset>> startLookUp(OffsetInput.Spec spec, long argument) {
             CompletableFuture<List<ListedOffset>> response = new CompletableFuture<>();
             OffsetQuery query = new OffsetQuery(
-                    new PartitionRef("", WireIds.toWire(key.topicId()), 0), spec, argument, OptionalInt.empty());
+                    new PartitionRef("", WireIds.toWire(key.topicId()), 0), spec, argument, OptionalInt.empty(), true);
             SimBroker leader = leader();
             stage.world().after(0, leader, World.TASK, () -> leader.requests()
                     .offsets()

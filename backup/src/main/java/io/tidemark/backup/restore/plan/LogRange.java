@@ -26,7 +26,13 @@ public record LogRange(
         long bytes,
         long untilMs) {
 
-    /** Without a limit on the times of arrival and commit. */
+    /**
+     * Without a limit on the times of arrival and commit.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public LogRange(
             int timelineId, long startOffset, long endOffset, long maxTimestampMs, long missingChunks, long bytes) {
         this(timelineId, startOffset, endOffset, maxTimestampMs, missingChunks, bytes, Long.MAX_VALUE);

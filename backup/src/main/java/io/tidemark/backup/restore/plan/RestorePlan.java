@@ -48,7 +48,13 @@ public record RestorePlan(
                 Collections.emptySortedMap());
     }
 
-    /** A plan that leaves nothing out. */
+    /**
+     * A plan that leaves nothing out.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public RestorePlan(
             long timeMs,
             List<TopicPlan> topics,

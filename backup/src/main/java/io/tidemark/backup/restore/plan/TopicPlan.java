@@ -20,7 +20,13 @@ public record TopicPlan(
         Map<String, String> configs,
         List<LogRange> partitions,
         boolean readOnly) {
-    /** A writable topic. */
+    /**
+     * A writable topic.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public TopicPlan(
             UUID sourceId,
             String sourceName,

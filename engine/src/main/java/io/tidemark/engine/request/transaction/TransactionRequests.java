@@ -197,7 +197,13 @@ public final class TransactionRequests {
         return end(context, request, null, false);
     }
 
-    /** Commits or aborts under the rules of protocol version 1. {@code context.peer()} is the connection. */
+    /**
+     * Commits or aborts under the rules of protocol version 1. {@code context.peer()} is the connection.
+     *
+     * @deprecated use {@link #endKeepingEpoch(RequestContext, EndTransactionRequest, boolean)}
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public CompletionStage<EndTransactionResponse> endKeepingEpoch(
             RequestContext context, EndTransactionRequest request) {
         return endKeepingEpoch(context, request, true);

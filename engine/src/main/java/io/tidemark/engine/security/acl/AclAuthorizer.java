@@ -39,7 +39,13 @@ public final class AclAuthorizer implements Authorizer, ImageListener {
     private volatile long imageIndex = -1;
     private volatile long requiredIndex = Long.MAX_VALUE;
 
-    /** Grants users nothing until {@link #readyAt} has been called and that image has arrived. */
+    /**
+     * Grants users nothing until {@link #readyAt} has been called and that image has arrived.
+     *
+     * @deprecated use {@link #AclAuthorizer(AuthorizationMode, Set, AuditLog, ShareRefusals, Set)}
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public AclAuthorizer(AuthorizationMode mode, Set<Principal> superUsers, AuditLog audit) {
         this(mode, superUsers, audit, ShareRefusals.NONE);
     }

@@ -59,7 +59,13 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
     private final Set<Arrival> arriving = new LinkedHashSet<>();
     private boolean isHurrying;
 
-    /** For one listening channel. */
+    /**
+     * For one listening channel.
+     *
+     * @deprecated use {@link #ConnectionGate(NodeMemory, ConnectionLimits, int, NodeTls, ConnectionObserver, ClientListeners)}
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
     public ConnectionGate(
             NodeMemory memory,
             ConnectionLimits limits,

@@ -11,6 +11,7 @@ import io.tidemark.engine.request.AuditLog;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.request.ShareRefusals;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.command.SecurityCommands;
@@ -51,8 +52,8 @@ class AclAuthorizerTest {
             denials.add(permission + " " + resource + " " + enforced);
         }
     };
-    private AclAuthorizer authorizer =
-            new AclAuthorizer(AuthorizationMode.AUTHORIZATION_MODE_ENFORCE, Set.of(ROOT.principal()), audit);
+    private AclAuthorizer authorizer = new AclAuthorizer(
+            AuthorizationMode.AUTHORIZATION_MODE_ENFORCE, Set.of(ROOT.principal()), audit, ShareRefusals.NONE);
     private ClusterImage image = new ClusterImage(
             0, "c", TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), 0, FeatureLevel.LATEST);
 
@@ -204,7 +205,7 @@ class AclAuthorizerTest {
 
     @Test
     void auditModeLogsAndServesExceptForSecurityItself() {
-        authorizer = new AclAuthorizer(AuthorizationMode.AUTHORIZATION_MODE_AUDIT, Set.of(), audit);
+        authorizer = new AclAuthorizer(AuthorizationMode.AUTHORIZATION_MODE_AUDIT, Set.of(), audit, ShareRefusals.NONE);
         authorizer.readyAt(0);
         changeAConfig();
 

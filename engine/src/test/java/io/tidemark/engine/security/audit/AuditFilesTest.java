@@ -15,6 +15,7 @@ import io.tidemark.engine.Polling;
 import io.tidemark.engine.request.Permission;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.request.ShareRefusals;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.v1.AlterConfigsRequest;
 import io.tidemark.v1.AlterUsersRequest;
@@ -54,7 +55,8 @@ class AuditFilesTest {
                 1,
                 Clock.system(),
                 registry.counter("denied"),
-                registry.counter("dropped"));
+                registry.counter("dropped"),
+                ShareRefusals.NONE);
     }
 
     /** Closing waits only two seconds, and denials are written after the fsync of the changes. */

@@ -72,7 +72,7 @@ record TransactionApi(SimClient client, String id, boolean isVersion2) {
                 .build();
         return toCoordinator(
                 (requests, context) ->
-                        isVersion2 ? requests.end(context, request) : requests.endKeepingEpoch(context, request),
+                        isVersion2 ? requests.end(context, request) : requests.endKeepingEpoch(context, request, true),
                 EndTransactionResponse::getError);
     }
 

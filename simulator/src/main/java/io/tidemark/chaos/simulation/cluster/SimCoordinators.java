@@ -55,7 +55,7 @@ public final class SimCoordinators {
         SimClock clock = broker.machine().clock();
         GroupSettings settings = new GroupSettings(10_000, 1_000, WEEK_MS, 100, BATCH_MAX_BYTES);
         groupHost = new GroupHost(
-                new GroupHost.Settings(settings, 1, 3),
+                new GroupHost.Settings(settings, 1, 3, 2),
                 broker.node(),
                 broker.metadata(),
                 directory,

@@ -2,6 +2,7 @@
 package io.tidemark.chaos.simulation.cluster;
 
 import io.tidemark.engine.health.HealthChecks;
+import io.tidemark.engine.health.NetworkLag;
 import io.tidemark.engine.health.Progress;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +21,8 @@ final class SimHealthChecks {
                 timeoutMs,
                 workers,
                 () -> diskThread.submit(() -> {}),
-                peer -> probe(stage.network(), broker, peer.brokerId()));
+                peer -> probe(stage.network(), broker, peer.brokerId()),
+                new NetworkLag(List.of()));
     }
 
     private static CompletableFuture<Boolean> probe(SimNetwork network, SimBroker from, int peer) {
