@@ -320,7 +320,8 @@ public final class Capture {
                 listed.groupsHidden(),
                 listed.topicsHidden(),
                 listed.failoversMs(),
-                listed.fencedSinceMs());
+                listed.fencedSinceMs(),
+                listed.offsetGaps());
     }
 
     private void track(TopicHistory topic, long seenMs) {

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param topicsHidden true if ACLs may have kept other topics from the backup, and otherwise null
  * @param failoversMs in order, when each link last took the topic's writes to its cluster in a failover; null if none has
  * @param fencedSinceMs the first of those failovers that still keeps the topic read-only and has had no failback, or null
+ * @param offsetGaps the offsets that failovers and restores have skipped, oldest first; null if none has
  */
 public record TopicSettings(
         String name,
@@ -34,7 +35,11 @@ public record TopicSettings(
         @Nullable Boolean groupsHidden,
         @Nullable Boolean topicsHidden,
         @Nullable List<Long> failoversMs,
-        @Nullable Long fencedSinceMs) {
+        @Nullable Long fencedSinceMs,
+        @Nullable List<SkippedRanges> offsetGaps) {
+    /** One offset gap. Each list has an offset by partition, as in the cluster's {@code OffsetGap}. */
+    public record SkippedRanges(long size, List<Long> commonEnds, List<Long> startOffsets, List<Long> resumeOffsets) {}
+
     /** The internal topic of committed group offsets, which every backup includes. */
     public static final String GROUP_OFFSETS = ReservedNames.OFFSETS_TOPIC;
 
@@ -46,6 +51,37 @@ public record TopicSettings(
         groupsHidden = Boolean.TRUE.equals(groupsHidden) ? Boolean.TRUE : null;
         topicsHidden = Boolean.TRUE.equals(topicsHidden) ? Boolean.TRUE : null;
         failoversMs = failoversMs == null || failoversMs.isEmpty() ? null : List.copyOf(failoversMs);
+        offsetGaps = offsetGaps == null || offsetGaps.isEmpty() ? null : List.copyOf(offsetGaps);
+    }
+
+    /** A topic without offset gaps. */
+    public TopicSettings(
+            String name,
+            int partitionCount,
+            int replicationFactor,
+            Map<String, String> configs,
+            Map<String, String> inheritedConfigs,
+            @Nullable Boolean readOnly,
+            @Nullable Boolean mirror,
+            @Nullable Long truncatedMs,
+            @Nullable Boolean groupsHidden,
+            @Nullable Boolean topicsHidden,
+            @Nullable List<Long> failoversMs,
+            @Nullable Long fencedSinceMs) {
+        this(
+                name,
+                partitionCount,
+                replicationFactor,
+                configs,
+                inheritedConfigs,
+                readOnly,
+                mirror,
+                truncatedMs,
+                groupsHidden,
+                topicsHidden,
+                failoversMs,
+                fencedSinceMs,
+                null);
     }
 
     /**

@@ -9,6 +9,7 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupAdmin;
+import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.internal.TierClient;
 import io.tidemark.client.metadata.ClientConfig;
@@ -53,6 +54,8 @@ import java.util.stream.Collectors;
 /** {@link RestoreTarget} on the client API. */
 final class ClusterTarget implements RestoreTarget, GroupTarget {
     private static final int MIN_RACKS_FEATURE_LEVEL = 11;
+    private static final int OFFSET_GAPS_FEATURE_LEVEL = 12;
+    private static final String LOG_ENDS_TIMEOUT_MS = "10000";
     private static final Duration POLL = Duration.ofSeconds(1);
     /** Bounds the responses in flight, whatever the number of brokers. */
     private static final int PARTITIONS_READ_AT_ONCE = 16;
@@ -62,10 +65,11 @@ final class ClusterTarget implements RestoreTarget, GroupTarget {
     private final TransferClient transfer;
     private final TierClient tier;
     private final int stallTimeoutMs;
+    private final ClientConfig staying;
 
     ClusterTarget(ClientConfig config) {
         this.stallTimeoutMs = config.get(ClientKeys.DELIVERY_TIMEOUT_MS);
-        ClientConfig staying = config.with("follow.redirects", "false");
+        this.staying = config.with("follow.redirects", "false");
         this.admin = Admin.create(staying);
         this.groups = GroupAdmin.create(staying);
         this.transfer = TransferClient.create(staying);
@@ -92,7 +96,29 @@ final class ClusterTarget implements RestoreTarget, GroupTarget {
                 admin.describeTopics(List.of()),
                 active,
                 rackCount(brokers),
-                hasTier());
+                hasTier(),
+                hasOffsetGaps());
+    }
+
+    private boolean hasOffsetGaps() {
+        try {
+            return admin.describeQuorum().getFeatureLevel() >= OFFSET_GAPS_FEATURE_LEVEL;
+        } catch (TidemarkException e) {
+            if (e.code() != ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    /** The high watermarks of existing partitions. Empty if one cannot be read, as when a restore replaces a topic that is offline. */
+    Map<TopicPartition, Long> logEnds(List<TopicPartition> partitions) {
+        try (Consumer consumer = Consumer.create(staying.with("isolation.level", "read_uncommitted")
+                .with("default.api.timeout.ms", LOG_ENDS_TIMEOUT_MS))) {
+            return consumer.endOffsets(partitions);
+        } catch (TidemarkException unreadable) {
+            return Map.of();
+        }
     }
 
     /** If the caller may not ask, the creation of a tiered topic gives the answer. */

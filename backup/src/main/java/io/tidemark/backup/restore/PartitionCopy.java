@@ -35,6 +35,7 @@ final class PartitionCopy {
     private long records;
     private long bytes;
     private long discardedFromOffset;
+    private long filteredFromOffset = Long.MAX_VALUE;
 
     PartitionCopy(TransferPartition partition, LogRange range, long approximateEndOffset) {
         this.partition = partition;
@@ -71,6 +72,9 @@ final class PartitionCopy {
         int before = waiting.size();
         for (ArrivedBatch arrived : batches) {
             ByteBuffer batch = range.select(arrived);
+            if (RecordBatch.maxTimestampMs(arrived.batch()) > range.maxTimestampMs()) {
+                filteredFromOffset = Math.min(filteredFromOffset, RecordBatch.baseOffset(arrived.batch()));
+            }
             if (batch != null) {
                 expected.add(batch);
                 records += RecordBatch.count(batch);
@@ -88,6 +92,11 @@ final class PartitionCopy {
             // A single batch keeps its whole chunk in memory.
             waitingBytes += chunk.plainBytes() + (long) BATCH_OVERHEAD_BYTES * (waiting.size() - before);
         }
+    }
+
+    /** After the last chunk, the offset below which the restore has left no record out. */
+    long commonEnd() {
+        return Math.min(discardedFromOffset, filteredFromOffset);
     }
 
     long waitingBytes() {

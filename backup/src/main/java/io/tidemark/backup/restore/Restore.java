@@ -57,6 +57,9 @@ import java.util.stream.Stream;
 public final class Restore {
     /** A replacement takes two of a request's 1,000 alterations. */
     private static final int TOPICS_PER_REQUEST = 500;
+    /** A request may have 512 KiB. */
+    private static final int REQUEST_BYTES = 500 << 10;
+
     /** With the longest metadata, a commit stays below the default batch limit. */
     private static final int OFFSETS_PER_COMMIT = 64;
 
@@ -69,6 +72,7 @@ public final class Restore {
     private final List<String> nextSteps;
     private final TierTakeover tier;
     private final MissingOffsets missing;
+    private final RestoredGaps gaps;
     private final Map<UUID, ByteString> targetIds = new HashMap<>();
     private boolean started;
 
@@ -79,6 +83,7 @@ public final class Restore {
         this.options = options;
         TargetState state = target.describe(!options.has(Flag.SKIP_GROUPS));
         this.groups = new GroupRestore(target);
+        this.gaps = new RestoredGaps(state);
         RestorePlan planned = withGroupConfigs(repository, state, RestorePlanner.plan(contents, state, options));
         this.tier = new TierTakeover(target, state, planned, options.has(Flag.OLD_CLUSTER_STOPPED));
         if (options.has(Flag.FROM_TIER) && planned.problems().isEmpty()) {
@@ -165,10 +170,24 @@ public final class Restore {
     /** Like {@link #run()}, and reports progress. */
     public RestoreResult run(RestoreProgress progress) {
         RestoreResult result = stage(progress);
-        for (List<TopicPlan> topics : slices(plan.pending(), TOPICS_PER_REQUEST)) {
-            target.alterTopics(topics.stream().flatMap(this::publication).toList());
-        }
+        gaps.readReplacedEnds(plan.pending(), target);
+        slices(plan.pending(), TOPICS_PER_REQUEST).forEach(this::publish);
         return result;
+    }
+
+    /** The offset gaps of many partitions may need several requests. */
+    private void publish(List<TopicPlan> topics) {
+        List<TopicAlteration> alterations =
+                topics.stream().flatMap(this::publication).toList();
+        if (topics.size() > 1
+                && alterations.stream()
+                                .mapToLong(TopicAlteration::getSerializedSize)
+                                .sum()
+                        > REQUEST_BYTES) {
+            slices(topics, (topics.size() + 1) / 2).forEach(this::publish);
+        } else {
+            target.alterTopics(alterations);
+        }
     }
 
     /** Does everything except opening the topics to clients. */
@@ -226,6 +245,7 @@ public final class Restore {
             copies.add(new PartitionCopy(partition, range, timeline.approximateEndOffset()));
         }
         tier.adopt(topic, id, copies);
+        gaps.onOpened(topic, copies);
         return copies;
     }
 
@@ -269,6 +289,7 @@ public final class Restore {
                 .setNewName(destination.name())
                 .setState(topic.readOnly() ? TopicState.TOPIC_STATE_READ_ONLY : TopicState.TOPIC_STATE_WRITABLE)
                 .setCleanupHeld(!options.has(Flag.RELEASE_HOLD))
+                .addAllGaps(gaps.of(topic))
                 .build();
         Destination.Replaced old = destination.replaced();
         if (old == null) {

@@ -69,7 +69,8 @@ final class HiddenTopics {
                         hidesGroups && groupLogs == 0,
                         othersHidden,
                         topic.failoversMs(),
-                        topic.fencedSinceMs())));
+                        topic.fencedSinceMs(),
+                        topic.offsetGaps())));
         return marked;
     }
 

@@ -45,6 +45,13 @@ final class ListedSettings {
                         .filter(fence -> fence.getActive() && !isDiverged)
                         .map(TopicFence::getFailedOverMs)
                         .findFirst()
-                        .orElse(null));
+                        .orElse(null),
+                status.getGapsList().stream()
+                        .map(gap -> new TopicSettings.SkippedRanges(
+                                gap.getSize(),
+                                gap.getCommonEndsList(),
+                                gap.getStartOffsetsList(),
+                                gap.getResumeOffsetsList()))
+                        .toList());
     }
 }

@@ -91,6 +91,7 @@ final class SourceModel implements BackupSource {
         Long truncatedMs;
 
         final List<Long> failoversMs = new ArrayList<>();
+        final List<TopicSettings.SkippedRanges> offsetGaps = new ArrayList<>();
 
         @Nullable
         Long fencedSinceMs;
@@ -291,7 +292,8 @@ final class SourceModel implements BackupSource {
                         null,
                         null,
                         topic.failoversMs,
-                        topic.fencedSinceMs)));
+                        topic.fencedSinceMs,
+                        topic.offsetGaps)));
         settings.values().removeIf(topic -> isHidden(topic.name()));
         return settings;
     }

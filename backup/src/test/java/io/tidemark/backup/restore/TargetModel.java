@@ -52,6 +52,7 @@ class TargetModel implements RestoreTarget {
     int brokerCount = 3;
     long usableBytes = Long.MAX_VALUE;
     int imports;
+    boolean hasOffsetGaps;
     private long created;
 
     record Topic(
@@ -113,7 +114,10 @@ class TargetModel implements RestoreTarget {
                 OptionalLong.of(usableBytes),
                 defaults,
                 topics.stream().map(topic -> topic.description.build()).toList(),
-                activeGroups);
+                activeGroups,
+                1,
+                false,
+                hasOffsetGaps);
     }
 
     @Override
@@ -207,7 +211,8 @@ class TargetModel implements RestoreTarget {
                     .setName(change.getNewName())
                     .getStatusBuilder()
                     .setState(change.getState())
-                    .setCleanupHeld(change.getCleanupHeld());
+                    .setCleanupHeld(change.getCleanupHeld())
+                    .addAllGaps(change.getGapsList());
         }
     }
 

@@ -38,7 +38,8 @@ record RestoreOutput(Terminal terminal, OutputOptions output, Restore restore) {
             int replicationFactor,
             Map<String, String> configs,
             List<Range> partitions,
-            boolean readOnly) {}
+            boolean readOnly,
+            long offsetGap) {}
 
     record Range(int partition, long startOffset, long endOffset) {}
 
@@ -70,7 +71,8 @@ record RestoreOutput(Terminal terminal, OutputOptions output, Restore restore) {
                         topic.action()
                                 + (topic.existingRenamedTo() == null
                                         ? ""
-                                        : "; the existing topic becomes " + topic.existingRenamedTo()));
+                                        : "; the existing topic becomes " + topic.existingRenamedTo())
+                                + (topic.offsetGap() == 0 ? "" : "; offset gap of " + topic.offsetGap()));
             }
             table.print(terminal);
             terminal.line("Groups: "
@@ -197,7 +199,8 @@ record RestoreOutput(Terminal terminal, OutputOptions output, Restore restore) {
                 topic.replicationFactor(),
                 topic.configs(),
                 ranges,
-                topic.readOnly());
+                topic.readOnly(),
+                topic.gapSize());
     }
 
     private static List<GroupOffset> groupOffsets(RestorePlan plan) {

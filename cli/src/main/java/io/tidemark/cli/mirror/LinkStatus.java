@@ -48,7 +48,8 @@ record LinkStatus(
             @Nullable Long recoveryPointMs,
             @Nullable Long forkOffset,
             List<Gap> gaps,
-            @Nullable Long readableEndOffset) {
+            @Nullable Long readableEndOffset,
+            @Nullable Long resumeOffset) {
         static Partition of(MirrorPartitionStatus status) {
             return new Partition(
                     status.getTopic(),
@@ -64,7 +65,8 @@ record LinkStatus(
                     status.getGapsList().stream()
                             .map(gap -> new Gap(gap.getStartOffset(), gap.getEndOffset()))
                             .toList(),
-                    readableEnd(status));
+                    readableEnd(status),
+                    status.hasResumeOffset() ? known(status.getResumeOffset()) : null);
         }
 
         private static @Nullable Long readableEnd(MirrorPartitionStatus status) {

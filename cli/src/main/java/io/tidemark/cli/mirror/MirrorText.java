@@ -86,6 +86,12 @@ final class MirrorText {
                 warnings.stream().filter(warning -> !Warnings.isLoss(warning)).toList());
         recoveryPoint(terminal, link);
         partitions(terminal, link.partitions());
+        if (plan.getOffsetGapsCount() > 0) {
+            terminal.line("");
+            Table gaps = new Table("TOPIC", "OFFSET-GAP");
+            plan.getOffsetGapsList().forEach(gap -> gaps.row(gap.getTopic(), gap.getSize()));
+            gaps.print(terminal);
+        }
     }
 
     static void tails(Terminal terminal, List<Tail> tails) {
@@ -135,8 +141,8 @@ final class MirrorText {
             return;
         }
         terminal.line("");
-        Table table =
-                new Table("PARTITION", "STATE", "END", "SOURCE-END", "LAG", "RECOVERY-POINT", "FORK", "READABLE-END");
+        Table table = new Table(
+                "PARTITION", "STATE", "END", "SOURCE-END", "LAG", "RECOVERY-POINT", "FORK", "READABLE-END", "RESUMES");
         // An outage gives every partition the same message.
         Map<String, List<String>> notes = new LinkedHashMap<>();
         for (Partition row : partitions) {
@@ -148,7 +154,8 @@ final class MirrorText {
                     cell(row.lagRecords()),
                     seconds(row.recoveryPointMs()),
                     cell(row.forkOffset()),
-                    cell(row.readableEndOffset()));
+                    cell(row.readableEndOffset()),
+                    cell(row.resumeOffset()));
             Stream<String> gaps = row.gaps().stream()
                     .map(gap -> "the source deleted offsets " + gap.startOffset() + " to " + (gap.endOffset() - 1)
                             + " before they were copied");

@@ -48,7 +48,10 @@ abstract class SwitchCommand extends LinkCommand {
             @Nullable LinkStatus after,
             @Nullable Long elapsedMs,
             boolean transactionsAtRisk,
-            List<PlanWarnings.Entry> findings) {}
+            List<PlanWarnings.Entry> findings,
+            List<OffsetGap> offsetGaps) {}
+
+    record OffsetGap(String topic, long size) {}
 
     /** The kind of switch and its options. */
     abstract SwitchMirrorRequest.Builder request();
@@ -117,6 +120,9 @@ abstract class SwitchCommand extends LinkCommand {
                 after,
                 elapsedMs,
                 plan.getTransactionsAtRisk(),
-                PlanWarnings.entries(warnings));
+                PlanWarnings.entries(warnings),
+                plan.getOffsetGapsList().stream()
+                        .map(gap -> new OffsetGap(gap.getTopic(), gap.getSize()))
+                        .toList());
     }
 }

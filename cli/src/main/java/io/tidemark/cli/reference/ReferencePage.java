@@ -6,11 +6,15 @@ import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.client.metadata.ConfigKey;
 import io.tidemark.engine.broker.NodeConfig;
+import io.tidemark.metadata.control.KafkaTopicConfigs;
 import io.tidemark.metadata.control.TopicConfigKey;
 import io.tidemark.metadata.control.TopicConfigs;
+import io.tidemark.wire.internal.OffsetGaps;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -125,7 +129,10 @@ final class ReferencePage {
                 "",
                 "| key | default | valid values | meaning |",
                 "|---|---|---|---|");
-        for (TopicConfigKey<?> key : TopicConfigs.keys()) {
+        List<TopicConfigKey<?>> keys = new ArrayList<>(TopicConfigs.keys());
+        keys.add(Objects.requireNonNull(KafkaTopicConfigs.key(OffsetGaps.CONFIG)));
+        keys.sort(Comparator.comparing(TopicConfigKey::name));
+        for (TopicConfigKey<?> key : keys) {
             lines.add(row("`" + key.name() + "`", code(key.defaultText()), key.legalValues(), key.documentation()));
         }
     }

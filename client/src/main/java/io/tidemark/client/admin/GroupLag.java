@@ -12,7 +12,7 @@ import java.util.OptionalLong;
  *     markers and aborted records are left before it
  * @param lagMs age of the oldest unread record by the local clock; 0 if there is none; empty if it cannot be fetched or has
  *     no timestamp, a negative one or one in the future
- * @param finished for a share group, the number of offsets between the committed offset and the end that are finished
+ * @param finished the offsets between the committed offset and the end that a share group has finished, or an offset gap skips
  */
 public record GroupLag(long committedOffset, long logStartOffset, long endOffset, OptionalLong lagMs, long finished) {
     /** The lag of a consumer group. */

@@ -116,7 +116,7 @@ final class GroupLags {
         // Transaction markers and aborted records alone are no lag, also for callers that subtract the offsets.
         boolean isRead = emptyUntil.containsKey(partition);
         long end = isRead ? Math.min(first, end(partition)) : end(partition);
-        long unfinished = isRead ? 0 : ShareStates.lag(first, offset.getShare(), end);
+        long unfinished = isRead ? 0 : ShareStates.lag(first, offset.getShare(), offset.getSkippedList(), end);
         return new GroupLag(
                 offset.getOffset(),
                 starts.getOrDefault(partition, 0L),

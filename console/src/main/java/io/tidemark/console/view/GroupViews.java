@@ -316,7 +316,10 @@ final class GroupViews {
 
     private static @Nullable Long lag(CommittedOffset offset, Map<TopicPartition, OffsetRange> ranges) {
         OffsetRange range = ranges.get(partitionOf(offset));
-        return range == null ? null : ShareStates.lag(range.clamp(offset.getOffset()), offset.getShare(), range.end());
+        return range == null
+                ? null
+                : ShareStates.lag(
+                        range.clamp(offset.getOffset()), offset.getShare(), offset.getSkippedList(), range.end());
     }
 
     private static Stream<CommittedOffset> committed(DescribeGroupResponse group) {

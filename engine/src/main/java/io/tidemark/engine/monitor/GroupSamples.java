@@ -12,7 +12,9 @@ import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.LagReading;
 import io.tidemark.v1.ShareState;
+import io.tidemark.v1.SkippedOffsets;
 import io.tidemark.v1.TopicState;
+import io.tidemark.wire.internal.OffsetGaps;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -85,7 +87,7 @@ public final class GroupSamples {
             if (state != null && range != null && committed.isPosition()) {
                 lost.merge(
                         key.topicId(),
-                        ShareStates.lag(committed.offset(), state, range.getLogStartOffset()),
+                        ShareStates.lag(committed.offset(), state, skipped(key), range.getLogStartOffset()),
                         Long::sum);
             }
         });
@@ -129,7 +131,16 @@ public final class GroupSamples {
         LagReading range = ranges.get(new Position(key, -1));
         return range == null
                 ? Double.NaN
-                : (double) Math.max(0, range.getHighWatermark() - Math.max(committed, range.getLogStartOffset()));
+                : (double) ShareStates.lag(
+                        Math.max(committed, range.getLogStartOffset()),
+                        ShareStates.EMPTY,
+                        skipped(key),
+                        range.getHighWatermark());
+    }
+
+    private List<SkippedOffsets> skipped(PartitionKey key) {
+        TopicImage topic = image.topics().get(key.topicId());
+        return topic == null ? List.of() : OffsetGaps.skipped(topic.status().getGapsList(), key.partition(), 0);
     }
 
     /** The lag without the records that a share group has finished; NaN if unknown. */
@@ -139,7 +150,10 @@ public final class GroupSamples {
         return range == null || state == null
                 ? lag(key, committed.offset())
                 : (double) ShareStates.lag(
-                        Math.max(committed.offset(), range.getLogStartOffset()), state, range.getHighWatermark());
+                        Math.max(committed.offset(), range.getLogStartOffset()),
+                        state,
+                        skipped(key),
+                        range.getHighWatermark());
     }
 
     /** Whether only transaction markers and aborted records follow the position. */

@@ -26,10 +26,12 @@ import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchedPartition;
 import io.tidemark.v1.Isolation;
 import io.tidemark.v1.PartitionTruncation;
+import io.tidemark.v1.SkippedOffsets;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TransferInfo;
 import io.tidemark.wire.ReservedNames;
 import io.tidemark.wire.internal.LogForks;
+import io.tidemark.wire.internal.OffsetGaps;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
@@ -46,6 +48,7 @@ final class PartitionRead {
     private final String topicName;
     private final boolean transfer;
     private final Failovers.@Nullable Failover failover;
+    private final List<SkippedOffsets> skipped;
     private final boolean readsCommitted;
     private final boolean isRaw;
     private final boolean lends;
@@ -94,6 +97,10 @@ final class PartitionRead {
         this.nearReplicas = topicName.equals(ReservedNames.OFFSETS_TOPIC) ? List.of() : nearReplicas;
         this.refusal = refusalOf(context, target);
         this.failover = transfer ? null : topics.failoverOf(target.topic());
+        this.skipped = transfer && target.topic() != null
+                ? OffsetGaps.skipped(
+                        target.topic().status().getGapsList(), wanted.getPartition(), wanted.getFetchOffset())
+                : List.of();
         this.ignoresCut = transfer
                 && !wanted.getOwner().isEmpty()
                 && target.topic() != null
@@ -281,7 +288,8 @@ final class PartitionRead {
         if (transfer) {
             TierRead tiered = tier;
             long compactedEndOffset = Math.max(compactedOnDisk, tiered == null ? 0 : tiered.compactedEndOffset());
-            transferInfo = keepBatches ? TransferInfos.of(slice, limits) : TransferInfos.at(fetchOffset(), limits);
+            transferInfo =
+                    keepBatches ? TransferInfos.of(slice, limits, skipped) : TransferInfos.at(fetchOffset(), limits);
             transferInfo.setCompactedEndOffset(compactedEndOffset).setBrokerStartedMs(startedMs);
             transferInfo.setHasTransactions(topics.hasTransactions(key()));
             topics.describeHistory(wanted.getCopiedAt(), transferInfo);

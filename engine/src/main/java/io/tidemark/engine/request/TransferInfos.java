@@ -6,7 +6,9 @@ import io.tidemark.engine.replication.Effect;
 import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.record.RecordBatch;
+import io.tidemark.v1.SkippedOffsets;
 import io.tidemark.v1.TransferInfo;
+import io.tidemark.wire.internal.OffsetGaps;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
@@ -25,8 +27,8 @@ final class TransferInfos {
         return limits.sealed() ? info.setSealedEndOffset(limits.logEndOffset()) : info;
     }
 
-    /** For a response with the batches of a slice. */
-    static TransferInfo.Builder of(LogSlice slice, Effect.ServeFetch limits) {
+    /** For a response with the batches of a slice. The skipped offsets never had records, so they show no compaction. */
+    static TransferInfo.Builder of(LogSlice slice, Effect.ServeFetch limits, List<SkippedOffsets> skipped) {
         TransferInfo.Builder info = at(slice.endOffset(), limits);
         slice.forEachStamped((batch, stamp) -> {
             long timeMs = Math.max(0, ArrivalStamp.timeMs(stamp));
@@ -37,7 +39,9 @@ final class TransferInfos {
             } else {
                 info.setApproximateEndOffset(RecordBatch.endOffset(batch));
             }
-            if (RecordBatch.count(batch) <= RecordBatch.lastOffsetDelta(batch)) {
+            if (RecordBatch.count(batch) <= RecordBatch.lastOffsetDelta(batch)
+                    && OffsetGaps.count(skipped, RecordBatch.baseOffset(batch), RecordBatch.endOffset(batch))
+                            <= RecordBatch.lastOffsetDelta(batch)) {
                 // The local cleaner's position is no bound: the batch may have been compacted before it was copied
                 // here.
                 info.setCleanedEndOffset(limits.logEndOffset());

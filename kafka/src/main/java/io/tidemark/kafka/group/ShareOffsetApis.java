@@ -25,6 +25,7 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.LagReading;
 import io.tidemark.v1.PartitionCommit;
 import io.tidemark.v1.ShareState;
+import io.tidemark.wire.internal.OffsetGaps;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -121,8 +122,11 @@ final class ShareOffsetApis {
         return LagQueries.ranges(image, leaders, call.version() == 0 ? Set.of() : found.keySet())
                 .thenApplyAsync(
                         ranges -> {
-                            found.forEach((key, partition) ->
-                                    fill(partition, Objects.requireNonNull(offsets.get(key)), ranges.get(key)));
+                            found.forEach((key, partition) -> fill(
+                                    partition,
+                                    Objects.requireNonNull(offsets.get(key)),
+                                    ranges.get(key),
+                                    image.topics().get(key.topicId())));
                             return response;
                         },
                         call.responseExecutor());
@@ -153,12 +157,18 @@ final class ShareOffsetApis {
     }
 
     private static void fill(
-            DescribeShareGroupOffsetsResponsePartition partition, CommittedOffset offset, @Nullable LagReading range) {
+            DescribeShareGroupOffsetsResponsePartition partition,
+            CommittedOffset offset,
+            @Nullable LagReading range,
+            @Nullable TopicImage topic) {
         ShareState state = Objects.requireNonNullElse(offset.share(), ShareStates.EMPTY);
         partition.setStartOffset(offset.offset()).setLeaderEpoch(state.getLeaderEpoch());
-        if (range != null) {
+        if (range != null && topic != null) {
             partition.setLag(ShareStates.lag(
-                    Math.max(offset.offset(), range.getLogStartOffset()), state, range.getHighWatermark()));
+                    Math.max(offset.offset(), range.getLogStartOffset()),
+                    state,
+                    OffsetGaps.skipped(topic.status().getGapsList(), partition.partitionIndex(), 0),
+                    range.getHighWatermark()));
         }
     }
 

@@ -36,7 +36,8 @@ final class GapHistory {
         return OffsetGaps.isValid(alteration.getGapsList())
                 ? null
                 : "its offset gaps need ascending sequences, a size up to " + OffsetGaps.SIZE_MAX
-                        + ", and a common end for each resume offset, which may be at most " + OffsetGaps.RESUME_MAX;
+                        + ", and a common end and a start for each resume offset, which may be at most "
+                        + OffsetGaps.RESUME_MAX;
     }
 
     /** Takes valid gaps, if the feature level has them. */
@@ -57,6 +58,7 @@ final class GapHistory {
                     .setSize(size)
                     .setLeaderEpoch(leaderEpoch)
                     .addAllCommonEnds(unknown)
+                    .addAllStartOffsets(unknown)
                     .addAllResumeOffsets(unknown)
                     .build();
             adopt(cluster, List.of(gap), status);
@@ -78,6 +80,7 @@ final class GapHistory {
                         cluster.rows(MirrorLinks.PARTITIONS).get(new PartitionKey(topic.topicId(), number));
                 long oldEnd = Math.max(fork.getOffset(), copier == null ? 0 : copier.getSourceEndOffset());
                 gap.setCommonEnds(number, fork.hasVoidOffset() ? fork.getVoidOffset() : fork.getOffset())
+                        .setStartOffsets(number, fork.getOffset())
                         .setResumeOffsets(number, OffsetGaps.nextResumeOffset(gaps, number, oldEnd, gap.getSize()));
             }
         }

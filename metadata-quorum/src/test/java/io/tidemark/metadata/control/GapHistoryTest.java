@@ -71,6 +71,11 @@ class GapHistoryTest {
 
         assertThat(LongStream.rangeClosed(0, 2_000).filter(position -> OffsetGaps.isStale(gaps(), 0, position)))
                 .isEqualTo(LongStream.range(5, 1_300).boxed().toList());
+        assertThat(OffsetGaps.count(copy().status(), 0, 0, 2_000))
+                .as("records may lie among the void batches")
+                .isEqualTo(1_293);
+        assertThat(OffsetGaps.count(copy().status(), 0, 1_000, 1_200)).isEqualTo(200);
+        assertThat(OffsetGaps.count(copy().status(), 0, 1_300, 2_000)).isZero();
     }
 
     @Test
@@ -80,6 +85,9 @@ class GapHistoryTest {
         failOver(fork(7));
 
         assertThat(gaps()).extracting(gap -> gap.getResumeOffsets(0)).containsExactly(1_007L, 2_007L);
+        assertThat(OffsetGaps.count(copy().status(), 0, 5, 2_010))
+                .as("counts each offset once")
+                .isEqualTo(2_000);
     }
 
     @Test
@@ -198,6 +206,7 @@ class GapHistoryTest {
         return OffsetGap.newBuilder()
                 .setSequence(sequence)
                 .addCommonEnds(commonEnd)
+                .addStartOffsets(commonEnd)
                 .addResumeOffsets(resumeOffset)
                 .build();
     }

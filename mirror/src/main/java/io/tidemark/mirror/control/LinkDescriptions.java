@@ -31,6 +31,7 @@ import io.tidemark.v1.MirrorPartitionRecord;
 import io.tidemark.v1.MirrorPartitionState;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorReport;
+import io.tidemark.wire.internal.OffsetGaps;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -188,7 +189,7 @@ final class LinkDescriptions {
                             .setMessage(status.message())
                             .setEndOffset(status.committedOffset())
                             .setSourceEndOffset(status.sourceEndOffset())
-                            .setLagRecords(status.lagRecords())
+                            .setLagRecords(status.lagRecords(image))
                             .setCopiedUntilMs(Math.max(0, status.copiedUntilMs()))
                             .setKeptUntilMs(Math.max(0, status.completeUntilMs()))
                             .setHasTransactions(status.transactions() != CopyStatus.Transactions.NONE)
@@ -232,6 +233,10 @@ final class LinkDescriptions {
                 status.setState(MIRROR_PARTITION_STATE_PROMOTED)
                         .setForkOffset(fork)
                         .setEndOffset(fork);
+                OffsetGaps.ofLastFork(topic.status())
+                        .map(gap -> OffsetGaps.resumeOffset(gap, number))
+                        .filter(offset -> offset >= 0)
+                        .ifPresent(status::setResumeOffset);
                 long common = Cuts.commonEnd(image, topic, number);
                 if (common < topic.forkOffset(number)) {
                     status.setMessage("transactions from offset " + common

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.copy;
 
+import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.record.internal.StoredTimes;
+import io.tidemark.wire.internal.OffsetGaps;
 
 /**
  * The progress of one mirror partition, as its leader sees it. Offsets and times are -1 while unknown.
@@ -65,6 +68,15 @@ public record CopyStatus(
     /** The recovery point in records: a lower bound while the source is unreachable, and -1 if unknown. */
     public long lagRecords() {
         return committedOffset < 0 || sourceEndOffset < 0 ? -1 : Math.max(0, sourceEndOffset - committedOffset);
+    }
+
+    /** As {@link #lagRecords()}, without the offsets that the gaps of the copy's topic skip. */
+    public long lagRecords(ClusterImage image) {
+        TopicImage topic = image.topics().get(partition.topicId());
+        long offsets = lagRecords();
+        return topic == null || offsets <= 0
+                ? offsets
+                : offsets - OffsetGaps.count(topic.status(), partition.partition(), committedOffset, sourceEndOffset);
     }
 
     /** The recovery point in time: an upper bound, and -1 if unknown, as it is for a time in the future. */

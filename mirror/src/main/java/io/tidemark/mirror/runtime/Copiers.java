@@ -56,7 +56,10 @@ public final class Copiers implements AutoCloseable {
     public Copiers(BrokerContext broker) {
         this.broker = broker;
         this.metrics = new CopyMetrics(
-                broker.metrics().registry(), broker.clock(), broker.config().metricsDetailLimit());
+                broker.metrics().registry(),
+                broker.clock(),
+                broker.config().metricsDetailLimit(),
+                status -> status.lagRecords(broker.dataPath().image().get()));
         MemoryLimits memory = broker.dataPath().memory().limits();
         this.buffered =
                 Ledger.ofJvm().account(Budget.MIRROR, Budget.MIRROR.ceiling(memory.heapBytes(), memory.directBytes()));

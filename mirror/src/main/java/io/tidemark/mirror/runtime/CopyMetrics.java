@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleBinaryOperator;
 import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,7 +48,7 @@ final class CopyMetrics {
     private record StatusGauge(MultiGauge rows, ToDoubleFunction<CopyStatus> value, DoubleBinaryOperator combine) {}
 
     /** At most {@code detailLimit} partitions get their own series; those of the links cover all. */
-    CopyMetrics(MeterRegistry registry, Clock clock, int detailLimit) {
+    CopyMetrics(MeterRegistry registry, Clock clock, int detailLimit, ToLongFunction<CopyStatus> lag) {
         this.registry = registry;
         this.clock = clock;
         this.detailLimit = detailLimit;
@@ -60,7 +61,7 @@ final class CopyMetrics {
                 gauge(Metric.MIRROR_RECOVERY_POINT_SECONDS, recoveryPoint, Math::max),
                 gauge(
                         Metric.MIRROR_LAG_RECORDS,
-                        status -> status.lagRecords() < 0 ? Double.NaN : (double) status.lagRecords(),
+                        status -> status.lagRecords() < 0 ? Double.NaN : (double) lag.applyAsLong(status),
                         Double::sum),
                 gauge(Metric.MIRROR_SKIPPED_RECORDS, status -> (double) status.skippedOffsets(), Double::sum),
                 gauge(Metric.MIRROR_STOPPED, stopped, Double::sum));

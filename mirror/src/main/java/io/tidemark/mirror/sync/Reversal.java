@@ -16,6 +16,7 @@ import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.text.internal.MirrorWarnings;
+import io.tidemark.text.internal.Names;
 import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.MirrorLink;
@@ -26,6 +27,8 @@ import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicStatus;
 import io.tidemark.wire.ReservedNames;
+import io.tidemark.wire.internal.OffsetGaps;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -44,6 +47,7 @@ public final class Reversal {
     private final MirrorLink link;
     private final Set<String> taken;
     private final ReverseMirrorRequest.Builder request = ReverseMirrorRequest.newBuilder();
+    private final List<String> overrunGaps = new ArrayList<>();
     private int unlistedTails;
     private int unlistedFullCopies;
 
@@ -83,6 +87,7 @@ public final class Reversal {
     public void add(TopicImage promoted, List<Long> sourceEnds) {
         TopicOrigin origin = promoted.status().getOrigins(0);
         addHold(promoted);
+        checkGap(promoted, sourceEnds);
         if (link.getPhase() == MIRROR_PHASE_SWITCHING_OVER
                 && keepsName(promoted)
                 && sourceEnds.equals(promoted.status().getForkOffsetsList())) {
@@ -96,6 +101,7 @@ public final class Reversal {
     public void addRenamed(TopicImage promoted, List<Long> sourceEnds, List<Long> tailStarts) {
         TopicOrigin origin = promoted.status().getOrigins(0);
         addHold(promoted);
+        checkGap(promoted, sourceEnds);
         setAside(origin.getTopicId(), origin.getTopic(), sourceEnds, tailStarts::get);
     }
 
@@ -113,6 +119,7 @@ public final class Reversal {
      */
     public void addTruncated(TopicImage promoted, TopicDescription source, List<Long> sourceEnds, String keptAs) {
         addHold(promoted);
+        checkGap(promoted, sourceEnds);
         TopicAlteration.Builder alteration = mirrorOf(promoted, sourceEnds.size());
         source.getPartitionsList().forEach(partition -> alteration.addTruncateInEpochs(partition.getLeaderEpoch()));
         request.addTopics(alteration);
@@ -137,6 +144,17 @@ public final class Reversal {
                     WarningCode.COPIED_IN_FULL.of(name, name + " is copied in full: " + reason + "."));
         } else {
             unlistedFullCopies++;
+        }
+    }
+
+    /** Only now is the old source's final end known. A position at the resume offset is not recognized either. */
+    private void checkGap(TopicImage promoted, List<Long> sourceEnds) {
+        OffsetGap gap = OffsetGaps.ofLastFork(promoted.status()).orElse(OffsetGap.getDefaultInstance());
+        for (int partition = 0; partition < sourceEnds.size(); partition++) {
+            long resumeOffset = OffsetGaps.resumeOffset(gap, partition);
+            if (resumeOffset >= 0 && sourceEnds.get(partition) >= resumeOffset) {
+                overrunGaps.add(promoted.name() + "-" + partition);
+            }
         }
     }
 
@@ -205,6 +223,16 @@ public final class Reversal {
     /** The request for the old source. */
     public ReverseMirrorRequest request() {
         ReverseMirrorRequest.Builder complete = request.clone();
+        if (!overrunGaps.isEmpty()) {
+            MirrorWarnings.addOfReversal(
+                    complete.getLinkBuilder(),
+                    WarningCode.OFFSET_GAP_TOO_SMALL.of(
+                            overrunGaps,
+                            "The old source reached the end of the offset gap of " + Names.brief(overrunGaps)
+                                    + ", so a position that was stored there may name another record here. Delete the state.dir of Kafka Streams,"
+                                    + " check the offsets that other readers store, and raise " + OffsetGaps.CONFIG
+                                    + "."));
+        }
         if (unlistedFullCopies > 0) {
             MirrorWarnings.addOfReversal(
                     complete.getLinkBuilder(),
@@ -231,7 +259,7 @@ public final class Reversal {
                 + preview.getSerializedSize()
                 + Links.topicsOf(image, link).stream()
                         .mapToLong(topic -> perTopic
-                                + (lastGap(topic).isEmpty() ? 14L : 64L)
+                                + (lastGap(topic).isEmpty() ? 14L : 72L)
                                         * topic.partitions().size())
                         .sum();
     }

@@ -219,7 +219,7 @@ public final class SwitchDecision {
                     MirrorWarnings.topicsAmong(uncopied),
                     "Selected topics have no copy here, or lack partitions: " + String.join(", ", uncopied) + "."));
         }
-        StreamsState.warning(mirror.getTopicsList()).ifPresent(this::warn);
+        PlannedGaps.explainFailover(image, mirror.getTopicsList(), plan);
         MirrorWarnings.add(plan, StayingTopics.warnings(image, link));
 
         if (MirrorLinks.isFollowing(link)) {
@@ -300,7 +300,7 @@ public final class SwitchDecision {
                     "The old source needs disk space for a second copy until you delete the diverged topics."
                             + " With --incremental it copies only the records after the fork."));
         }
-        StreamsState.warning(mirror.getTopicsList()).ifPresent(this::warn);
+        PlannedGaps.explainFailback(image, mirror.getTopicsList(), plan);
         plan.addSteps("Reverse the link, so that " + source() + " copies the topics from this cluster.");
         warn(WarningCode.WRITES_STAY_HERE.of(
                 "Writes stay on this cluster. To move them back, then run `tidemark mirror switchover "

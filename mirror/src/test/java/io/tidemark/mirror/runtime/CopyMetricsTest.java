@@ -40,7 +40,8 @@ class CopyMetricsTest {
                     return nowMs;
                 }
             },
-            1);
+            1,
+            CopyStatus::lagRecords);
 
     @BeforeEach
     void leadOnePartition() {

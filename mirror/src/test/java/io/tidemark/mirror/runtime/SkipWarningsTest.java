@@ -23,7 +23,7 @@ class SkipWarningsTest implements Clock {
 
     @Test
     void theFirstSkipIsLoggedAtOnceAndLaterOnesAreSummedEachMinute() {
-        CopyMetrics metrics = new CopyMetrics(new SimpleMeterRegistry(), this, 1);
+        CopyMetrics metrics = new CopyMetrics(new SimpleMeterRegistry(), this, 1, CopyStatus::lagRecords);
         Logger logger = (Logger) LoggerFactory.getLogger(CopyMetrics.class);
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();

@@ -7,6 +7,9 @@ import io.tidemark.v1.ShareEpochStart;
 import io.tidemark.v1.ShareRange;
 import io.tidemark.v1.ShareRecordState;
 import io.tidemark.v1.ShareState;
+import io.tidemark.v1.SkippedOffsets;
+import io.tidemark.wire.internal.OffsetGaps;
+import java.util.List;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
@@ -68,16 +71,22 @@ public final class ShareStates {
                 : state.getRanges(state.getRangesCount() - 1).getEndOffset();
     }
 
-    /** The number of offsets from the start offset to the log end that are not finished (KIP-1226). */
-    public static long lag(long startOffset, ShareState state, long logEndOffset) {
-        long lag = Math.max(0, logEndOffset - startOffset);
+    /** The number of offsets from the start offset to the log end that are neither finished (KIP-1226) nor skipped by a gap. */
+    public static long lag(long startOffset, ShareState state, List<SkippedOffsets> skipped, long logEndOffset) {
+        long lag = offsets(startOffset, logEndOffset, skipped);
         for (ShareRange range : state.getRangesList()) {
             if (range.getState() == SHARE_RECORD_STATE_FINISHED) {
-                long first = Math.max(startOffset, range.getFirstOffset());
-                lag -= Math.max(0, Math.min(range.getEndOffset(), logEndOffset) - first);
+                lag -= offsets(
+                        Math.max(startOffset, range.getFirstOffset()),
+                        Math.min(range.getEndOffset(), logEndOffset),
+                        skipped);
             }
         }
         return lag;
+    }
+
+    private static long offsets(long from, long to, List<SkippedOffsets> skipped) {
+        return Math.max(0, to - from) - OffsetGaps.count(skipped, from, to);
     }
 
     /** Why a state cannot be stored with this start offset, which is not negative; null if it can. */

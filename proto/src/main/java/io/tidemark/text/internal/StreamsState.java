@@ -2,18 +2,77 @@
 package io.tidemark.text.internal;
 
 import io.tidemark.v1.PlanWarning;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * Kafka Streams resumes a local store at a bare changelog offset, with no cluster id, topic id or leader epoch. A broker cannot
- * tell that the store holds updates which the log has lost, so the operations that drop records warn instead.
+ * Kafka Streams resumes a local store at a bare changelog offset, with no cluster id, topic id or leader epoch. Only an offset gap
+ * shows that the store holds updates which the log has lost, so the operations that drop records warn of what it does not repair.
  */
 public final class StreamsState {
     private StreamsState() {}
 
-    /** The warning for an operation that takes these topics back in time. Empty if none is named like a changelog. */
-    public static Optional<PlanWarning> warning(List<String> topics) {
+    /** A topic that an operation takes back in time. */
+    public record Topic(String name, boolean isCompacted, boolean hasGap) {}
+
+    /**
+     * The warnings for an operation that takes these topics back in time.
+     *
+     * @param groups the groups that are known to read them
+     */
+    public static List<PlanWarning> warnings(List<Topic> topics, Collection<String> groups) {
+        List<PlanWarning> warnings = new ArrayList<>();
+        withoutGap(names(topics, topic -> !topic.hasGap())).ifPresent(warnings::add);
+        List<String> rebuilt = names(topics, topic -> topic.hasGap() && isChangelog(topic.name()));
+        if (!rebuilt.isEmpty()) {
+            warnings.add(ofRebuilt(rebuilt, groups));
+        }
+        List<String> tables = names(topics, topic -> topic.isCompacted() && !isChangelog(topic.name()));
+        if (!rebuilt.isEmpty() && !tables.isEmpty()) {
+            warnings.add(
+                    WarningCode.STREAMS_TABLES_STALE.of(
+                            tables,
+                            "If Kafka Streams fills a global table, or a table without a changelog, from "
+                                    + Names.brief(tables)
+                                    + ", delete the state.dir of that application's instances. Such a table can keep lost updates."));
+        }
+        List<String> inputs = names(topics, topic -> topic.hasGap() && !isChangelog(topic.name()));
+        if (!inputs.isEmpty()) {
+            warnings.add(
+                    WarningCode.EXTERNAL_STATE_STALE.of(
+                            inputs,
+                            "Readers of " + Names.brief(inputs)
+                                    + " get every new record, but the state that they keep elsewhere still includes the lost ones."));
+        }
+        return warnings;
+    }
+
+    /** An application's id is its group's, and begins the names of its changelogs. */
+    private static PlanWarning ofRebuilt(List<String> changelogs, Collection<String> groups) {
+        List<String> applications = groups.stream()
+                .filter(group -> changelogs.stream().anyMatch(name -> name.startsWith(group + "-")))
+                .toList();
+        return WarningCode.STREAMS_STATE_REBUILT.of(
+                Stream.concat(applications.stream(), changelogs.stream()).toList(),
+                "Kafka Streams with exactly_once_v2 rebuilds the affected stores of " + Names.brief(changelogs)
+                        + " by itself. If "
+                        + (applications.isEmpty() ? "an application" : "one of the groups " + Names.brief(applications))
+                        + " uses at_least_once, delete the state.dir of its instances, or keys that only lost records wrote remain.");
+    }
+
+    private static List<String> names(List<Topic> topics, Predicate<Topic> condition) {
+        return topics.stream().filter(condition).map(Topic::name).toList();
+    }
+
+    private static boolean isChangelog(String topic) {
+        return topic.endsWith("-changelog");
+    }
+
+    private static Optional<PlanWarning> withoutGap(List<String> topics) {
         return warning(
                 WarningCode.STREAMS_STATE_STALE,
                 topics,
@@ -36,7 +95,7 @@ public final class StreamsState {
 
     private static Optional<PlanWarning> warning(WarningCode code, List<String> topics, String advice) {
         List<String> changelogs =
-                topics.stream().filter(topic -> topic.endsWith("-changelog")).toList();
+                topics.stream().filter(StreamsState::isChangelog).toList();
         return changelogs.isEmpty()
                 ? Optional.empty()
                 : Optional.of(code.of(changelogs, "If Kafka Streams uses " + Names.first(changelogs) + advice));

@@ -103,6 +103,11 @@ public enum WarningCode {
     ACCESS_OVERWRITTEN(WARNING_SEVERITY_WARNING),
     /** The reversed link copies this cluster's users, quotas or ACLs to the old source. */
     ACCESS_COPIED_BACK(WARNING_SEVERITY_INFO),
+    /**
+     * The old source reached the offsets at which these partitions resumed. No record is lost, but a stored position may name another
+     * record. Delete every {@code state.dir}, check external offsets, and raise {@code fork.offset.gap}.
+     */
+    OFFSET_GAP_TOO_SMALL(WARNING_SEVERITY_ERROR),
     /** An incremental failback truncates topics, which older clients do not notice. Stop the old source's consumers first. */
     CONSUMERS_MISS_TRUNCATION(WARNING_SEVERITY_WARNING),
     /** Groups on the old source keep offsets of dropped transactions, or return to the consistency point. Follow the message. */
@@ -139,8 +144,23 @@ public enum WarningCode {
     TOPICS_WRITABLE_TWICE(WARNING_SEVERITY_WARNING),
     /** A failover before a resync has caught up promotes incomplete topics. */
     RESYNC_INCOMPLETE(WARNING_SEVERITY_WARNING),
-    /** The local stores of Kafka Streams can be ahead of these changelogs, after a restore too. Delete every {@code state.dir}. */
+    /**
+     * These changelogs get no offset gap, so the local stores of Kafka Streams can be ahead of them, after a restore too. Delete every
+     * {@code state.dir}.
+     */
     STREAMS_STATE_STALE(WARNING_SEVERITY_WARNING),
+    /**
+     * These changelogs get an offset gap, so Kafka Streams with {@code exactly_once_v2} rebuilds its stores by itself. With
+     * {@code at_least_once}, delete every {@code state.dir}. A restore also names the applications' groups.
+     */
+    STREAMS_STATE_REBUILT(WARNING_SEVERITY_INFO),
+    /**
+     * These compacted topics may fill tables of Kafka Streams that have no changelog, which it does not reliably rebuild. If so, delete
+     * every {@code state.dir}.
+     */
+    STREAMS_TABLES_STALE(WARNING_SEVERITY_WARNING),
+    /** Readers of these topics get every new record, but the state that they keep elsewhere still includes the lost ones. */
+    EXTERNAL_STATE_STALE(WARNING_SEVERITY_INFO),
     /** An instance of Kafka Streams that uses both clusters restores its stores only in part. Follow the message. */
     STREAMS_USES_BOTH_CLUSTERS(WARNING_SEVERITY_WARNING),
     /** The link no longer selects the topic, whose copy stays read-only. */

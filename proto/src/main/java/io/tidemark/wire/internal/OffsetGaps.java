@@ -2,7 +2,9 @@
 package io.tidemark.wire.internal;
 
 import io.tidemark.v1.OffsetGap;
+import io.tidemark.v1.SkippedOffsets;
 import io.tidemark.v1.TopicStatus;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -68,6 +70,41 @@ public final class OffsetGaps {
                 .anyMatch(gap -> position < resumeOffset(gap, partition) && position > gap.getCommonEnds(partition));
     }
 
+    /** The ranges without records that end above an offset, highest first. They do not overlap. */
+    public static List<SkippedOffsets> skipped(List<OffsetGap> gaps, int partition, long fromOffset) {
+        List<SkippedOffsets> ranges = new ArrayList<>();
+        long limit = Long.MAX_VALUE;
+        for (int i = gaps.size() - 1; i >= 0; i--) {
+            long end = resumeOffset(gaps.get(i), partition);
+            // A log that ended below an earlier gap's resume offset may be from before that gap.
+            if (end > Math.max(0, fromOffset)
+                    && end <= limit
+                    && end > gaps.get(i).getStartOffsets(partition)) {
+                limit = gaps.get(i).getStartOffsets(partition);
+                ranges.add(SkippedOffsets.newBuilder()
+                        .setStartOffset(limit)
+                        .setEndOffset(end)
+                        .build());
+            }
+        }
+        return ranges;
+    }
+
+    /** How many offsets from one up to another lie in the ranges. */
+    public static long count(List<SkippedOffsets> ranges, long fromOffset, long toOffset) {
+        return ranges.stream()
+                .mapToLong(range -> Math.max(
+                        0, Math.min(toOffset, range.getEndOffset()) - Math.max(fromOffset, range.getStartOffset())))
+                .sum();
+    }
+
+    /** How many offsets of a partition from one up to another its gaps skip. */
+    public static long count(TopicStatus status, int partition, long fromOffset, long toOffset) {
+        return status.getGapsCount() == 0
+                ? 0
+                : count(skipped(status.getGapsList(), partition, fromOffset), fromOffset, toOffset);
+    }
+
     /** The gap that the topic's last promotion has left, or is about to leave. */
     public static Optional<OffsetGap> ofLastFork(TopicStatus status) {
         int forks = status.getForksCount();
@@ -102,6 +139,7 @@ public final class OffsetGaps {
                     || gap.getSize() < 0
                     || gap.getSize() > SIZE_MAX
                     || gap.getCommonEndsCount() != gap.getResumeOffsetsCount()
+                    || gap.getStartOffsetsCount() != gap.getResumeOffsetsCount()
                     || gap.getResumeOffsetsList().stream().anyMatch(offset -> offset > RESUME_MAX)) {
                 return false;
             }

@@ -9,6 +9,7 @@ import io.tidemark.v1.ShareEpochStart;
 import io.tidemark.v1.ShareRange;
 import io.tidemark.v1.ShareRecordState;
 import io.tidemark.v1.ShareState;
+import io.tidemark.v1.SkippedOffsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -46,10 +47,17 @@ class ShareStatesTest {
 
     @Test
     void lagLeavesOutFinishedRecordsAndIsKnownAfterAReset() {
-        assertThat(ShareStates.lag(10, STATE, 40)).isEqualTo(17);
-        assertThat(ShareStates.lag(10, STATE, 25)).isEqualTo(7);
-        assertThat(ShareStates.lag(10, STATE, 5)).isZero();
-        assertThat(ShareStates.lag(10, ShareStates.EMPTY, 40)).isEqualTo(30);
+        assertThat(ShareStates.lag(10, STATE, List.of(), 40)).isEqualTo(17);
+        assertThat(ShareStates.lag(10, STATE, List.of(), 25)).isEqualTo(7);
+        assertThat(ShareStates.lag(10, STATE, List.of(), 5)).isZero();
+        assertThat(ShareStates.lag(10, ShareStates.EMPTY, List.of(), 40)).isEqualTo(30);
+        List<SkippedOffsets> gap = List.of(SkippedOffsets.newBuilder()
+                .setStartOffset(10)
+                .setEndOffset(1_000)
+                .build());
+        assertThat(ShareStates.lag(10, STATE, gap, 1_003))
+                .as("a finished offset in a gap counts once")
+                .isEqualTo(3);
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicFence;
 import io.tidemark.v1.TopicState;
 import io.tidemark.wire.ReservedNames;
+import io.tidemark.wire.internal.OffsetGaps;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -210,6 +211,10 @@ final class Placement {
                     "Topic " + source.name() + " gets " + MIN_ISR + "=" + factor + " instead of " + minIsr + ".");
         }
         capRacks(source, configs, factor);
+        if (!target.hasOffsetGaps() && configs.remove(OffsetGaps.CONFIG) != null) {
+            findings.warning("Topic " + source.name() + " loses " + OffsetGaps.CONFIG
+                    + ", which needs feature level 12, so its new records reuse offsets.");
+        }
         SortedMap<String, String> adopted = new TreeMap<>(target.defaults());
         adopted.keySet().removeIf(config -> source.effective(config).isPresent());
         if (!adopted.isEmpty()) {

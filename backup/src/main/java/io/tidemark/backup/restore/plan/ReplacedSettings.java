@@ -5,6 +5,7 @@ import io.tidemark.backup.restore.plan.SourceSelection.Source;
 import io.tidemark.backup.source.TopicIds;
 import io.tidemark.client.transfer.internal.KeptTiering;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.wire.internal.OffsetGaps;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -25,7 +26,8 @@ record ReplacedSettings(TopicDescription topic, boolean isBackedUp) {
             "flush.messages",
             "unclean.leader.election.enable",
             "unclean.recovery.strategy",
-            "delete.grace.ms");
+            "delete.grace.ms",
+            OffsetGaps.CONFIG);
 
     static ReplacedSettings of(TopicDescription replaced, Source source) {
         boolean isBackedUp = TopicIds.of(replaced.getTopicId()).equals(source.id())

@@ -7,7 +7,6 @@ import io.tidemark.backup.restore.plan.SourceSelection.Source;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.record.CommitTimes;
-import io.tidemark.text.internal.StreamsState;
 import io.tidemark.v1.PlanWarning;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -75,6 +74,7 @@ public final class RestorePlanner {
         Map<Integer, LogRange> ranges = new RangeScan(selected, options, findings, timeMs).run(all);
 
         Placement placement = new Placement(target, options, findings);
+        GapPlanner gaps = new GapPlanner(backup.catalog(), target);
         List<TopicPlan> topics = new ArrayList<>();
         for (Source source : sources) {
             String sourceName = source.settings().name();
@@ -83,20 +83,18 @@ public final class RestorePlanner {
             List<LogRange> partitions = rangesOf(source, ranges);
             RestoreOwner owner =
                     new RestoreOwner(RestoreOwner.content(backup.id(), name, timeMs, partitions), latestPointMs);
-            topics.add(placement.place(source, name, owner, partitions));
+            topics.add(gaps.withGaps(placement.place(source, name, owner, partitions)));
         }
         placement.finish(topics);
-        if (options.scratchPrefix().isEmpty()) {
-            StreamsState.warning(topics.stream()
-                            .map(topic -> topic.destination().name())
-                            .toList())
-                    .map(PlanWarning::getMessage)
-                    .ifPresent(findings::caveat);
-        }
 
         GroupReplay replay = new GroupReplay(backup.catalog(), topics, options.scratchPrefix(), transactional);
         SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups = replay.run(
                 selected, snapshot, groupLog.map(log -> rangesOf(log, ranges)).orElse(List.of()));
+        if (options.scratchPrefix().isEmpty()) {
+            gaps.warnings(topics, groups.keySet()).stream()
+                    .map(PlanWarning::getMessage)
+                    .forEach(findings::caveat);
+        }
         checkTransactions(sources, groupLog, replay, timeMs);
         groups.keySet().stream()
                 .filter(target.activeGroups()::contains)

@@ -16,6 +16,7 @@ import java.util.Set;
  * @param activeGroups the groups that have members
  * @param rackCount the highest min.insync.racks that it can meet; 1 if it does not support that config
  * @param hasTier whether it can have tiered topics
+ * @param hasOffsetGaps whether its feature level is known to support offset gaps
  */
 public record TargetState(
         int brokerCount,
@@ -24,7 +25,20 @@ public record TargetState(
         List<TopicDescription> topics,
         Set<String> activeGroups,
         int rackCount,
-        boolean hasTier) {
+        boolean hasTier,
+        boolean hasOffsetGaps) {
+    /** A cluster without offset gaps. */
+    public TargetState(
+            int brokerCount,
+            OptionalLong usableBytes,
+            Map<String, String> defaults,
+            List<TopicDescription> topics,
+            Set<String> activeGroups,
+            int rackCount,
+            boolean hasTier) {
+        this(brokerCount, usableBytes, defaults, topics, activeGroups, rackCount, hasTier, false);
+    }
+
     /** A cluster without racks and without tiered storage. */
     public TargetState(
             int brokerCount,

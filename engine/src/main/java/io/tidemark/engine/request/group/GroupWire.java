@@ -31,6 +31,7 @@ import io.tidemark.v1.GroupMember;
 import io.tidemark.v1.GroupState;
 import io.tidemark.v1.ListGroupsResponse;
 import io.tidemark.v1.TopicPartitions;
+import io.tidemark.wire.internal.OffsetGaps;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -241,6 +242,10 @@ final class GroupWire {
                 .setMetadata(offset.metadata())
                 .setCommitTimestampMs(offset.commitTimestampMs());
         wire.setMirrored(offset.isMirrored());
+        TopicImage topic = image.get().topics().get(key.topicId());
+        if (topic != null) {
+            wire.addAllSkipped(OffsetGaps.skipped(topic.status().getGapsList(), key.partition(), offset.offset()));
+        }
         if (offset.share() != null) {
             wire.setShare(ShareStates.portable(offset.share()));
         }

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.backup.catalog.TopicSettings.SkippedRanges;
+import io.tidemark.backup.restore.plan.RestoreOptions;
+import io.tidemark.backup.restore.plan.RestoreOptions.Flag;
+import io.tidemark.backup.restore.plan.RestoreOptions.TimeBasis;
+import io.tidemark.backup.restore.plan.RestorePlan;
+import io.tidemark.wire.internal.OffsetGaps;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A restored topic continues above every offset that its name is known to have had. */
+class RestoreGapsTest extends TransactionalSource {
+    private static final RestoreOptions LATEST = RestoreOptions.defaults();
+
+    private final TargetModel target = new TargetModel();
+
+    RestoreGapsTest() {
+        target.hasOffsetGaps = true;
+        debits.configs.put(OffsetGaps.CONFIG, "1000");
+        source.backUp();
+    }
+
+    @Test
+    void aGapReachesFromTheRestoredEndToBeyondTheBackupsEnd() {
+        long timeMs = debits.write(0, 1, 2);
+        debits.write(0, 3, 4, 5);
+        source.backUp();
+
+        assertThat(gapsAfter(LATEST.withTime(timeMs), "debits")).containsExactly("2..1005");
+        assertThat(gaps("credits")).isEmpty();
+    }
+
+    @Test
+    void itBeginsWithATransactionThatWasStillOpen() {
+        writePlain(0);
+        Open open = begin(1);
+        long timeMs = writePlain(1);
+        source.shiftClock(1_000);
+        commit(open, source.nowMs());
+        source.shiftClock(1_000);
+        source.backUp();
+
+        assertThat(gapsAfter(LATEST.withTime(timeMs), "debits")).containsExactly("1..1003");
+    }
+
+    @Test
+    void itBeginsWithTheFirstBatchThatAFilterByRecordTimeChanges() {
+        debits.write(0, 1);
+        debits.write(0, 4_000_000_000_000L);
+        long timeMs = debits.write(0, 2);
+        source.backUp();
+
+        assertThat(gapsAfter(LATEST.withTime(timeMs, TimeBasis.RECORD_TIME), "debits"))
+                .containsExactly("1..1003");
+    }
+
+    @Test
+    void aRestoreAfterAFailoverKeepsThatGapAndPassesIt() {
+        long timeMs = debits.write(0, 1, 2);
+        debits.offsetGaps.add(new SkippedRanges(1_000, List.of(1L), List.of(2L), List.of(1_002L)));
+        source.backUp();
+
+        assertThat(gapsAfter(LATEST.withTime(timeMs), "debits")).containsExactly("1..1002", "2..2002");
+    }
+
+    @Test
+    void aSecondRestorePassesTheGapOfTheTopicThatItReplaces() {
+        debits.write(0, 1, 2);
+        source.backUp();
+        gapsAfter(LATEST, "debits");
+
+        assertThat(gapsAfter(LATEST.with(Flag.REPLACE), "debits")).containsExactly("2..2002");
+    }
+
+    @Test
+    void aCopyUnderAnotherNameHasNoGap() {
+        assertThat(gapsAfter(LATEST.withRename("debits", "copy"), "copy")).isEmpty();
+        assertThat(gapsAfter(LATEST.withScratchPrefix("restore-drill."), "restore-drill.debits"))
+                .isEmpty();
+    }
+
+    @Test
+    void aClusterBelowTheFeatureLevelGetsNeitherTheGapNorItsConfig() {
+        target.hasOffsetGaps = false;
+
+        assertThat(plan().warnings()).anyMatch(warning -> warning.contains("debits loses fork.offset.gap"));
+        assertThat(gapsAfter(LATEST, "debits")).isEmpty();
+        assertThat(target.topic("debits").view().configs()).doesNotContainKey(OffsetGaps.CONFIG);
+    }
+
+    @Test
+    void thePlanNamesWhatAGapDoesNotRepair() {
+        source.create("bank-totals-changelog", 1).configs.put("cleanup.policy", "compact");
+        source.create("rates", 1).configs.put("cleanup.policy", "compact");
+        debits.commit("bank", 0, 0);
+        debits.commit("audit", 0, 0);
+        source.backUp();
+
+        assertThat(plan().warnings())
+                .hasSize(3)
+                .anyMatch(text ->
+                        text.contains("bank-totals-changelog by itself. If one of the groups bank uses at_least_once"))
+                .anyMatch(text -> text.contains("a table without a changelog, from rates,"))
+                .anyMatch(text -> text.startsWith("Readers of debits get every new record"));
+    }
+
+    private RestorePlan plan() {
+        return Restore.prepare(source.repository(), target, LATEST).plan();
+    }
+
+    private List<String> gapsAfter(RestoreOptions options, String topic) {
+        Restore.prepare(source.repository(), target, options).run();
+        return gaps(topic);
+    }
+
+    private List<String> gaps(String topic) {
+        assertThat(OffsetGaps.isValid(target.topic(topic).status().getGapsList()))
+                .isTrue();
+        return target.topic(topic).status().getGapsList().stream()
+                .map(gap -> gap.getCommonEnds(0) + ".." + gap.getResumeOffsets(0))
+                .toList();
+    }
+}

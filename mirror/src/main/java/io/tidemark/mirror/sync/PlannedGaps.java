@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.sync;
+
+import io.tidemark.metadata.control.TopicConfigs;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.text.internal.MirrorWarnings;
+import io.tidemark.text.internal.Names;
+import io.tidemark.text.internal.StreamsState;
+import io.tidemark.v1.MirrorPlan;
+import io.tidemark.v1.PlannedOffsetGap;
+import io.tidemark.v1.TopicState;
+import io.tidemark.wire.internal.OffsetGaps;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Adds to a plan the offset gaps of a link's topics, and what they do not repair. */
+final class PlannedGaps {
+    private PlannedGaps() {}
+
+    static void explainFailover(ClusterImage image, List<String> topics, MirrorPlan.Builder plan) {
+        for (String name : topics) {
+            TopicImage topic = image.topic(name);
+            if (topic != null && size(image, topic) > 0) {
+                plan.addOffsetGapsBuilder().setTopic(name).setSize(size(image, topic));
+            }
+        }
+        if (plan.getOffsetGapsCount() > 0) {
+            plan.addSteps("Leave an offset gap in "
+                    + Names.first(plan.getOffsetGapsList().stream()
+                            .map(PlannedOffsetGap::getTopic)
+                            .toList())
+                    + ", so that no new record takes the offset of a lost one.");
+        }
+        warn(image, topics, topic -> size(image, topic) > 0, plan);
+    }
+
+    static void explainFailback(ClusterImage image, List<String> topics, MirrorPlan.Builder plan) {
+        warn(image, topics, topic -> OffsetGaps.ofLastFork(topic.status()).isPresent(), plan);
+    }
+
+    /** A topic that a switchover has begun to promote has lost nothing. */
+    private static long size(ClusterImage image, TopicImage topic) {
+        return image.featureLevel() >= FeatureLevel.OFFSET_GAPS && topic.state() == TopicState.TOPIC_STATE_MIRROR
+                ? TopicConfigs.of(image, topic.topicId()).offsetGap(topic.name())
+                : 0;
+    }
+
+    private static void warn(
+            ClusterImage image, List<String> names, Predicate<TopicImage> hasGap, MirrorPlan.Builder plan) {
+        List<StreamsState.Topic> topics = names.stream()
+                .map(name -> {
+                    TopicImage topic = image.topic(name);
+                    return topic == null
+                            ? new StreamsState.Topic(name, false, false)
+                            : new StreamsState.Topic(
+                                    name,
+                                    TopicConfigs.of(image, topic.topicId())
+                                            .get(TopicConfigs.CLEANUP_POLICY)
+                                            .contains("compact"),
+                                    hasGap.test(topic));
+                })
+                .toList();
+        MirrorWarnings.add(plan, StreamsState.warnings(topics, List.of()));
+    }
+}

@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.sync;
+
+import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_FAILED_OVER;
+import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILBACK;
+import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILOVER;
+import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_SWITCHOVER;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.metadata.command.ClusterCommand;
+import io.tidemark.text.internal.MirrorWarnings;
+import io.tidemark.text.internal.WarningCode;
+import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.MirrorPlan;
+import io.tidemark.v1.MirrorSwitch;
+import io.tidemark.v1.PartitionRecord;
+import io.tidemark.v1.PlanWarning;
+import io.tidemark.v1.PlannedOffsetGap;
+import io.tidemark.v1.ReverseMirrorRequest;
+import io.tidemark.v1.SwitchMirrorRequest;
+import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicState;
+import io.tidemark.v1.TopicStatus;
+import io.tidemark.wire.internal.OffsetGaps;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The changelog skips 1,000 offsets, and fails over at offset 7. */
+class FailoverGapsTest {
+    private static final String LOG = "bank-totals-changelog";
+
+    private final MetadataSite east = new MetadataSite("east");
+    private final MetadataSite west = new MetadataSite("west");
+
+    FailoverGapsTest() {
+        east.create(LOG, TopicStatus.getDefaultInstance());
+        west.linkTo(east, "");
+        west.follow(east);
+        setGap(west);
+    }
+
+    @Test
+    void onlyThePlanOfAFailoverHasTheGap() {
+        assertThat(plan(MIRROR_SWITCH_SWITCHOVER).getOffsetGapsList()).isEmpty();
+
+        MirrorPlan plan = plan(MIRROR_SWITCH_FAILOVER);
+
+        assertThat(plan.getOffsetGapsList())
+                .containsExactly(PlannedOffsetGap.newBuilder()
+                        .setTopic(LOG)
+                        .setSize(1_000)
+                        .build());
+        assertThat(plan.getFindingsList())
+                .extracting(PlanWarning::getCode)
+                .contains("STREAMS_STATE_REBUILT")
+                .doesNotContain("STREAMS_STATE_STALE");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1006, false", "1007, true"})
+    void bothKindsOfFailbackReportAnOldSourceThatReachedTheResumeOffset(long oldEnd, boolean isTooSmall) {
+        beginFailback();
+        Reversal full = new Reversal(west.image, west.link(), List.of(LOG));
+        full.addRenamed(west.topic(LOG), List.of(oldEnd), List.of(7L));
+
+        for (ReverseMirrorRequest request : List.of(full.request(), truncation(oldEnd))) {
+            assertThat(MirrorWarnings.ofReversal(request.getLink()).stream()
+                            .filter(WarningCode.OFFSET_GAP_TOO_SMALL::isCodeOf)
+                            .flatMap(warning -> warning.getSubjectsList().stream()))
+                    .isEqualTo(isTooSmall ? List.of(LOG + "-0") : List.of());
+        }
+    }
+
+    @Test
+    void anOldSourceThatFailsOverBeforeItHasCopiedAnythingResumesAboveTheFirstGap() {
+        beginFailback();
+        east.apply(Reversal.accept(east.image, truncation(20)));
+        setGap(east);
+
+        east.start(MIRROR_SWITCH_FAILOVER);
+        east.fork(LOG, 7);
+
+        assertThat(OffsetGaps.resumeOffset(east.topic(LOG).status().getGapsList(), 0))
+                .isEqualTo(2_007);
+    }
+
+    private static void setGap(MetadataSite site) {
+        site.apply(new ClusterCommand.AlterConfigs(
+                List.of(new ClusterCommand.ConfigChange(site.topic(LOG).topicId(), OffsetGaps.CONFIG, "1000"))));
+    }
+
+    private void beginFailback() {
+        west.start(MIRROR_SWITCH_FAILOVER);
+        west.fork(LOG, 7);
+        west.enter(MIRROR_PHASE_FAILED_OVER);
+        west.start(MIRROR_SWITCH_FAILBACK);
+        east.setState(LOG, TopicState.TOPIC_STATE_READ_ONLY);
+    }
+
+    private ReverseMirrorRequest truncation(long oldEnd) {
+        TopicDescription source = TopicDescription.newBuilder()
+                .setName(LOG)
+                .addPartitions(PartitionRecord.newBuilder()
+                        .setLeaderEpoch(east.topic(LOG).partitions().get(0).leaderEpoch()))
+                .build();
+        Reversal reversal = new Reversal(west.image, west.link(), List.of(LOG));
+        reversal.addTruncated(west.topic(LOG), source, List.of(oldEnd), LOG + ".diverged.1");
+        return reversal.request();
+    }
+
+    private MirrorPlan plan(MirrorSwitch kind) {
+        MirrorDescription mirror = MirrorDescription.newBuilder()
+                .setLink(west.link())
+                .addTopics(LOG)
+                .build();
+        return new SwitchDecision(
+                        west.image,
+                        mirror,
+                        SwitchMirrorRequest.newBuilder().setKind(kind).build())
+                .plan();
+    }
+}
