@@ -45,9 +45,9 @@ class OffsetGapCrossingsTest {
             west.run(0, "backup run" + repo);
 
             assertThat(west.run(0, "mirror failover dr --yes --no-fence")).containsPattern("orders +" + GAP);
+            long earlyMs = System.currentTimeMillis();
             TOPICS.forEach(topic -> east.write(topic, "lost", 5));
             west.write("app-changelog", "new", 1);
-            long earlyMs = System.currentTimeMillis();
             west.write("orders", "new", 20);
             west.awaitRemote("orders", 0, RESUME + 1);
             assertThat(west.run(0, "mirror describe dr")).contains("RESUMES", " " + RESUME, " " + CHANGELOG_RESUME);
