@@ -28,7 +28,7 @@ class CodePagesTest {
             Generated from `WarningCode` by `CodePagesTest`. Switches, changes of a link, restores and restore drills print their
             warnings as sentences. With `--output json`, the key `findings` has each one's `code`, `severity`, `subjects` and `message`.
             Codes are stable, and later releases add more. Subjects are topics, groups, or partitions such as `orders-0`; a switch's
-            plan gives at most 20 for a warning.
+            plan gives at most 20 for a warning. `mirror describe` gives the code of a stopped partition as `stopCode`.
 
             | Severity | Meaning | Exit code once the command has done its work |
             |---|---|---|

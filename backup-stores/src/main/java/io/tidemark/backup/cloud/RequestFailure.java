@@ -12,14 +12,20 @@ final class RequestFailure extends RuntimeException {
     private static final int REASON_CHARS_MAX = 300;
 
     private final Kind kind;
+    private final boolean isResponse;
 
     RequestFailure(Kind kind, String reason, @Nullable Throwable cause) {
+        this(kind, reason, cause, false);
+    }
+
+    private RequestFailure(Kind kind, String reason, @Nullable Throwable cause, boolean isResponse) {
         super(oneLine(reason), cause);
         this.kind = kind;
+        this.isResponse = isResponse;
     }
 
     static RequestFailure response(Kind kind, int status, String detail, Throwable cause) {
-        return new RequestFailure(kind, "HTTP " + status + " " + detail, cause);
+        return new RequestFailure(kind, "HTTP " + status + " " + detail, cause, true);
     }
 
     /** The store has answered that the bucket does not exist; see {@link Kind#MISCONFIGURED}. */
@@ -54,7 +60,7 @@ final class RequestFailure extends RuntimeException {
 
     /** Whether a server sent this failure, as opposed to a connection that failed or timed out. */
     boolean isResponse() {
-        return String.valueOf(getMessage()).startsWith("HTTP ");
+        return isResponse;
     }
 
     Kind kind() {

@@ -8,6 +8,9 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.consumer.OffsetAndMetadata;
+import io.tidemark.text.internal.Names;
+import io.tidemark.text.internal.WarningCode;
+import io.tidemark.text.internal.Warnings;
 import io.tidemark.v1.AlterGroupConfigsRequest;
 import io.tidemark.v1.CommittedOffset;
 import io.tidemark.v1.DeadLetterAuthor;
@@ -16,6 +19,7 @@ import io.tidemark.v1.GroupConfigRecord;
 import io.tidemark.v1.GroupListing;
 import io.tidemark.v1.ListGroupConfigsResponse;
 import io.tidemark.v1.OffsetToCommit;
+import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.ShareState;
 import io.tidemark.v1.TopicDescription;
 import java.util.ArrayList;
@@ -67,8 +71,7 @@ final class GroupRestore {
         SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups = new TreeMap<>(plan.groups());
         SortedMap<String, SortedMap<TopicPartition, ShareState>> states = new TreeMap<>(plan.shareStates());
         List<String> problems = new ArrayList<>(plan.problems());
-        List<String> warnings = new ArrayList<>(plan.warnings());
-        List<String> omissions = new ArrayList<>(plan.omissions());
+        List<PlanWarning> warnings = new ArrayList<>(plan.findings());
         ListGroupConfigsResponse present = admin == null || (groups.isEmpty() && configs.isEmpty())
                 ? ListGroupConfigsResponse.getDefaultInstance()
                 : admin.listGroupConfigs();
@@ -76,25 +79,25 @@ final class GroupRestore {
             Map<String, Map<String, String>> inForce = new TreeMap<>();
             Map<String, GroupListing> existing = new HashMap<>();
             Objects.requireNonNull(admin).listGroups().forEach(group -> existing.put(group.getGroupId(), group));
-            mention(
-                    problems,
-                    groups.keySet().stream()
-                            .filter(group -> hasOtherType(existing.get(group), states.containsKey(group))),
-                    "have another type in this cluster than in the backup. Delete them, or pass --skip-groups.");
+            checkTypes(groups.keySet(), states.keySet(), existing, problems);
             mention(
                     warnings,
+                    WarningCode.GROUP_CONFIGS_KEPT,
+                    false,
                     keepPresent(configs, present, existing, groups.keySet()),
                     "keep the configs that they have in this cluster, which may differ from those in the backup.");
-            leaveOutDenied(configs, groups.keySet(), warnings, omissions);
+            leaveOutDenied(configs, groups.keySet(), warnings);
             warnOfAuthors(configs, warnings);
             present.getGroupsList().stream()
                     .filter(row -> groups.containsKey(row.getGroupId()))
                     .forEach(row -> inForce.put(row.getGroupId(), row.getConfigsMap()));
             inForce.putAll(configs);
-            reportDeadLetterTopics(plan, target, inForce, warnings, omissions);
+            reportDeadLetterTopics(plan, target, inForce, warnings);
         } else {
             mention(
-                    omissions,
+                    warnings,
+                    WarningCode.GROUP_CONFIGS_NOT_RESTORED,
+                    true,
                     Stream.concat(states.keySet().stream(), configs.keySet().stream()),
                     "lose their share state and configs, which need feature level 11. Upgrade this cluster first.");
             groups.keySet().removeAll(states.keySet());
@@ -102,23 +105,25 @@ final class GroupRestore {
             configs.clear();
         }
         if (saved.getMayHideGroups() && !groups.isEmpty()) {
-            omissions.add(
-                    "The backup lacks the configs of some groups, because its user had no DescribeConfigs on them or"
-                            + " their snapshot is corrupt. Check 'tidemark group configs' before the groups start.");
+            warnOfHiddenConfigs(warnings);
         }
-        warnings.addAll(omissions.subList(plan.omissions().size(), omissions.size()));
         return new RestorePlan(
                 plan.timeMs(),
                 plan.topics(),
                 Collections.unmodifiableSortedMap(groups),
                 List.copyOf(problems),
-                List.copyOf(warnings),
-                List.copyOf(omissions),
+                warnings,
                 Collections.unmodifiableSortedMap(states),
                 Collections.unmodifiableSortedMap(configs));
     }
 
-    private void warnOfAuthors(Map<String, Map<String, String>> configs, List<String> warnings) {
+    private static void warnOfHiddenConfigs(List<PlanWarning> warnings) {
+        warnings.add(WarningCode.GROUP_CONFIGS_NOT_RESTORED.of(
+                "The backup lacks the configs of some groups, because its user had no DescribeConfigs on them or"
+                        + " their snapshot is corrupt. Check 'tidemark group configs' before the groups start."));
+    }
+
+    private void warnOfAuthors(Map<String, Map<String, String>> configs, List<PlanWarning> warnings) {
         List<String> writers = configs.entrySet().stream()
                 .filter(group ->
                         !group.getValue().getOrDefault(DEAD_LETTER_TOPIC, "").isEmpty())
@@ -127,6 +132,8 @@ final class GroupRestore {
         if (!writers.isEmpty() && Objects.requireNonNull(cluster).enforcesAcls()) {
             mention(
                     warnings,
+                    WarningCode.DEAD_LETTER_RIGHTS_NEEDED,
+                    false,
                     writers.stream(),
                     "write dead letters with the rights of the users who configured them. Rejected records stay unfinished"
                             + " until those users have their rights here, or " + DEAD_LETTER_TOPIC + " is set again.");
@@ -138,8 +145,7 @@ final class GroupRestore {
             RestorePlan plan,
             TargetState target,
             Map<String, Map<String, String>> configs,
-            List<String> warnings,
-            List<String> omissions) {
+            List<PlanWarning> warnings) {
         Set<String> available = Stream.concat(
                         plan.topics().stream().map(topic -> topic.destination().name()),
                         target.topics().stream().map(TopicDescription::getName))
@@ -151,7 +157,9 @@ final class GroupRestore {
         groupsByTopic.keySet().removeIf(topic -> topic.isEmpty() || available.contains(topic));
         groupsByTopic.forEach(
                 (topic, groups) -> mention(
-                        groups.stream().anyMatch(group -> plan.groups().containsKey(group)) ? omissions : warnings,
+                        warnings,
+                        WarningCode.DEAD_LETTER_TOPIC_MISSING,
+                        groups.stream().anyMatch(group -> plan.groups().containsKey(group)),
                         groups.stream(),
                         "have a dead-letter topic that is neither in this cluster nor restored under its name: " + topic
                                 + ". Restore or create it before the groups start, or it gets none of their rejected records."));
@@ -163,17 +171,24 @@ final class GroupRestore {
 
     /** Configs that the user may not set must not keep it from the records. They are an omission for a group that it restores. */
     private void leaveOutDenied(
-            Map<String, Map<String, String>> configs,
-            Set<String> restored,
-            List<String> warnings,
-            List<String> omissions) {
+            Map<String, Map<String, String>> configs, Set<String> restored, List<PlanWarning> warnings) {
         List<String> denied = configs.keySet().stream().filter(this::isDenied).toList();
         configs.keySet().removeAll(Set.copyOf(denied));
         String text =
                 "do not get their configs, because this user lacks AlterConfigs on them. Grant it before the restore,"
                         + " or set them with 'tidemark group alter' before the groups start.";
-        mention(omissions, denied.stream().filter(restored::contains), text);
-        mention(warnings, denied.stream().filter(group -> !restored.contains(group)), text);
+        mention(
+                warnings,
+                WarningCode.GROUP_CONFIGS_NOT_RESTORED,
+                true,
+                denied.stream().filter(restored::contains),
+                text);
+        mention(
+                warnings,
+                WarningCode.GROUP_CONFIGS_NOT_RESTORED,
+                false,
+                denied.stream().filter(group -> !restored.contains(group)),
+                text);
     }
 
     private boolean isDenied(String group) {
@@ -185,6 +200,18 @@ final class GroupRestore {
                 throw e;
             }
             return true;
+        }
+    }
+
+    private static void checkTypes(
+            Set<String> groups, Set<String> shareGroups, Map<String, GroupListing> existing, List<String> problems) {
+        List<String> retyped = groups.stream()
+                .filter(group -> hasOtherType(existing.get(group), shareGroups.contains(group)))
+                .toList();
+        if (!retyped.isEmpty()) {
+            problems.add(sentence(
+                    retyped,
+                    "have another type in this cluster than in the backup. Delete them, or pass --skip-groups."));
         }
     }
 
@@ -209,13 +236,16 @@ final class GroupRestore {
         return kept.stream();
     }
 
-    private static void mention(List<String> lines, Stream<String> groups, String text) {
+    private static void mention(
+            List<PlanWarning> warnings, WarningCode code, boolean isError, Stream<String> groups, String text) {
         List<String> ids = groups.distinct().sorted().toList();
         if (!ids.isEmpty()) {
-            String more = ids.size() > NAMES_SHOWN ? " and " + (ids.size() - NAMES_SHOWN) + " more" : "";
-            lines.add("The groups " + String.join(", ", ids.subList(0, Math.min(ids.size(), NAMES_SHOWN))) + more + " "
-                    + text);
+            warnings.add(Warnings.errorIf(isError, code.of(ids, sentence(ids, text))));
         }
+    }
+
+    private static String sentence(List<String> groups, String text) {
+        return "The groups " + Names.some(groups, NAMES_SHOWN) + " " + text;
     }
 
     /** Sets the plan's configs. A group that ran without them could skip records or read aborted ones, so a refusal stops the restore. */

@@ -8,6 +8,8 @@ import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.transfer.internal.KeptTiering;
 import io.tidemark.text.internal.Names;
+import io.tidemark.text.internal.WarningCode;
+import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.TierExpiry;
 import io.tidemark.v1.TierOffer;
 import java.util.ArrayList;
@@ -17,7 +19,6 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * The partitions that a restore from the tier begins at the store's start, because the old cluster's retention had reached that offset
@@ -28,7 +29,7 @@ final class LaterStarts {
 
     private final Map<TopicPartition, Long> starts = new TreeMap<>();
     private final List<String> lines = new ArrayList<>();
-    private final List<String> omissions = new ArrayList<>();
+    private final List<PlanWarning> omissions = new ArrayList<>();
 
     /** Whether the store records that retention moved its start, and that this was no shorter than in the restored settings. */
     static boolean haveExpired(TierOffer offer, TopicSettings restored) {
@@ -64,9 +65,12 @@ final class LaterStarts {
                 }
             });
             if (!skipped.isEmpty() && omissions.size() < LINES_MAX) {
-                omissions.add("Group " + Names.brief(List.of(group))
-                        + " had not read records that the tier no longer has, and skips them: " + Names.brief(skipped)
-                        + ". To get them, restore the topic without --from-tier.");
+                omissions.add(WarningCode.GROUP_SKIPS_EXPIRED.of(
+                        group,
+                        "Group " + Names.brief(List.of(group))
+                                + " had not read records that the tier no longer has, and skips them: "
+                                + Names.brief(skipped)
+                                + ". To get them, restore the topic without --from-tier."));
             }
             // A share group continues at the log start by itself, and its state is relative to its offset.
             if (!skipped.isEmpty() && !plan.shareStates().containsKey(group)) {
@@ -76,20 +80,15 @@ final class LaterStarts {
         return Collections.unmodifiableSortedMap(groups);
     }
 
-    /** They include the omissions. */
-    List<String> warnings() {
-        return lines.isEmpty()
-                ? List.of()
-                : Stream.concat(
-                                Stream.of(
-                                        "The old cluster's retention has deleted records from the tier since the restored time: "
-                                                + Names.brief(lines)
-                                                + ". To copy all that the backup has, restore those topics without --from-tier."),
-                                omissions.stream())
-                        .toList();
-    }
-
-    List<String> omissions() {
-        return omissions;
+    List<PlanWarning> warnings() {
+        List<PlanWarning> warnings = new ArrayList<>(omissions);
+        if (!lines.isEmpty()) {
+            warnings.add(WarningCode.TIER_RECORDS_EXPIRED.of(
+                    starts.keySet().stream().map(TopicPartition::toString).toList(),
+                    "The old cluster's retention has deleted records from the tier since the restored time: "
+                            + Names.brief(lines)
+                            + ". To copy all that the backup has, restore those topics without --from-tier."));
+        }
+        return warnings;
     }
 }

@@ -15,9 +15,12 @@ import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.text.internal.Names;
+import io.tidemark.text.internal.WarningCode;
+import io.tidemark.text.internal.Warnings;
 import io.tidemark.v1.CommittedOffset;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.PlanWarning;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -48,8 +51,7 @@ final class MissingOffsets {
     private final RestorePlan plan;
     private final RestoreOptions options;
     private final SortedMap<String, SortedSet<TopicPartition>> missing = new TreeMap<>();
-    private final List<String> warnings = new ArrayList<>();
-    private final List<String> omissions = new ArrayList<>();
+    private final List<PlanWarning> warnings = new ArrayList<>();
 
     MissingOffsets(RestorePlan plan, RestoreOptions options) {
         this.plan = plan;
@@ -73,19 +75,15 @@ final class MissingOffsets {
             try {
                 new LaterCommits(backup.catalog(), inPlace).forEach(backup, plan.timeMs(), this::add);
             } catch (BackupException e) {
-                warnings.add(
+                warnings.add(Warnings.accepted(WarningCode.GROUPS_UNKNOWN.of(
                         "Groups that first committed after the restored time may get no offsets, and the backup's later"
-                                + " group offsets cannot be read to name them. " + e.getMessage());
+                                + " group offsets cannot be read to name them. " + e.getMessage())));
             }
         }
         if (target instanceof GroupTarget cluster) {
             findInTarget(cluster.groupAdmin(), inPlace);
         }
-        List<String> lines = describe();
-        warnings.addAll(lines);
-        if (!skipsGroups) {
-            omissions.addAll(lines);
-        }
+        describe().forEach(warning -> warnings.add(Warnings.errorIf(!skipsGroups, warning)));
         warnOfUnreadPartitions(inPlace);
     }
 
@@ -103,17 +101,14 @@ final class MissingOffsets {
             if (replaces && admin.hidesGroups()) {
                 String text = unknown + ", because this user lacks Describe on some groups. Check the offsets of"
                         + " the topics' groups before they start.";
-                warnings.add(text);
-                if (!options.has(Flag.SKIP_GROUPS)) {
-                    omissions.add(text);
-                }
+                warnings.add(Warnings.errorIf(!options.has(Flag.SKIP_GROUPS), WarningCode.GROUPS_UNKNOWN.of(text)));
             }
         } catch (TidemarkException e) {
             // Without groups, a restore must not need every broker.
             if (!options.has(Flag.SKIP_GROUPS)) {
                 throw e;
             }
-            warnings.add(unknown + ": " + e.getMessage());
+            warnings.add(Warnings.accepted(WarningCode.GROUPS_UNKNOWN.of(unknown + ": " + e.getMessage())));
         }
     }
 
@@ -153,18 +148,22 @@ final class MissingOffsets {
         return plan.groups().getOrDefault(group, Collections.emptySortedMap());
     }
 
-    private List<String> describe() {
-        List<String> lines = new ArrayList<>();
+    private List<PlanWarning> describe() {
+        List<PlanWarning> lines = new ArrayList<>();
         missing.entrySet().stream()
                 .limit(GROUPS_SHOWN)
-                .forEach(group -> lines.add("Group " + Names.brief(List.of(group.getKey())) + " gets no offset in "
-                        + Names.brief(group.getValue().stream()
-                                .map(TopicPartition::toString)
-                                .toList())
-                        + ", so it may skip or repeat the restored records. Before it starts, give it a position with"
-                        + " 'tidemark group reset'."));
+                .forEach(group -> lines.add(WarningCode.GROUP_WITHOUT_OFFSET.of(
+                        group.getKey(),
+                        "Group " + Names.brief(List.of(group.getKey())) + " gets no offset in "
+                                + Names.brief(group.getValue().stream()
+                                        .map(TopicPartition::toString)
+                                        .toList())
+                                + ", so it may skip or repeat the restored records. Before it starts, give it a position with"
+                                + " 'tidemark group reset'.")));
         if (missing.size() > GROUPS_SHOWN) {
-            lines.add((missing.size() - GROUPS_SHOWN) + " more groups get no offsets; '-o json' lists all.");
+            lines.add(WarningCode.GROUP_WITHOUT_OFFSET.of(
+                    missing.keySet().stream().skip(GROUPS_SHOWN).toList(),
+                    (missing.size() - GROUPS_SHOWN) + " more groups get no offsets; '-o json' lists all."));
         }
         return lines;
     }
@@ -172,6 +171,7 @@ final class MissingOffsets {
     /** Nothing shows that the group reads such a partition, and it had no offset there in the source either. */
     private void warnOfUnreadPartitions(List<TopicPlan> topics) {
         List<String> unread = new ArrayList<>();
+        Set<String> groups = new TreeSet<>();
         plan.groups().forEach((group, offsets) -> {
             Set<String> read =
                     offsets.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
@@ -183,12 +183,18 @@ final class MissingOffsets {
                     .flatMap(MissingOffsets::withRecords)
                     .filter(partition -> !offsets.containsKey(partition) && !named.contains(partition))
                     .limit(GROUPS_SHOWN)
-                    .forEach(partition -> unread.add(group + " in " + partition));
+                    .forEach(partition -> {
+                        groups.add(group);
+                        unread.add(group + " in " + partition);
+                    });
         });
         if (!unread.isEmpty()) {
-            warnings.add("These groups have never committed in a partition of their topics that has records: "
-                    + Names.brief(unread)
-                    + ". With auto.offset.reset=latest they skip them; 'tidemark group reset' sets a position.");
+            warnings.add(
+                    WarningCode.GROUP_NEVER_COMMITTED.of(
+                            groups,
+                            "These groups have never committed in a partition of their topics that has records: "
+                                    + Names.brief(unread)
+                                    + ". With auto.offset.reset=latest they skip them; 'tidemark group reset' sets a position."));
         }
     }
 
@@ -203,12 +209,7 @@ final class MissingOffsets {
         return Collections.unmodifiableSortedMap(missing);
     }
 
-    /** They include the omissions. */
-    List<String> warnings() {
+    List<PlanWarning> warnings() {
         return warnings;
-    }
-
-    List<String> omissions() {
-        return omissions;
     }
 }

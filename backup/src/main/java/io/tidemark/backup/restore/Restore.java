@@ -20,8 +20,10 @@ import io.tidemark.backup.source.TopicIds;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.transfer.TransferPartition;
+import io.tidemark.text.internal.Warnings;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.ListGroupConfigsResponse;
+import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicState;
@@ -69,7 +71,7 @@ public final class Restore {
     private final RestoreOptions options;
     private final RestorePlan plan;
     private final GroupRestore groups;
-    private final List<String> nextSteps;
+    private final List<PlanWarning> nextSteps;
     private final TierTakeover tier;
     private final MissingOffsets missing;
     private final RestoredGaps gaps;
@@ -111,10 +113,7 @@ public final class Restore {
                 planned.topics(),
                 planned.groups(),
                 problems,
-                Stream.of(planned.warnings(), missing.warnings(), nextSteps)
-                        .flatMap(List::stream)
-                        .toList(),
-                Stream.of(planned.omissions(), missing.omissions())
+                Stream.of(planned.findings(), missing.warnings(), nextSteps)
                         .flatMap(List::stream)
                         .toList(),
                 planned.shareStates(),
@@ -149,7 +148,7 @@ public final class Restore {
 
     /** The plan's warnings about what has to be done on other clusters after the restore. */
     public List<String> nextSteps() {
-        return nextSteps;
+        return Warnings.messages(nextSteps);
     }
 
     /** By group id, the restored partitions that the group reads and in which it gets no offset. The plan's warnings name the first. */

@@ -12,7 +12,10 @@ import io.tidemark.backup.source.TopicIds;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.text.Times;
+import io.tidemark.text.internal.WarningCode;
+import io.tidemark.text.internal.Warnings;
 import io.tidemark.v1.BackupStatus;
+import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.RestoreDrillResult;
 import io.tidemark.v1.TopicDescription;
 import java.util.ArrayList;
@@ -34,8 +37,7 @@ public final class RestoreDrill {
     private final Repository repository;
     private final RestoreTarget target;
     private final boolean recordsResult;
-    private final List<String> warnings = new ArrayList<>();
-    private final List<String> omissions = new ArrayList<>();
+    private final List<PlanWarning> warnings = new ArrayList<>();
 
     /**
      * A passed drill.
@@ -62,7 +64,7 @@ public final class RestoreDrill {
         long clusterMs = target.recorded().getWallTimeMs();
         long startedAtMs = clusterMs > 0 ? clusterMs : System.currentTimeMillis();
         warnings.clear();
-        omissions.clear();
+
         deleteScratchTopics();
         long startMs = MonotonicClock.nowMs();
         RestoreDrillResult.Builder outcome = RestoreDrillResult.newBuilder();
@@ -74,25 +76,25 @@ public final class RestoreDrill {
         try {
             Restore restore = Restore.prepare(repository, target, options.withScratchPrefix(PREFIX));
             RestorePlan plan = restore.plan();
-            warnings.addAll(plan.warnings());
+            warnings.addAll(plan.findings());
             if (repository.catalog().topics().stream()
                     .noneMatch(topic -> topic.name().equals(TopicSettings.GROUP_OFFSETS)
                             || topic.latest().settings().groupsHidden() != null)) {
-                warnings.add(
+                warnings.add(Warnings.accepted(WarningCode.NO_GROUP_OFFSETS.of(
                         "The repository has no group offsets, so the drill restores none. If the cluster has consumer"
-                                + " groups, the backup needs Read on the topic " + TopicSettings.GROUP_OFFSETS + ".");
+                                + " groups, the backup needs Read on the topic " + TopicSettings.GROUP_OFFSETS + ".")));
             }
             if (plan.problems().isEmpty()) {
                 topics = plan.pending().stream().map(TopicPlan::sourceId).toList();
             }
-            omissions.addAll(plan.omissions());
+
             if (clusterMs > 0 && plan.timeMs() - clusterMs > CLOCK_SKEW_MS) {
                 omit("The recovery point " + Times.format(plan.timeMs()) + " is in the future by this cluster's clock,"
                         + " so its age is unknown. Correct the clocks of this cluster and of the backed-up one.");
             }
             groups = plan.groups().keySet();
             RestoreResult result = restore.stage(progress);
-            outcome.setPassed(omissions.isEmpty()).setRecoveryTimeMs(MonotonicClock.nowMs() - startMs);
+            outcome.setPassed(omissions().isEmpty()).setRecoveryTimeMs(MonotonicClock.nowMs() - startMs);
             return new Report(result, outcome.getRecoveryTimeMs(), Math.max(0, startedAtMs - plan.timeMs()));
         } finally {
             finish(topics, groups, outcome.build());
@@ -101,12 +103,17 @@ public final class RestoreDrill {
 
     /** The last run's warnings, including scratch data that could not be deleted. */
     public List<String> warnings() {
-        return List.copyOf(warnings);
+        return Warnings.messages(findings());
+    }
+
+    /** The same with their codes, the errors first. */
+    public List<PlanWarning> findings() {
+        return Warnings.sorted(warnings);
     }
 
     /** The last run's warnings about something that it did not restore, delete or record. */
     public List<String> omissions() {
-        return List.copyOf(omissions);
+        return Warnings.messages(Warnings.errors(warnings));
     }
 
     private void finish(List<UUID> topics, Set<String> groups, RestoreDrillResult outcome) {
@@ -145,7 +152,6 @@ public final class RestoreDrill {
     }
 
     private void omit(String text) {
-        warnings.add(text);
-        omissions.add(text);
+        warnings.add(WarningCode.DRILL_INCOMPLETE.of(text));
     }
 }

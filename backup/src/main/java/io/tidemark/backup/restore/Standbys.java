@@ -6,8 +6,11 @@ import io.tidemark.backup.restore.plan.TargetState;
 import io.tidemark.backup.restore.plan.TopicNames;
 import io.tidemark.backup.restore.plan.TopicPlan;
 import io.tidemark.backup.source.TopicIds;
+import io.tidemark.text.internal.Names;
+import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.MirrorReceipt;
+import io.tidemark.v1.PlanWarning;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -33,7 +36,7 @@ final class Standbys {
     }
 
     /** One step for each link that is known to copy a replaced topic, and one for deleted topics if the cluster has a standby. */
-    static List<String> steps(List<TopicPlan> pending, TargetState state, RestoreTarget target) {
+    static List<PlanWarning> steps(List<TopicPlan> pending, TargetState state, RestoreTarget target) {
         List<Destination> inPlace = pending.stream()
                 .filter(Standbys::isInPlace)
                 .map(TopicPlan::destination)
@@ -66,11 +69,14 @@ final class Standbys {
                 unknown.add(topic.name());
             }
         }
-        List<String> steps = new ArrayList<>();
-        mirrored.forEach((link, names) -> steps.add("Cluster " + link.clusterId() + " mirrors " + list(names)
-                + remedy(link.name()) + " Do the same on any other standby."));
+        List<PlanWarning> steps = new ArrayList<>();
+        mirrored.forEach((link, names) -> steps.add(WarningCode.STANDBY_NEEDS_RESYNC.of(
+                names,
+                "Cluster " + link.clusterId() + " mirrors " + list(names) + remedy(link.name())
+                        + " Do the same on any other standby.")));
         if (!unknown.isEmpty()) {
-            steps.add("If another cluster has a mirror of " + list(unknown) + remedy("NAME"));
+            steps.add(WarningCode.STANDBY_NEEDS_RESYNC.of(
+                    unknown, "If another cluster has a mirror of " + list(unknown) + remedy("NAME")));
         }
         return List.copyOf(steps);
     }
@@ -81,7 +87,6 @@ final class Standbys {
     }
 
     private static String list(List<String> names) {
-        return String.join(", ", names.subList(0, Math.min(NAMES_SHOWN, names.size())))
-                + (names.size() > NAMES_SHOWN ? " and " + (names.size() - NAMES_SHOWN) + " more topics" : "");
+        return Names.some(names, NAMES_SHOWN) + (names.size() > NAMES_SHOWN ? " topics" : "");
     }
 }

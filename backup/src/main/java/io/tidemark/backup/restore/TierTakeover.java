@@ -21,7 +21,9 @@ import io.tidemark.client.internal.TierClient;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.record.RecordBatch;
+import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.TakeOverTierRequest;
 import io.tidemark.v1.TierOffer;
 import io.tidemark.v1.TierRange;
@@ -57,7 +59,7 @@ final class TierTakeover {
     private static final long SETTLE_PAUSE_NANOS = 20_000_000;
 
     private final RestoreTarget target;
-    private final List<String> warnings = new ArrayList<>();
+    private final List<PlanWarning> warnings = new ArrayList<>();
 
     /** By timeline id: the checked offers, and the rows of partitions that an earlier attempt has adopted. */
     private final Map<Integer, TierOffer> offers = new HashMap<>();
@@ -122,18 +124,22 @@ final class TierTakeover {
         }
         obstacles.entrySet().stream()
                 .limit(WARNINGS_MAX)
-                .forEach(each -> warnings.add("Partition " + names.get(each.getKey())
-                        + " is copied from the backup, because " + each.getValue() + "."));
+                .forEach(each -> warnings.add(WarningCode.TIER_NOT_USED.of(
+                        Objects.requireNonNull(names.get(each.getKey())),
+                        "Partition " + names.get(each.getKey()) + " is copied from the backup, because "
+                                + each.getValue() + ".")));
         if (obstacles.size() > WARNINGS_MAX) {
-            warnings.add("So are " + (obstacles.size() - WARNINGS_MAX) + " more partitions.");
+            warnings.add(
+                    WarningCode.TIER_NOT_USED.of("So are " + (obstacles.size() - WARNINGS_MAX) + " more partitions."));
         }
         if (!offers.isEmpty()) {
             whyItMayRun.get().ifPresent(reason -> {
                 offers.clear();
-                warnings.add("The records are copied from the backup, because " + reason + ".");
+                warnings.add(WarningCode.TIER_NOT_USED.of(
+                        "The records are copied from the backup, because " + reason + "."));
             });
         }
-        warnings.add(summary());
+        warnings.add(WarningCode.TIER_TAKEOVER.of(summary()));
     }
 
     private String obstacle(TopicPlan topic, int partition, TierOffer offer, TopicSettings restored) {
@@ -175,10 +181,7 @@ final class TierTakeover {
                 plan.topics(),
                 groups,
                 plan.problems(),
-                Stream.of(plan.warnings(), warnings, laterStarts.warnings())
-                        .flatMap(List::stream)
-                        .toList(),
-                Stream.of(plan.omissions(), laterStarts.omissions())
+                Stream.of(plan.findings(), warnings, laterStarts.warnings())
                         .flatMap(List::stream)
                         .toList(),
                 plan.shareStates(),

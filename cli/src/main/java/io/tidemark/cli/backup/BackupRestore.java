@@ -14,6 +14,7 @@ import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.backup.store.StoreException;
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.ExitCode;
+import io.tidemark.cli.terminal.PlanWarnings;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
@@ -143,7 +144,7 @@ final class BackupRestore implements Callable<Integer> {
             long startMs = MonotonicClock.nowMs();
             RestoreResult result = run(restore);
             printer.result(result, MonotonicClock.nowMs() - startMs, !releasesHold);
-            return plan.omissions().isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY;
+            return PlanWarnings.exitCode(plan.findings());
         }
     }
 

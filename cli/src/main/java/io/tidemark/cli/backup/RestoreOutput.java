@@ -7,9 +7,12 @@ import io.tidemark.backup.restore.plan.Destination;
 import io.tidemark.backup.restore.plan.RestorePlan;
 import io.tidemark.backup.restore.plan.TopicPlan;
 import io.tidemark.cli.terminal.OutputOptions;
+import io.tidemark.cli.terminal.PlanWarnings;
 import io.tidemark.cli.terminal.Printable;
 import io.tidemark.cli.terminal.Table;
 import io.tidemark.cli.terminal.Terminal;
+import io.tidemark.text.internal.WarningCode;
+import io.tidemark.text.internal.Warnings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -28,7 +31,8 @@ record RestoreOutput(Terminal terminal, OutputOptions output, Restore restore) {
             List<String> problems,
             List<String> warnings,
             List<String> omissions,
-            @Nullable Totals result) {}
+            @Nullable Totals result,
+            List<PlanWarnings.Entry> findings) {}
 
     record Topic(
             String source,
@@ -57,8 +61,13 @@ record RestoreOutput(Terminal terminal, OutputOptions output, Restore restore) {
 
     /** If the restore {@code runs}, its result gives the next steps. */
     void plan(RestorePlan plan, boolean runs) {
-        if (!output.isJson() && !plan.topics().isEmpty()) {
+        boolean hasTable = !output.isJson() && !plan.topics().isEmpty();
+        if (hasTable) {
             terminal.line("Restore to " + BackupText.time(plan.timeMs()));
+        }
+        PlanWarnings.print(
+                terminal, plan.findings().stream().filter(Warnings::isLoss).toList());
+        if (hasTable) {
             Table table = new Table("TOPIC", "RESTORED AS", "PARTITIONS", "REPLICAS", "SIZE", "ACTION");
             for (TopicPlan planned : plan.topics()) {
                 Topic topic = topic(planned);
@@ -83,9 +92,13 @@ record RestoreOutput(Terminal terminal, OutputOptions output, Restore restore) {
                 offsets(plan);
             }
         }
-        plan.warnings().stream()
-                .filter(text -> !runs || output.isJson() || !restore.nextSteps().contains(text))
-                .forEach(terminal::warn);
+        PlanWarnings.print(
+                terminal,
+                plan.findings().stream()
+                        .filter(warning -> !Warnings.isLoss(warning))
+                        .filter(warning ->
+                                !runs || output.isJson() || !WarningCode.STANDBY_NEEDS_RESYNC.isCodeOf(warning))
+                        .toList());
     }
 
     private void offsets(RestorePlan plan) {
@@ -182,7 +195,8 @@ record RestoreOutput(Terminal terminal, OutputOptions output, Restore restore) {
                 plan.problems(),
                 plan.warnings(),
                 plan.omissions(),
-                totals);
+                totals,
+                PlanWarnings.entries(plan.findings()));
     }
 
     private static Topic topic(TopicPlan topic) {

@@ -20,6 +20,7 @@ import io.tidemark.cli.backup.SnapshotOptions;
 import io.tidemark.cli.terminal.ClusterOptions;
 import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
+import io.tidemark.cli.terminal.PlanWarnings;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.cli.terminal.Units;
@@ -89,7 +90,8 @@ final class DrillRestore implements Callable<Integer> {
             String recoveryPoint,
             long recoveryPointAgeMs,
             List<String> missedObjectives,
-            List<String> omissions) {}
+            List<String> omissions,
+            List<PlanWarnings.Entry> findings) {}
 
     DrillRestore(Session session) {
         this.session = session;
@@ -107,11 +109,9 @@ final class DrillRestore implements Callable<Integer> {
                                 "the result of a drill with --as-of or --at-commit is not recorded for 'tidemark doctor'");
             }
             RestoreDrill drill = new RestoreDrill(open(store, config, target), target, snapshot.isCurrent());
-            Summary summary = summarize(run(drill, options), drill.omissions());
+            Summary summary = summarize(run(drill, options), drill);
             print(summary);
-            return summary.missedObjectives().isEmpty() && summary.omissions().isEmpty()
-                    ? ExitCode.OK
-                    : ExitCode.UNHEALTHY;
+            return summary.missedObjectives().isEmpty() ? PlanWarnings.exitCode(drill.findings()) : ExitCode.UNHEALTHY;
         }
     }
 
@@ -159,7 +159,7 @@ final class DrillRestore implements Callable<Integer> {
         }
     }
 
-    private Summary summarize(RestoreDrill.Report report, List<String> omissions) {
+    private Summary summarize(RestoreDrill.Report report, RestoreDrill drill) {
         List<String> missed = new ArrayList<>();
         if (report.recoveryTimeMs() > recoveryTimeMaxMs) {
             missed.add("the recovery time exceeds " + recoveryTimeMaxMs + " ms");
@@ -177,7 +177,8 @@ final class DrillRestore implements Callable<Integer> {
                 BackupText.time(plan.timeMs()),
                 report.recoveryPointAgeMs(),
                 missed,
-                omissions);
+                drill.omissions(),
+                PlanWarnings.entries(drill.findings()));
     }
 
     private void print(Summary summary) {

@@ -8,6 +8,7 @@ import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.diagnostics.Diagnostics;
 import io.tidemark.diagnostics.Finding;
 import io.tidemark.diagnostics.PartitionHealth;
+import io.tidemark.text.internal.Names;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.PartitionRecord;
@@ -135,7 +136,7 @@ record DrillTarget(
     }
 
     static CommandException unsafe(List<String> reasons, String remedy) {
-        String more = reasons.size() > REASONS_SHOWN ? " (and " + (reasons.size() - REASONS_SHOWN) + " more)" : "";
+        String more = Names.andMore(reasons.size() - REASONS_SHOWN);
         return CommandException.failed("the drill is not safe now: "
                 + reasons.stream().limit(REASONS_SHOWN).collect(Collectors.joining("; ")) + more + "; " + remedy);
     }

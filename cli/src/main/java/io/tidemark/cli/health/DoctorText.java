@@ -11,6 +11,7 @@ import io.tidemark.diagnostics.TopicSafety.Answer;
 import io.tidemark.diagnostics.TopicSafety.DrillTimes;
 import io.tidemark.diagnostics.TopicSafety.Point;
 import io.tidemark.diagnostics.TopicSafety.Verdict;
+import io.tidemark.text.internal.Names;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -78,7 +79,7 @@ record DoctorText(Terminal terminal, DoctorReport report, boolean all) {
         int omitted = report.topics().size();
         for (List<TopicSafety> group :
                 groups.values().stream().limit(all ? Long.MAX_VALUE : ROWS).toList()) {
-            String name = group.get(0).topic() + (group.size() > 1 ? " and " + (group.size() - 1) + " more" : "");
+            String name = group.get(0).topic() + Names.andMore(group.size() - 1);
             table.row(
                     Stream.concat(Stream.of(name), cells(group.get(0)).stream()).toArray());
             omitted -= group.size();
@@ -150,9 +151,7 @@ record DoctorText(Terminal terminal, DoctorReport report, boolean all) {
     private String names(List<TopicSafety> topics) {
         int shown = all ? topics.size() : Math.min(EXAMPLES, topics.size());
         String names = topics.stream().limit(shown).map(TopicSafety::topic).collect(Collectors.joining(", "));
-        return topics.isEmpty()
-                ? "-"
-                : names + (shown < topics.size() ? " and " + (topics.size() - shown) + " more" : "");
+        return topics.isEmpty() ? "-" : names + Names.andMore(topics.size() - shown);
     }
 
     /** The more common failures weigh more. */

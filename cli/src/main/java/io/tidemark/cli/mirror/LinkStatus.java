@@ -49,7 +49,8 @@ record LinkStatus(
             @Nullable Long forkOffset,
             List<Gap> gaps,
             @Nullable Long readableEndOffset,
-            @Nullable Long resumeOffset) {
+            @Nullable Long resumeOffset,
+            @Nullable String stopCode) {
         static Partition of(MirrorPartitionStatus status) {
             return new Partition(
                     status.getTopic(),
@@ -66,7 +67,8 @@ record LinkStatus(
                             .map(gap -> new Gap(gap.getStartOffset(), gap.getEndOffset()))
                             .toList(),
                     readableEnd(status),
-                    status.hasResumeOffset() ? known(status.getResumeOffset()) : null);
+                    status.hasResumeOffset() ? known(status.getResumeOffset()) : null,
+                    status.getStopCode().isEmpty() ? null : status.getStopCode());
         }
 
         private static @Nullable Long readableEnd(MirrorPartitionStatus status) {

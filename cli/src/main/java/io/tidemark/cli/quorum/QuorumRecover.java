@@ -11,6 +11,7 @@ import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.engine.broker.OfflineVoter;
 import io.tidemark.engine.broker.StartupException;
 import io.tidemark.metadata.ratis.QuorumRebuild;
+import io.tidemark.text.internal.Names;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -103,7 +104,7 @@ final class QuorumRecover implements Callable<Integer> {
         String shown =
                 items.stream().limit(NAMES_SHOWN_MAX).map(String::valueOf).collect(Collectors.joining(", "));
         int hidden = items.size() - NAMES_SHOWN_MAX;
-        return hidden > 0 ? shown + " and " + hidden + " more (see -o json)" : shown;
+        return hidden > 0 ? shown + Names.andMore(hidden) + " (see -o json)" : shown;
     }
 
     record Report(boolean recovered, QuorumRebuild.Plan plan, List<String> mayBeLost) {}

@@ -97,13 +97,12 @@ final class Link {
                         line.getSubject().equals(subject) && line.getMessage().contains(name));
     }
 
-    /** Why a partition has stopped; empty if it has not. */
-    Optional<String> stopReason(Topic copy, int partition) {
+    /** The status of a partition that has stopped; empty if it has not. */
+    Optional<MirrorPartitionStatus> stop(Topic copy, int partition) {
         return description.getPartitionsList().stream()
                 .filter(status -> status.getTopic().equals(copy.name())
                         && status.getPartition() == partition
                         && status.getState() == MIRROR_PARTITION_STATE_STOPPED)
-                .map(MirrorPartitionStatus::getMessage)
                 .findFirst();
     }
 

@@ -6,6 +6,7 @@ import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_RECREA
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.metadata.image.Uuids;
+import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorSpec;
@@ -75,10 +76,10 @@ final class MirrorCheck {
     }
 
     private void requireCaughtUp(Link link, Topic source, Topic copy, int partition) {
-        Optional<String> reason = link.stopReason(copy, partition);
+        Optional<MirrorPartitionStatus> reason = link.stop(copy, partition);
         if (reason.isPresent()) {
             NotYet.unless(
-                    isTrue(reason.get(), link, source, copy, partition),
+                    isTrue(WarningCode.valueOf(reason.get().getStopCode()), link, source, copy, partition),
                     "partition " + partition + " of " + copy + " has stopped without a cause: " + reason.get());
         } else if (!link.isPaused(copy) && partition < source.logs().size()) {
             Log wanted = source.log(partition);
@@ -93,17 +94,17 @@ final class MirrorCheck {
     }
 
     /** Whether the history has the cause that a stopped partition gives. */
-    private boolean isTrue(String reason, Link link, Topic source, Topic copy, int partition) {
+    private boolean isTrue(WarningCode reason, Link link, Topic source, Topic copy, int partition) {
         int lostFrom = world.causes.lostFrom(source.listing(), partition);
         if (partition >= source.logs().size()) {
             return lostFrom == 0;
-        } else if (reason.startsWith("the source was truncated")) {
+        } else if (reason == WarningCode.SOURCE_TRUNCATED) {
             return lostFrom < copy.log(partition).end();
-        } else if (reason.contains("which the mirror lacks")) {
+        } else if (reason == WarningCode.SOURCE_STARTS_EARLIER) {
             return world.causes.mayBeUntrimmed(source.listing(), partition);
         }
         // Kafka does not mark expired tombstones, so any record that compaction has removed may have been one.
-        return reason.startsWith("tombstones of")
+        return reason == WarningCode.TOMBSTONES_EXPIRED
                 && world.causes.expiresTombstones(source.listing())
                 && source.log(partition).entries().stream()
                         .skip(copy.log(partition).end())

@@ -4,6 +4,7 @@ package io.tidemark.integration.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.metadata.image.Uuids;
+import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.MirrorPartitionState;
 import io.tidemark.v1.MirrorSwitch;
 import io.tidemark.v1.TopicState;
@@ -15,10 +16,10 @@ import org.junit.jupiter.api.Test;
 
 /** Each excuse of a mirror holds for its own partition and cause, and a fault beside it is still reported. */
 class MirrorExcusesTest extends InventedWorld {
-    private static final String TRUNCATED = "the source was truncated: h1-a lost its records";
-    private static final String TOMBSTONES = "tombstones of h1-a may have expired";
-    private static final String EARLIER = "h1-a has offsets 0 to 0, which the mirror lacks";
-    private static final String REJECTED = "cannot copy the batch at offset 3";
+    private static final WarningCode TRUNCATED = WarningCode.SOURCE_TRUNCATED;
+    private static final WarningCode TOMBSTONES = WarningCode.TOMBSTONES_EXPIRED;
+    private static final WarningCode EARLIER = WarningCode.SOURCE_STARTS_EARLIER;
+    private static final WarningCode REJECTED = WarningCode.BATCH_REJECTED;
 
     private final MirrorCheck check = new MirrorCheck(world);
 
@@ -215,13 +216,13 @@ class MirrorExcusesTest extends InventedWorld {
         new ContentCheck(world).adopt(Side.WEST, List.of(mirror), Map.of(mirror.id(), List.of(first, second)));
     }
 
-    private void stop(int partition, String reason) {
+    private void stop(int partition, WarningCode reason) {
         describe(mirror -> mirror.clearPartitions()
                 .addPartitionsBuilder()
                 .setTopic(NAME)
                 .setPartition(partition)
                 .setState(MirrorPartitionState.MIRROR_PARTITION_STATE_STOPPED)
-                .setMessage(reason));
+                .setStopCode(reason.name()));
         check.requireCaughtUp(link);
     }
 }

@@ -5,21 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.restore.plan.RestorePlan;
+import io.tidemark.text.internal.WarningCode;
+import io.tidemark.text.internal.Warnings;
+import io.tidemark.v1.PlanWarning;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Compares a restore with what its cluster held at the restored time. */
 final class RestoreCheck {
-    private static final Pattern MISSING = Pattern.compile("Topic ([^ ,]+)(?:, later named (\\S+))? existed at ");
-    private static final Pattern ROLLED_BACK = Pattern.compile(
-            "Partitions? (.+) may lack records that the cluster had at \\S+ and lost in a start from older data");
-
-    private static final String STOPPED = "The cluster has no record of running between ";
-
     private final World world;
     private final Archive archive;
     private final RestorePlan plan;
@@ -67,12 +62,33 @@ final class RestoreCheck {
             assertThat(plan.topics())
                     .as("the topics of %s", subject)
                     .allMatch(topic -> options.selects(topic.sourceName()));
-            (around.isEmpty() ? List.<Topic>of() : wanted).forEach(this::checkHeldOrNamed);
-            plan.omissions().forEach(this::checkExisted);
+            (around.isEmpty() ? wantedDespiteRollback(options) : wanted).forEach(this::checkHeldOrNamed);
+            errors(WarningCode.TOPIC_NEVER_READ).forEach(this::checkExisted);
         }
         world.tally.add(
                 !runs ? "point not restorable" : plan.omissions().isEmpty() ? "point restored" : "point inexact");
         return runs;
+    }
+
+    /** The cluster's terms show every rollback. So a plan that restores a topic written here, and names none, has all such topics. */
+    private List<Topic> wantedDespiteRollback(RestoreOptions options) {
+        List<SiteModel.Moment> nearest =
+                world.model(archive.side).from(plan.timeMs()).stream().limit(2).toList();
+        List<Topic> writable = nearest.get(0).topics().values().stream()
+                .filter(topic -> archive.selects(topic.listing(), plan.timeMs()))
+                .filter(topic -> nearest.stream()
+                        .allMatch(moment -> isUnchanged(topic, moment, options)
+                                && moment.topics().get(topic.id()).listing().isWritable()))
+                .toList();
+        boolean namesRollback = Stream.of(WarningCode.CLUSTER_NOT_RUNNING, WarningCode.LOST_IN_ROLLBACK)
+                .flatMap(this::errors)
+                .findAny()
+                .isPresent();
+        return namesRollback || writable.stream().noneMatch(this::isRestored) ? List.of() : writable;
+    }
+
+    private boolean isRestored(Topic topic) {
+        return plan.topics().stream().anyMatch(each -> each.sourceId().equals(topic.id()));
     }
 
     private static boolean isUnchanged(Topic topic, SiteModel.Moment moment, RestoreOptions options) {
@@ -90,10 +106,10 @@ final class RestoreCheck {
     }
 
     private void checkHeldOrNamed(Topic topic) {
-        if (plan.topics().stream().noneMatch(each -> each.sourceId().equals(topic.id()))) {
+        if (!isRestored(topic)) {
             assertThat(isNamedAsMissing(topic)
-                            || isNamed(topic.name(), "was replaced between")
-                            || isNamed(topic.name(), "is not in the backup"))
+                            || isNamed(WarningCode.TOPIC_REPLACED, topic.name())
+                            || isNamed(WarningCode.TOPIC_NOT_IN_BACKUP, topic.name()))
                     .as("%s has or names %s", subject, topic)
                     .isTrue();
             world.tally.add("missing topic named");
@@ -101,22 +117,22 @@ final class RestoreCheck {
     }
 
     private boolean isNamedAsMissing(Topic topic) {
-        return plan.omissions().stream()
-                .map(MISSING::matcher)
-                .filter(Matcher::lookingAt)
-                .anyMatch(line ->
-                        topic.name().equals(line.group(1)) || topic.name().equals(line.group(2)));
+        return isNamed(WarningCode.TOPIC_NEVER_READ, topic.name());
     }
 
-    private boolean isNamed(String topic, String cause) {
-        return plan.omissions().stream().anyMatch(line -> line.startsWith("Topic " + topic + " " + cause));
+    private boolean isNamed(WarningCode code, String name) {
+        return errors(code).anyMatch(error -> error.getSubjectsList().contains(name));
+    }
+
+    /** Only an error excuses anything, because only that changes the exit code. */
+    private Stream<PlanWarning> errors(WarningCode code) {
+        return Warnings.errors(plan.findings()).stream().filter(code::isCodeOf);
     }
 
     /** A topic that is named as missing existed around that time. */
-    private void checkExisted(String omission) {
-        Matcher line = MISSING.matcher(omission);
-        if (line.lookingAt() && !around.isEmpty()) {
-            String family = new Listing(new UUID(0, 0), line.group(1), 1).family();
+    private void checkExisted(PlanWarning missing) {
+        if (!around.isEmpty()) {
+            String family = new Listing(new UUID(0, 0), missing.getSubjects(0), 1).family();
             assertThat(around.stream().flatMap(moment -> moment.topics().values().stream()))
                     .as("topics around the time of %s", subject)
                     .anyMatch(topic -> topic.listing().family().equals(family));
@@ -125,7 +141,7 @@ final class RestoreCheck {
 
     void checkTopic(UUID id, String name, List<Reading> partitions) {
         Listing listing = new Listing(id, name, partitions.size());
-        RestoreCheck exact = promised || isInDoubt(id) ? this : new RestoreCheck(world, archive, plan, true);
+        RestoreCheck exact = promised || isInDoubt(id, name) ? this : new RestoreCheck(world, archive, plan, true);
         int held = exact.before
                 .topics()
                 .getOrDefault(id, new Topic(listing, List.of()))
@@ -143,17 +159,13 @@ final class RestoreCheck {
     }
 
     /** A link copies again what its target has lost. */
-    private boolean isInDoubt(UUID id) {
+    private boolean isInDoubt(UUID id, String name) {
         Topic surviving = before.topics().get(id);
-        return (surviving != null && surviving.listing().isMirror())
-                || plan.omissions().stream().anyMatch(line -> line.startsWith(STOPPED));
+        return (surviving != null && surviving.listing().isMirror()) || isNamed(WarningCode.CLUSTER_NOT_RUNNING, name);
     }
 
     private boolean isNamedAsRolledBack(String partition) {
-        boolean isNamed = plan.omissions().stream()
-                .map(ROLLED_BACK::matcher)
-                .anyMatch(line ->
-                        line.lookingAt() && List.of(line.group(1).split(", ")).contains(partition));
+        boolean isNamed = isNamed(WarningCode.LOST_IN_ROLLBACK, partition);
         if (isNamed) {
             world.tally.add("rolled back partition named");
         }
@@ -162,7 +174,7 @@ final class RestoreCheck {
 
     private void checkLog(Listing listing, int partition, Reading reading) {
         // The log may then be the one that replaced the tail.
-        boolean truncated = isNamed(listing.name(), "may lack records that it had");
+        boolean truncated = isNamed(WarningCode.TRUNCATED_BY_FAILBACK, listing.name());
         List<Topic> states = later.stream()
                 .flatMap(moment -> Stream.ofNullable(moment.topics().get(listing.id())))
                 .toList();

@@ -3,16 +3,22 @@ package io.tidemark.integration.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.backup.restore.plan.Destination;
 import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.restore.plan.RestorePlan;
+import io.tidemark.backup.restore.plan.TopicPlan;
+import io.tidemark.text.internal.WarningCode;
+import io.tidemark.text.internal.Warnings;
+import io.tidemark.v1.PlanWarning;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** Each excuse of a backup or restore holds for its own topic and cause, and a fault beside it is still reported. */
 class RestoreExcusesTest extends InventedWorld {
-    private static final String MISSING = "Topic h1-a existed at T, and this restore lacks it";
+    private static final PlanWarning MISSING = WarningCode.TOPIC_NEVER_READ.of("h1-a", "");
 
     private final Archive east = new Archive(Side.EAST, "east");
     private final Archive west = new Archive(Side.WEST, "west");
@@ -29,9 +35,10 @@ class RestoreExcusesTest extends InventedWorld {
         checkPlan(List.of(), List.of(MISSING));
 
         assertReported(() -> checkPlan(List.of(), List.of()));
-        assertReported(() -> checkPlan(List.of(), List.of(MISSING.replace("h1-a", "h1-b"))));
-        assertReported(() -> checkPlan(List.of(), List.of("Topic h1-a is backed up until T")));
-        assertReported(() -> checkPlan(List.of(), List.of(MISSING, MISSING.replace("h1-a", "h1-b"))));
+        assertReported(() -> checkPlan(List.of(), List.of(Warnings.accepted(MISSING))));
+        assertReported(() -> checkPlan(List.of(), List.of(WarningCode.TOPIC_NEVER_READ.of("h1-b", ""))));
+        assertReported(() -> checkPlan(List.of(), List.of(WarningCode.LATER_RECORDS_LEFT_OUT.of("h1-a", ""))));
+        assertReported(() -> checkPlan(List.of(), List.of(MISSING, WarningCode.TOPIC_NEVER_READ.of("h1-b", ""))));
     }
 
     @Test
@@ -69,31 +76,54 @@ class RestoreExcusesTest extends InventedWorld {
         nextMillisecond();
         world.rollBack(Side.EAST);
         Reading surviving = serving(log, 0, 0);
-        String stopped = "The cluster has no record of running between S and its start at U";
+        PlanWarning stopped = WarningCode.CLUSTER_NOT_RUNNING.of("h1-b", "");
 
         checkFirstPartition(pointMs, other, surviving, stopped);
         assertReported(() -> checkFirstPartition(pointMs, other, surviving));
         assertReported(() -> checkFirstPartition(pointMs, other, serving(log, 0), stopped));
 
+        assertReported(
+                () -> checkFirstPartition(pointMs, other, surviving, WarningCode.CLUSTER_NOT_RUNNING.of("h1-a", "")));
+
         east.promises.add(pointMs);
         assertReported(() -> checkFirstPartition(pointMs, other, surviving, stopped));
-        String lost = " may lack records that the cluster had at T and lost in ";
-        String named = "Partition h1-b-0" + lost + "a start from older data";
+        PlanWarning named = WarningCode.LOST_IN_ROLLBACK.of("h1-b-0", "");
 
         checkFirstPartition(pointMs, other, surviving, named);
 
         assertReported(() -> checkFirstPartition(pointMs, other, surviving));
         assertReported(() -> checkFirstPartition(pointMs, other, serving(log, 0), named));
-        assertReported(() -> checkFirstPartition(pointMs, other, surviving, named.replace("b-0", "b-1")));
-        assertReported(() ->
-                checkFirstPartition(pointMs, other, surviving, "Partition h1-b-0" + lost + "an unclean election"));
+        assertReported(
+                () -> checkFirstPartition(pointMs, other, surviving, WarningCode.LOST_IN_ROLLBACK.of("h1-b-1", "")));
+        assertReported(
+                () -> checkFirstPartition(pointMs, other, surviving, WarningCode.LOST_IN_ELECTION.of("h1-b-0", "")));
+    }
+
+    @Test
+    void aTopicThatARollbackTookMayBeMissingOnlyIfThePlanNamesThatRollback() {
+        nextMillisecond();
+        world.model(Side.EAST).snapshot();
+        put(Side.EAST, new Listing(new UUID(5, 5), "h1-b", 2), logs.get(0), logs.get(1));
+        nextMoment();
+        long pointMs = nextMoment();
+        nextMoment();
+        nextMillisecond();
+        world.rollBack(Side.EAST);
+        Destination destination = new Destination(Destination.Action.CREATE, NAME, NAME, "", null, null);
+        List<TopicPlan> topics =
+                List.of(new TopicPlan(original.id(), NAME, destination, 1, Map.of(), List.of(), false));
+        List<PlanWarning> stopped = List.of(WarningCode.CLUSTER_NOT_RUNNING.of(NAME, ""));
+
+        new RestoreCheck(world, east, plan(pointMs, topics, List.of(), stopped)).checkPlan(RestoreOptions.defaults());
+        assertReported(() -> new RestoreCheck(world, east, plan(pointMs, topics, List.of(), List.of()))
+                .checkPlan(RestoreOptions.defaults()));
     }
 
     @Test
     void anOmissionAboutAnotherTopicOrCauseExcusesNoRecord() {
         Reading whole = serving(logs.get(0), 0, 0, 1, 2);
-        List<String> others =
-                List.of("Topic h1-b may lack records that it had at T", "Topic h1-a is backed up until T");
+        List<PlanWarning> others = List.of(
+                WarningCode.TRUNCATED_BY_FAILBACK.of("h1-b", ""), WarningCode.LATER_RECORDS_LEFT_OUT.of("h1-a", ""));
 
         checkTopic(east, original, others, whole, serving(logs.get(1), 0, 0, 1, 2));
         faultsOf(logs.get(1)).forEach(fault -> assertReported(() -> checkTopic(east, original, others, whole, fault)));
@@ -102,7 +132,7 @@ class RestoreExcusesTest extends InventedWorld {
     @Test
     void aFailbackThatIsNamedExcusesOnlyAShorterLog() {
         Reading whole = serving(logs.get(0), 0, 0, 1, 2);
-        List<String> truncated = List.of("Topic h1-a may lack records that it had at T");
+        List<PlanWarning> truncated = List.of(WarningCode.TRUNCATED_BY_FAILBACK.of("h1-a", ""));
 
         checkTopic(east, original, truncated, whole, serving(logs.get(1), 0, 0));
         assertReported(() -> checkTopic(east, original, List.of(), whole, serving(logs.get(1), 0, 0)));
@@ -153,23 +183,26 @@ class RestoreExcusesTest extends InventedWorld {
         return System.currentTimeMillis();
     }
 
-    private void checkFirstPartition(long atMs, Listing topic, Reading first, String... omissions) {
-        RestorePlan plan = new RestorePlan(atMs, List.of(), new TreeMap<>(), List.of(), List.of(), List.of(omissions));
+    private void checkFirstPartition(long atMs, Listing topic, Reading first, PlanWarning... omissions) {
+        RestorePlan plan = plan(atMs, List.of(), List.of(), List.of(omissions));
         new RestoreCheck(world, east, plan).checkTopic(topic.id(), topic.name(), List.of(first, serving(List.of(), 0)));
     }
 
-    private void checkPlan(List<String> problems, List<String> omissions) {
+    private void checkPlan(List<String> problems, List<PlanWarning> omissions) {
         check(east, problems, omissions).checkPlan(RestoreOptions.defaults());
     }
 
-    private void checkTopic(Archive archive, Listing topic, List<String> omissions, Reading first, Reading second) {
+    private void checkTopic(
+            Archive archive, Listing topic, List<PlanWarning> omissions, Reading first, Reading second) {
         check(archive, List.of(), omissions).checkTopic(topic.id(), NAME, List.of(first, second));
     }
 
-    private RestoreCheck check(Archive archive, List<String> problems, List<String> omissions) {
-        return new RestoreCheck(
-                world,
-                archive,
-                new RestorePlan(timeMs, List.of(), new TreeMap<>(), problems, List.of(MISSING), omissions));
+    private RestoreCheck check(Archive archive, List<String> problems, List<PlanWarning> omissions) {
+        return new RestoreCheck(world, archive, plan(timeMs, List.of(), problems, omissions));
+    }
+
+    private static RestorePlan plan(
+            long atMs, List<TopicPlan> topics, List<String> problems, List<PlanWarning> findings) {
+        return new RestorePlan(atMs, topics, new TreeMap<>(), problems, findings, new TreeMap<>(), new TreeMap<>());
     }
 }

@@ -17,12 +17,16 @@ import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.producer.Producer;
+import io.tidemark.text.internal.MirrorWarnings;
+import io.tidemark.text.internal.WarningCode;
+import io.tidemark.text.internal.Warnings;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorSpec;
 import io.tidemark.v1.MirrorSwitchOptions;
 import io.tidemark.v1.MirrorTail;
+import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.SwitchMirrorRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -143,10 +147,10 @@ final class TransactionHistory implements AutoCloseable {
         List<Long> agesMs = target.admin().mirrors().describe(name).getPartitionsList().stream()
                 .map(MirrorPartitionStatus::getRecoveryPointMs)
                 .toList();
-        List<String> warnings =
-                target.admin().mirrors().failover(name).getLink().getFailoverWarningsList();
+        List<PlanWarning> warnings = MirrorWarnings.ofFailover(
+                target.admin().mirrors().failover(name).getLink());
         // No partition is paused, stopped or added, so the cut never leaves one behind.
-        assertThat(warnings).noneMatch(line -> line.contains("is behind the others"));
+        assertThat(warnings).noneMatch(WarningCode.TRANSACTION_COPY_BEHIND::isCodeOf);
         dropped = checkTarget("the failover", agesMs.contains(-1L) ? 0 : describedMs - Collections.max(agesMs));
         dropped.forEach(attempt -> attempt.lost = true);
         boolean voided = target.admin().mirrors().describe(name).getPartitionsList().stream()
@@ -300,7 +304,7 @@ final class TransactionHistory implements AutoCloseable {
         List<String> ids = values.stream().map(Attempt::idOf).toList();
         assertThat(allValues).containsAll(values);
         if (allValues.stream().anyMatch(value -> ids.contains(Attempt.idOf(value)) && !values.contains(value))) {
-            assertThat(plan.omissions()).anyMatch(line -> line.contains("which this restore leaves out"));
+            assertThat(Warnings.errors(plan.findings())).anyMatch(WarningCode.PARTIAL_TOPICS_LEFT_OUT::isCodeOf);
             tally.add("restore of a part of a transaction");
         }
     }

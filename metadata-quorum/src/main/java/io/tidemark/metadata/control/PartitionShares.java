@@ -7,10 +7,12 @@ import io.tidemark.metadata.control.internal.ClusterDraft;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.security.FairShare;
 import io.tidemark.security.SecurityNames;
+import io.tidemark.text.internal.UncodedMessages;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.PartitionCreatorRecord;
 import java.util.List;
@@ -22,14 +24,13 @@ import java.util.stream.Stream;
 
 /** Keeps the partitions that a user adds within its {@link FairShare} of every broker. Deleted topics count until they are purged. */
 public final class PartitionShares {
-    private static final String REFUSAL = " has used up its share of the partitions of broker ";
 
     private PartitionShares() {}
 
-    /** Whether an answer is a refusal by this rule. */
+    /** Whether an answer is a refusal by this rule. No other refusal of an addition names a partition. */
     public static boolean isRefusal(CommandAnswer answer) {
         return answer.error() == ErrorCode.ERROR_CODE_INVALID_PARTITIONS
-                && answer.message().contains(REFUSAL);
+                && (!answer.partitions().isEmpty() || UncodedMessages.isShareRefusal(answer.message()));
     }
 
     static Decision decide(ClusterDraft cluster, AddWithinShare command) {
@@ -51,9 +52,11 @@ public final class PartitionShares {
                 long own = held.getOrDefault(broker.getKey(), 0L) + broker.getValue();
                 long all = used.getOrDefault(broker.getKey(), 0L) + broker.getValue();
                 if (!FairShare.allows(own, all, command.brokerPartitions())) {
-                    return cluster.refused(
-                            ErrorCode.ERROR_CODE_INVALID_PARTITIONS,
-                            SecurityNames.USER_PREFIX + command.user() + REFUSAL + broker.getKey() + ": it would have "
+                    return refusal(
+                            image,
+                            new PartitionKey(topic.topicId(), first),
+                            SecurityNames.USER_PREFIX + command.user() + UncodedMessages.SHARE_USED_UP + broker.getKey()
+                                    + ": it would have "
                                     + own + " of " + all + ", and max.broker.partitions is "
                                     + command.brokerPartitions()
                                     + "; use fewer partitions, purge unused topics, or raise that setting");
@@ -69,6 +72,12 @@ public final class PartitionShares {
                             .build());
         }
         return cluster.done(unlimited.answer());
+    }
+
+    private static Decision refusal(ClusterImage image, PartitionKey first, String message) {
+        ErrorCode error = ErrorCode.ERROR_CODE_INVALID_PARTITIONS;
+        List<CommandAnswer.PartitionOutcome> refused = List.of(new CommandAnswer.PartitionOutcome(first, error, null));
+        return new Decision(null, new CommandAnswer(error, message, image.index(), -1, null, refused, -1));
     }
 
     private static Stream<PartitionImage> partitionsOf(String user, ClusterImage image) {

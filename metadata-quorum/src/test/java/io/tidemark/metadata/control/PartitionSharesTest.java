@@ -35,6 +35,11 @@ class PartitionSharesTest {
 
         CommandAnswer refused = add("greedy", topic("b", 20, 3));
         assertThat(refused).matches(PartitionShares::isRefusal);
+        assertThat(new CommandAnswer(refused.error(), "reworded", 0, -1, null, refused.partitions(), -1))
+                .matches(PartitionShares::isRefusal);
+        assertThat(CommandAnswer.failed(refused.error(), refused.message(), 0))
+                .as("from release 0.4.0")
+                .matches(PartitionShares::isRefusal);
         assertThat(refused.message()).startsWith("User:greedy has used up its share");
         assertThat(image.topic("b")).isNull();
         assertThat(add("tenant", topic("b", 100, 3)).isOk()).isTrue();

@@ -23,6 +23,7 @@ import io.tidemark.mirror.copy.CopyState;
 import io.tidemark.mirror.copy.CopyStatus;
 import io.tidemark.mirror.sync.Cuts;
 import io.tidemark.mirror.sync.Links;
+import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.DescribeMirrorRequest;
 import io.tidemark.v1.MirrorCutHold;
 import io.tidemark.v1.MirrorDescription;
@@ -187,6 +188,11 @@ final class LinkDescriptions {
                     result.add(stored(image, topic, status.partition().partition())
                             .setState(stateOf(status.state()))
                             .setMessage(status.message())
+                            .setStopCode(
+                                    status.state().isStopped()
+                                            ? WarningCode.valueOf(status.state().name())
+                                                    .name()
+                                            : "")
                             .setEndOffset(status.committedOffset())
                             .setSourceEndOffset(status.sourceEndOffset())
                             .setLagRecords(status.lagRecords(image))

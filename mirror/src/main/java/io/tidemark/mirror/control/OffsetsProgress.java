@@ -4,6 +4,7 @@ package io.tidemark.mirror.control;
 import com.google.protobuf.ByteString;
 import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.mirror.control.SourceOffsetsPartition.Pending;
+import io.tidemark.text.internal.Names;
 import io.tidemark.v1.MirrorCutHold;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -92,7 +93,6 @@ record OffsetsProgress(Map<Integer, SourceOffsetsPartition> partitions, Set<Byte
     }
 
     private static String named(List<Integer> numbers) {
-        return OffsetsTopic.NAME + "-" + numbers.get(0)
-                + (numbers.size() > 1 ? " and " + (numbers.size() - 1) + " more" : "");
+        return OffsetsTopic.NAME + "-" + numbers.get(0) + Names.andMore(numbers.size() - 1);
     }
 }

@@ -14,6 +14,7 @@ import io.tidemark.mirror.source.internal.UnlistedStates;
 import io.tidemark.mirror.sync.LinkFilter;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.SwitchoverCheck;
+import io.tidemark.text.internal.Names;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionStatus;
@@ -131,7 +132,7 @@ record ReversalCheck(SortedMap<String, String> causes, boolean lasting) {
         List<String> lines = new ArrayList<>();
         for (Map.Entry<String, String> cause : causes.entrySet()) {
             if (lines.size() == LINES_MAX - 1 && causes.size() > LINES_MAX) {
-                lines.add("and " + (causes.size() - lines.size()) + " more topics");
+                lines.add(Names.andMore(causes.size() - lines.size()).strip() + " topics");
                 break;
             }
             String line = cause.getKey() + ": " + cause.getValue();

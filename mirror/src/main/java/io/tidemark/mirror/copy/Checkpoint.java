@@ -2,12 +2,14 @@
 package io.tidemark.mirror.copy;
 
 import io.tidemark.engine.request.WireIds;
+import io.tidemark.text.internal.MirrorWarnings;
 import io.tidemark.v1.HistoryPosition;
 import io.tidemark.v1.MirrorCutRange;
 import io.tidemark.v1.MirrorGap;
 import io.tidemark.v1.MirrorPartitionRecord;
 import io.tidemark.v1.MirrorPartitionRecordOrBuilder;
 import io.tidemark.v1.MirrorReplacements;
+import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.SourceEpoch;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,8 +152,12 @@ final class Checkpoint {
         }
     }
 
-    void stop(String reason) {
-        change().setStopReason(reason);
+    void stop(PlanWarning cause, boolean storesCode) {
+        change().setStopReason(cause.getMessage()).setStopCode(storesCode ? cause.getCode() : "");
+    }
+
+    CopyState stopState() {
+        return MirrorWarnings.isTruncated(row) ? CopyState.SOURCE_TRUNCATED : CopyState.TOMBSTONES_EXPIRED;
     }
 
     /**

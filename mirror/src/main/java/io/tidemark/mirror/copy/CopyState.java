@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.copy;
 
+import io.tidemark.text.internal.UncodedMessages;
+
 /** What the copier of a partition is doing. */
 public enum CopyState {
     /** The source has not responded since this broker became the leader. */
@@ -39,8 +41,8 @@ public enum CopyState {
         };
     }
 
-    /** Whether a stored stop reason says that the source lost records that were copied. */
+    /** Whether a stop reason that was stored without a code says that the source lost records that were copied. */
     public static boolean isTruncation(String stopReason) {
-        return StopReasons.stateOf(stopReason) == SOURCE_TRUNCATED;
+        return UncodedMessages.isTruncation(stopReason);
     }
 }

@@ -18,6 +18,7 @@ import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.ImportRequest;
 import io.tidemark.v1.ImportResponse;
 import io.tidemark.v1.MirrorPartitionRecord;
+import io.tidemark.v1.PlanWarning;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -203,9 +204,8 @@ final class PartitionCopier {
             }
             case TRIMMED -> skipTo(((SourceRead.BelowStart) read).logStartOffset(), answered);
             case TRUNCATED ->
-                checkpoint.stop(StopReasons.truncated(
-                        task.source(), ((SourceRead.Diverged) read).endOffset(), copy.endOffset()));
-            case ROLLED_BACK, START_RECEDED -> checkpoint.stop(StopReasons.replaced(task.source(), lastEndOffset));
+                stop(StopReasons.truncated(task.source(), ((SourceRead.Diverged) read).endOffset(), copy.endOffset()));
+            case ROLLED_BACK, START_RECEDED -> stop(StopReasons.replaced(task.source(), lastEndOffset));
             case STALE_LEADER -> {
                 // If the truncation is real, a failback must not take the source's new records for copied.
                 checkpoint.raiseUnverified(copy.endOffset());
@@ -352,7 +352,7 @@ final class PartitionCopier {
                 reject(source, offset, "the source returned a batch that ends at " + endOffset);
                 return i;
             } else if (i == intact) {
-                checkpoint.stop(StopReasons.tombstonesExpired(task.source(), offset));
+                stop(StopReasons.tombstonesExpired(task.source(), offset));
                 return i;
             } else if (!checkpoint.putEpoch(
                     RecordBatch.leaderEpoch(batch), offset, endOffset, queue.committedOffset())) {
@@ -444,14 +444,17 @@ final class PartitionCopier {
         return checkpoint.poll(nowMs);
     }
 
+    private void stop(PlanWarning cause) {
+        checkpoint.stop(cause, task.storesReplacements());
+    }
+
     private boolean isStopped() {
         return !checkpoint.row().getStopReason().isEmpty();
     }
 
     CopyStatus status(String link) {
         if (isStopped()) {
-            String reason = checkpoint.row().getStopReason();
-            return status(link, StopReasons.stateOf(reason), reason);
+            return status(link, checkpoint.stopState(), checkpoint.row().getStopReason());
         } else if (paused) {
             return status(link, CopyState.PAUSED, "");
         } else if (source.message().isEmpty() && flight != null && flight.isSilent(clock.monotonicMs())) {

@@ -3,36 +3,35 @@ package io.tidemark.mirror.copy;
 
 import io.tidemark.mirror.source.SourcePartition;
 import io.tidemark.text.internal.UncodedMessages;
+import io.tidemark.text.internal.WarningCode;
+import io.tidemark.v1.PlanWarning;
 
-/** The messages about a copy that does not, or may not, continue its source. The stored text identifies the state. */
+/** The messages about a copy that does not, or may not, continue its source. */
 final class StopReasons {
-
     private static final String REMEDY = ". The mirror keeps its records; resync it to copy the topic again";
 
     private StopReasons() {}
 
-    static CopyState stateOf(String reason) {
-        return UncodedMessages.isTruncation(reason) ? CopyState.SOURCE_TRUNCATED : CopyState.TOMBSTONES_EXPIRED;
+    static PlanWarning truncated(SourcePartition source, long lostOffset, long copiedEndOffset) {
+        return WarningCode.SOURCE_TRUNCATED.of(
+                UncodedMessages.TRUNCATED + ": " + source + " lost its records from offset " + lostOffset
+                        + " or earlier, and they were copied up to " + copiedEndOffset + REMEDY);
     }
 
-    static String truncated(SourcePartition source, long lostOffset, long copiedEndOffset) {
-        return UncodedMessages.TRUNCATED + ": " + source + " lost its records from offset " + lostOffset
-                + " or earlier, and they were copied up to " + copiedEndOffset + REMEDY;
-    }
-
-    static String replaced(SourcePartition source, long copiedEndOffset) {
-        return UncodedMessages.TRUNCATED + ": " + source + " no longer has the records that were copied up to offset "
-                + copiedEndOffset + ", as after a start from older data" + REMEDY;
+    static PlanWarning replaced(SourcePartition source, long copiedEndOffset) {
+        return WarningCode.SOURCE_TRUNCATED.of(
+                UncodedMessages.TRUNCATED + ": " + source + " no longer has the records that were copied up to offset "
+                        + copiedEndOffset + ", as after a start from older data" + REMEDY);
     }
 
     static String endsBelow(SourcePartition source, long endOffset) {
         return source + " ends below offset " + endOffset + "; waiting to see whether it lost records";
     }
 
-    static String tombstonesExpired(SourcePartition source, long offset) {
-        return "tombstones of " + source + " after offset " + offset
+    static PlanWarning tombstonesExpired(SourcePartition source, long offset) {
+        return WarningCode.TOMBSTONES_EXPIRED.of("tombstones of " + source + " after offset " + offset
                 + " may have expired before they were copied (delete.retention.ms), so deleted keys could survive here."
-                + " Raise delete.retention.ms on the source topic above the time that a full copy takes" + REMEDY;
+                + " Raise delete.retention.ms on the source topic above the time that a full copy takes" + REMEDY);
     }
 
     static String unverified(long endOffset) {

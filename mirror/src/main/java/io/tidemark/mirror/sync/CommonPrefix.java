@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.sync;
 
-import io.tidemark.mirror.copy.CopyState;
 import io.tidemark.record.Batches;
 import io.tidemark.record.RecordBatch;
+import io.tidemark.text.internal.MirrorWarnings;
 import io.tidemark.v1.FetchedPartition;
 import io.tidemark.v1.MirrorPartitionRecord;
 import io.tidemark.v1.TransferInfo;
@@ -84,7 +84,7 @@ public final class CommonPrefix {
     public static long tailStart(long fork, long oldEndOffset, Side old, Side promoted, MirrorPartitionRecord copier) {
         boolean replaced = oldEndOffset < fork
                 || copier.getUnverifiedEndOffset() > old.startOffset()
-                || CopyState.isTruncation(copier.getStopReason())
+                || MirrorWarnings.isTruncated(copier)
                 || (fork > 0 && differ(old.last(), promoted.last()));
         return replaced ? Math.min(fork, Math.max(0, old.startOffset())) : fork;
     }

@@ -60,7 +60,8 @@ final class TidemarkBatches implements BatchSource {
         }
         NodeAddress node = new NodeAddress(leaders.get(0).host(), leaders.get(0).port());
         ManagedChannel channel = connections.channel(node, Lane.FETCH);
-        CallOptions options = CallOptions.DEFAULT
+        OversizeWatch oversize = new OversizeWatch();
+        CallOptions options = oversize.addTo(CallOptions.DEFAULT)
                 .withDeadlineAfter(SourceFetch.TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .withMaxInboundMessageSize(fetch.responseMaxBytes());
         ClientCall<FetchRequest, FetchResponse> call = channel.newCall(FETCH, options);
@@ -80,8 +81,7 @@ final class TidemarkBatches implements BatchSource {
             @Override
             public void onError(Throwable failure) {
                 CallFault fault = CallFault.of(failure);
-                // gRPC has one status code for this and for an overloaded server.
-                boolean tooLarge = fault.message().contains("exceeds maximum size");
+                boolean tooLarge = oversize.explains(failure);
                 if (fault.isConnectionFault()) {
                     connections.drop(node, Lane.FETCH, channel);
                 }

@@ -3,6 +3,7 @@ package io.tidemark.text.internal;
 
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorLinkOrBuilder;
+import io.tidemark.v1.MirrorPartitionRecordOrBuilder;
 import io.tidemark.v1.MirrorPlan;
 import io.tidemark.v1.MirrorPlanOrBuilder;
 import io.tidemark.v1.PlanWarning;
@@ -52,6 +53,13 @@ public final class MirrorWarnings {
     /** The warnings of the switch that reversed a link. */
     public static List<PlanWarning> ofReversal(MirrorLinkOrBuilder link) {
         return read(link.getFindingsList(), link.getFullCopiesList());
+    }
+
+    /** Whether a copy has stopped because its source lost copied records. */
+    public static boolean isTruncated(MirrorPartitionRecordOrBuilder copier) {
+        return copier.getStopCode().isEmpty()
+                ? UncodedMessages.isTruncation(copier.getStopReason())
+                : copier.getStopCode().equals(WarningCode.SOURCE_TRUNCATED.name());
     }
 
     /** The names in a link's list of uncopied topics, which can end with a note. No topic's name has a space. */

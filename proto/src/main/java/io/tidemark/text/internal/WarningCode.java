@@ -168,7 +168,119 @@ public enum WarningCode {
     /** A copy that leaves its link without a switch shows all its records, even those of incomplete transactions. */
     COPY_LEAVES_LINK(WARNING_SEVERITY_WARNING),
     /** The warning comes from release 0.4.0 or older, or was stored below feature level 12. Read the message. */
-    UNCLASSIFIED(WARNING_SEVERITY_WARNING);
+    UNCLASSIFIED(WARNING_SEVERITY_WARNING),
+
+    // ## Stopped copies
+    /** The source no longer continues the copied log, as after an unclean election or a start from older data. The target may have the only copy of some records. {@code mirror resync} keeps it as {@code NAME.diverged.N} and copies the topic again. */
+    SOURCE_TRUNCATED(WARNING_SEVERITY_ERROR),
+    /** Deleted records are back on the source, usually after a start from older data. New records are still copied, but group offsets are not, and a switchover is refused. Resync the topic, or trim those offsets on the source. After a leader change, the source's retention does that. */
+    SOURCE_STARTS_EARLIER(WARNING_SEVERITY_ERROR),
+    /** The copy fell more than {@code delete.retention.ms} behind a compacted topic. Raise that setting on the source, then resync. */
+    TOMBSTONES_EXPIRED(WARNING_SEVERITY_ERROR),
+    /** The next batch is corrupt, or too large for the target. Fix the cause in the message, and copying resumes. A resync would stop at the same batch. */
+    BATCH_REJECTED(WARNING_SEVERITY_ERROR),
+    /** The source topic was deleted. Copying resumes if it is undeleted. */
+    SOURCE_DELETED(WARNING_SEVERITY_ERROR),
+    /** Another topic has the source topic's name, as after a restore. Resync to copy that one. */
+    SOURCE_RECREATED(WARNING_SEVERITY_ERROR),
+
+    // ## Records and topics in a restore
+    /** With {@code --replace}, these topics lose what they got after the restored time. It stays readable in the renamed topics. */
+    RECORDS_DISCARDED(WARNING_SEVERITY_LOSS),
+    /** The backup lacks records or group offsets of that time, and you passed {@code --allow-gaps}. Transactions can be partial too. Choose another time. */
+    BACKUP_INCOMPLETE(WARNING_SEVERITY_ERROR),
+    /** A pack is missing or no index lists these offsets, and you passed {@code --allow-gaps}. Recover the object. */
+    OFFSETS_LOST(WARNING_SEVERITY_ERROR),
+    /** The cluster later [started from older data](backup-results.md#records-that-the-cluster-lost), before the backup had read these partitions up to the restored time. Choose a time that {@code backup list} shows. */
+    LOST_IN_ROLLBACK(WARNING_SEVERITY_ERROR),
+    /** The same after an unclean election. */
+    LOST_IN_ELECTION(WARNING_SEVERITY_ERROR),
+    /** The whole cluster was stopped at the restored time, or it started from older disks. Pass the {@code --to-time} that the message names. */
+    CLUSTER_NOT_RUNNING(WARNING_SEVERITY_ERROR),
+    /** A failback truncated the topic before the backup had reached the restored time. Read the records in {@code NAME.diverged.N}. */
+    TRUNCATED_BY_FAILBACK(WARNING_SEVERITY_ERROR),
+    /** The default time leaves out more than a minute of a topic's records. The message names the options that include them. */
+    LATER_RECORDS_LEFT_OUT(WARNING_SEVERITY_ERROR),
+    /** The records around the restored time have [approximate arrival times](../internals/imports.md), so the partition ends too early or too late. Choose another time, or pass {@code --to-offset}. */
+    END_APPROXIMATE(WARNING_SEVERITY_ERROR),
+    /** Records arrived or transactions committed while a clock was ahead, so they are left out or their input is skipped. Pass a later {@code --to-time}, as the message says. */
+    CLOCK_WAS_AHEAD(WARNING_SEVERITY_ERROR),
+    /** A {@code --topic} pattern matches nothing. Check {@code backup list}. */
+    PATTERN_MATCHES_NOTHING(WARNING_SEVERITY_ERROR),
+    /** The backup has the topic only at other times. A warning if it cannot have existed then, or had a name that you did not select. */
+    TOPIC_NOT_IN_BACKUP(WARNING_SEVERITY_ERROR),
+    /** The topic existed, but [no backup had read it](backup-results.md#topics-that-no-backup-has-read). The subjects are its names. */
+    TOPIC_NEVER_READ(WARNING_SEVERITY_ERROR),
+    /** A topic may have been created and deleted between two backups. Name each topic with {@code --topic}. A warning below feature level 11. */
+    TOPICS_UNKNOWN(WARNING_SEVERITY_ERROR),
+    /** The topic was replaced between the two backups around the restored time. For the other one, choose an earlier or a later time. A warning if their writes show which was in use. */
+    TOPIC_REPLACED(WARNING_SEVERITY_ERROR),
+    /** The restored time is after a failover, so the topic has the records that the failover lost, and lacks those of the other site. Restore that site's backup. {@code --allow-mirror} makes it a warning. */
+    WRITES_HAD_MOVED(WARNING_SEVERITY_ERROR),
+    /** The backed-up cluster was a mirror, so records can be missing, transactions partial and group offsets older. Back up the link's source. {@code --allow-mirror} makes it a warning, and so does a promotion before the restored time. */
+    BACKUP_OF_MIRROR(WARNING_SEVERITY_ERROR),
+    /** A topic of this name was deleted and created again. The message gives the time that restores the earlier one. */
+    EARLIER_TOPIC_LEFT_OUT(WARNING_SEVERITY_WARNING),
+
+    // ## Transactions in a restore
+    /** {@code --topic} or {@code --skip-groups} leaves out topics or group offsets that transactions write to, or that no backup has read. Restore all of them together. */
+    PARTIAL_TOPICS_LEFT_OUT(WARNING_SEVERITY_ERROR),
+    /** {@code --by record-time} or {@code --to-offset} selects single records of transactions. Use only {@code --to-time}. */
+    PARTIAL_RECORDS_SELECTED(WARNING_SEVERITY_ERROR),
+    /** The backup's filter left out a topic, or its user could not see every topic. Back up all topics, as a user with Describe on all of them. */
+    PARTIAL_BACKUP_FILTERED(WARNING_SEVERITY_ERROR),
+    /** The brokers' clocks differed by more than 250 ms in the backup's last 15 minutes, and the restored time is that close to its end. Pass the {@code --to-time} that the message names. */
+    PARTIAL_CLOCKS_DIFFER(WARNING_SEVERITY_ERROR),
+    /** Release 0.2.0 backed up the transactions, and does not track commits. Upgrade the backup. */
+    PARTIAL_OLD_BACKUP(WARNING_SEVERITY_ERROR),
+    /** The cluster was rolled back while the backup had read only some partitions. Pass the {@code --to-time} that the message names. No option accepts it. */
+    PARTIAL_AFTER_ROLLBACK(WARNING_SEVERITY_ERROR),
+    /** Another error leaves out records, which can belong to transactions. */
+    PARTIAL_RECORDS_MISSING(WARNING_SEVERITY_WARNING),
+
+    // ## Groups in a restore
+    /** The group had not committed in a partition by the restored time. [Give it a position](../operations/restore.md#groups-without-offsets). A warning with {@code --skip-groups}. */
+    GROUP_WITHOUT_OFFSET(WARNING_SEVERITY_ERROR),
+    /** The restore cannot name all groups that it leaves without offsets. An error only if ACLs hide groups from a restore with {@code --replace}. */
+    GROUPS_UNKNOWN(WARNING_SEVERITY_ERROR),
+    /** ACLs hid the group offsets from the backup, so consumers lose their positions. [Grant access](backup-details.md#permissions), or pass {@code --skip-groups}. A warning if a drill only finds none. */
+    NO_GROUP_OFFSETS(WARNING_SEVERITY_ERROR),
+    /** Groups do not get their configs or share state, because the restoring user lacks AlterConfigs, the feature level is too low, or the backup lacks them. Set them before the groups start. A warning for groups that get no offsets. */
+    GROUP_CONFIGS_NOT_RESTORED(WARNING_SEVERITY_ERROR),
+    /** A share group's dead-letter topic is neither in this cluster nor restored. Create it before the group starts, and with ACLs [confirm it](share-groups.md#copied-share-groups). A warning for groups that get no offsets. */
+    DEAD_LETTER_TOPIC_MISSING(WARNING_SEVERITY_ERROR),
+    /** With {@code --from-tier}, a group skips records that have expired. Restore the topic without that option. */
+    GROUP_SKIPS_EXPIRED(WARNING_SEVERITY_ERROR),
+    /** Groups have never committed in a partition of their topics that has records, as in the source. */
+    GROUP_NEVER_COMMITTED(WARNING_SEVERITY_WARNING),
+    /** These groups keep the configs that they have in this cluster. */
+    GROUP_CONFIGS_KEPT(WARNING_SEVERITY_WARNING),
+    /** Dead letters are written with the rights of the users who configured them, who need those rights here. */
+    DEAD_LETTER_RIGHTS_NEEDED(WARNING_SEVERITY_WARNING),
+
+    // ## The target of a restore
+    /** A drill could not delete its scratch data or record its result, or its recovery point is in the future. */
+    DRILL_INCOMPLETE(WARNING_SEVERITY_ERROR),
+    /** The topic's replication factor or configs differ from the backup's. */
+    SETTINGS_DIFFER(WARNING_SEVERITY_WARNING),
+    /** The topic was read-only, and is restored so. */
+    RESTORED_READ_ONLY(WARNING_SEVERITY_WARNING),
+    /** The topic was already restored to this point. Pass {@code --replace} to restore it again. */
+    ALREADY_RESTORED(WARNING_SEVERITY_WARNING),
+    /** The topic belongs to another unfinished restore. Delete it if that was abandoned. */
+    OTHER_RESTORE_UNFINISHED(WARNING_SEVERITY_WARNING),
+    /** A link has made topics of this cluster read-only, so the applications may run at the link's site. */
+    SITE_NOT_ACTIVE(WARNING_SEVERITY_WARNING),
+    /** The disks may be too small. With {@code --by record-time}, only an upper bound is known. */
+    SPACE_MAY_NOT_SUFFICE(WARNING_SEVERITY_WARNING),
+    /** A standby keeps the old records until you resync it. */
+    STANDBY_NEEDS_RESYNC(WARNING_SEVERITY_WARNING),
+    /** With {@code --from-tier}, these partitions begin later than in the backup, because of the old cluster's retention. */
+    TIER_RECORDS_EXPIRED(WARNING_SEVERITY_WARNING),
+    /** With {@code --from-tier}, records are still copied from the backup, for the reason given. */
+    TIER_NOT_USED(WARNING_SEVERITY_WARNING),
+    /** How much the restore takes over from the tier. */
+    TIER_TAKEOVER(WARNING_SEVERITY_INFO);
 
     private final WarningSeverity severity;
 

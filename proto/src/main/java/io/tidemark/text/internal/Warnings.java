@@ -43,6 +43,11 @@ public final class Warnings {
                 .toList();
     }
 
+    /** Those that make a command exit with 3. */
+    public static List<PlanWarning> errors(Collection<PlanWarning> warnings) {
+        return warnings.stream().filter(Warnings::isError).toList();
+    }
+
     /** Their sentences. */
     public static List<String> messages(Collection<PlanWarning> warnings) {
         return warnings.stream().map(PlanWarning::getMessage).toList();

@@ -6,12 +6,14 @@ import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.restore.plan.RestoreOptions.Flag;
 import io.tidemark.text.Times;
 import io.tidemark.text.internal.Names;
+import io.tidemark.text.internal.WarningCode;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeSet;
 
 /** Reports what the failovers and failbacks of the backed-up cluster mean for a restore to a point in time. */
 final class Failovers {
@@ -41,11 +43,14 @@ final class Failovers {
     void report() {
         if (!movedMs.isEmpty()) {
             findings.doubt(
-                    "Another cluster took over the writes of " + Names.brief(movedMs.keySet()) + " in a failover at "
-                            + Times.format(Collections.min(movedMs.values()))
-                            + ". Unless they had moved back, this restore lacks what that cluster accepted, and has what the failover lost."
-                            + " Restore that cluster's backup, or choose an earlier time.",
-                    Flag.ALLOW_MIRROR);
+                    Flag.ALLOW_MIRROR,
+                    WarningCode.WRITES_HAD_MOVED.of(
+                            new TreeSet<>(movedMs.keySet()),
+                            "Another cluster took over the writes of " + Names.brief(movedMs.keySet())
+                                    + " in a failover at "
+                                    + Times.format(Collections.min(movedMs.values()))
+                                    + ". Unless they had moved back, this restore lacks what that cluster accepted, and has what the failover lost."
+                                    + " Restore that cluster's backup, or choose an earlier time."));
         }
     }
 
@@ -54,10 +59,12 @@ final class Failovers {
         for (TopicHistory.Version version : topic.versions()) {
             Window unread = version.truncatedUnread();
             if (unread != null && unread.contains(timeMs)) {
-                findings.omission("Topic " + name + " may lack records that it had at " + Times.format(timeMs)
-                        + ": a failback truncated it at " + Times.format(unread.lastMs())
-                        + ", before the backup had reached that time. The failback kept them in " + name
-                        + ".diverged.N.");
+                findings.add(WarningCode.TRUNCATED_BY_FAILBACK.of(
+                        name,
+                        "Topic " + name + " may lack records that it had at " + Times.format(timeMs)
+                                + ": a failback truncated it at " + Times.format(unread.lastMs())
+                                + ", before the backup had reached that time. The failback kept them in " + name
+                                + ".diverged.N."));
                 return;
             }
         }

@@ -8,6 +8,8 @@ import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.catalog.Window;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.text.Times;
+import io.tidemark.text.internal.WarningCode;
+import io.tidemark.text.internal.Warnings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +19,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -59,15 +60,20 @@ record NameHolders(BackupContents backup, RestoreOptions options, PlanFindings f
                 }
             }
             boolean isProven = !isDoubtful && hasWrites != written.contains(each.older.id());
-            Consumer<String> report = isProven ? findings::warning : findings::omission;
-            report.accept("Topic " + name + " was replaced between " + Times.format(each.newer.notBeforeMs()) + " and "
-                    + Times.format(each.first.seenMs())
-                    + (isProven ? ". Judging by their writes," : ". Their writes do not show when, and")
-                    + " this restore uses the "
-                    + (moved
-                            ? "newer topic. For the older one, choose an earlier"
-                            : "older topic. For the newer one, choose a later")
-                    + " --to-time.");
+
+            findings.add(Warnings.errorIf(
+                    !isProven,
+                    WarningCode.TOPIC_REPLACED.of(
+                            name,
+                            "Topic " + name + " was replaced between " + Times.format(each.newer.notBeforeMs())
+                                    + " and "
+                                    + Times.format(each.first.seenMs())
+                                    + (isProven ? ". Judging by their writes," : ". Their writes do not show when, and")
+                                    + " this restore uses the "
+                                    + (moved
+                                            ? "newer topic. For the older one, choose an earlier"
+                                            : "older topic. For the newer one, choose a later")
+                                    + " --to-time.")));
         }
         return holders;
     }

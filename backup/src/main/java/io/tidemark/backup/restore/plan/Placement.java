@@ -5,6 +5,7 @@ import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.restore.plan.Destination.Action;
 import io.tidemark.backup.restore.plan.SourceSelection.Source;
 import io.tidemark.backup.source.TopicIds;
+import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicFence;
 import io.tidemark.v1.TopicState;
@@ -58,8 +59,11 @@ final class Placement {
                 : resumed.getPartitions(0).getReplicasCount();
         boolean readOnly = source.settings().readOnly() != null;
         if (readOnly) {
-            findings.warning("Topic " + sourceName
-                    + " was read-only and is restored read-only. Change that with 'tidemark topic set-state'.");
+            findings.add(
+                    WarningCode.RESTORED_READ_ONLY.of(
+                            sourceName,
+                            "Topic " + sourceName
+                                    + " was read-only and is restored read-only. Change that with 'tidemark topic set-state'."));
         }
         return new TopicPlan(
                 source.id(),
@@ -75,17 +79,19 @@ final class Placement {
     void finish(List<TopicPlan> topics) {
         unfinished
                 .values()
-                .forEach(topic -> findings.warning("Topic " + topic.getName()
-                        + " belongs to another unfinished restore. Delete it if that restore was abandoned."));
+                .forEach(topic -> findings.add(WarningCode.OTHER_RESTORE_UNFINISHED.of(
+                        topic.getName(),
+                        "Topic " + topic.getName()
+                                + " belongs to another unfinished restore. Delete it if that restore was abandoned.")));
         if (options.scratchPrefix().isEmpty()) {
             // A diverged topic keeps its fence after the writes have returned.
             target.topics().stream()
                     .filter(topic -> !topic.getStatus().getOwner().equals(ReservedNames.DIVERGED_OWNER))
                     .flatMap(topic -> fenceOf(topic).stream())
                     .findFirst()
-                    .ifPresent(link ->
-                            findings.caveat("Link " + link + " has made topics of this cluster read-only. If the"
-                                    + " applications run at its site, they do not see what is restored here."));
+                    .ifPresent(link -> findings.caveat(WarningCode.SITE_NOT_ACTIVE.of(
+                            "Link " + link + " has made topics of this cluster read-only. If the"
+                                    + " applications run at its site, they do not see what is restored here.")));
         }
         if (options.replicationFactor() > target.brokerCount()) {
             findings.problem("The replication factor " + options.replicationFactor()
@@ -107,7 +113,7 @@ final class Placement {
             String text = "The restore needs up to " + (needed >> 20) + " MiB for all replicas, but the brokers have "
                     + (usable >> 20) + " MiB free.";
             if (options.byRecordTime()) {
-                findings.warning(text);
+                findings.add(WarningCode.SPACE_MAY_NOT_SUFFICE.of(text));
             } else {
                 findings.problem(text + " Add space, select fewer topics or lower --replication-factor.");
             }
@@ -123,9 +129,11 @@ final class Placement {
                     .filter(found -> found.content().equals(owner.content()))
                     .isPresent();
             if (isOurs && resumed == null && !options.has(RestoreOptions.Flag.REPLACE)) {
-                findings.warning(
-                        "Topic " + name
-                                + " was already restored to this point and may have changed since. Pass --replace to restore it again.");
+                findings.add(
+                        WarningCode.ALREADY_RESTORED.of(
+                                name,
+                                "Topic " + name
+                                        + " was already restored to this point and may have changed since. Pass --replace to restore it again."));
                 return continued(Action.DONE, name, holder, null);
             }
             replaced = replace(sourceName, name, holder);
@@ -188,8 +196,10 @@ final class Placement {
                 .orElse(source.replicationFactor());
         int factor = Math.max(1, Math.min(wanted, target.brokerCount()));
         if (factor < wanted) {
-            findings.warning("Topic " + source.name() + " gets replication factor " + factor + " instead of " + wanted
-                    + ", because the cluster has too few brokers.");
+            findings.add(WarningCode.SETTINGS_DIFFER.of(
+                    source.name(),
+                    "Topic " + source.name() + " gets replication factor " + factor + " instead of " + wanted
+                            + ", because the cluster has too few brokers."));
         }
         return factor;
     }
@@ -207,19 +217,23 @@ final class Placement {
         int minIsr = Integer.parseInt(configs.getOrDefault(MIN_ISR, "1").strip());
         if (minIsr > factor) {
             configs.put(MIN_ISR, String.valueOf(factor));
-            findings.warning(
-                    "Topic " + source.name() + " gets " + MIN_ISR + "=" + factor + " instead of " + minIsr + ".");
+            findings.add(WarningCode.SETTINGS_DIFFER.of(
+                    source.name(),
+                    "Topic " + source.name() + " gets " + MIN_ISR + "=" + factor + " instead of " + minIsr + "."));
         }
         capRacks(source, configs, factor);
         if (!target.hasOffsetGaps() && configs.remove(OffsetGaps.CONFIG) != null) {
-            findings.warning("Topic " + source.name() + " loses " + OffsetGaps.CONFIG
-                    + ", which needs feature level 12, so its new records reuse offsets.");
+            findings.add(WarningCode.SETTINGS_DIFFER.of(
+                    source.name(),
+                    "Topic " + source.name() + " loses " + OffsetGaps.CONFIG
+                            + ", which needs feature level 12, so its new records reuse offsets."));
         }
         SortedMap<String, String> adopted = new TreeMap<>(target.defaults());
         adopted.keySet().removeIf(config -> source.effective(config).isPresent());
         if (!adopted.isEmpty()) {
-            findings.warning(
-                    "Topic " + source.name() + " had built-in defaults where it now inherits " + adopted + ".");
+            findings.add(WarningCode.SETTINGS_DIFFER.of(
+                    source.name(),
+                    "Topic " + source.name() + " had built-in defaults where it now inherits " + adopted + "."));
         }
         return Collections.unmodifiableSortedMap(configs);
     }
@@ -230,8 +244,10 @@ final class Placement {
         int possible = Math.min(wanted, Math.min(factor, target.rackCount()));
         if (possible < wanted) {
             configs.put(MIN_RACKS, String.valueOf(possible));
-            findings.warning("Topic " + source.name() + " gets " + MIN_RACKS + "=" + possible + " instead of " + wanted
-                    + ", because its replicas cannot be required in more racks here.");
+            findings.add(WarningCode.SETTINGS_DIFFER.of(
+                    source.name(),
+                    "Topic " + source.name() + " gets " + MIN_RACKS + "=" + possible + " instead of " + wanted
+                            + ", because its replicas cannot be required in more racks here."));
         }
         if (target.rackCount() == 1 && !target.defaults().containsKey(MIN_RACKS)) {
             // The cluster may not know the config, and 1 is its default.

@@ -2,106 +2,112 @@
 package io.tidemark.backup.restore.plan;
 
 import io.tidemark.backup.restore.plan.RestoreOptions.Flag;
+import io.tidemark.text.internal.Warnings;
+import io.tidemark.v1.PlanWarning;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Collects the problems and warnings of a plan. Each list keeps its first entries and counts the rest. */
+/** Collects the problems and warnings of a plan. It keeps the first of each severity, and counts the rest. */
 final class PlanFindings {
     private static final int LINES_MAX = 50;
 
     private final RestoreOptions options;
-    private final Lines problems = new Lines();
-    private final Lines warnings = new Lines();
-    private final Lines omissions = new Lines();
-    private final Set<String> caveats = new LinkedHashSet<>();
-    private final Set<String> doubts = new LinkedHashSet<>();
+    private final List<String> problems = new ArrayList<>();
+    private long unlistedProblems;
+    private final List<PlanWarning> ofParts = new ArrayList<>();
+    private final Set<PlanWarning> ofWhole = new LinkedHashSet<>();
+
+    /** By a warning that has only a code and a severity. */
+    private final Map<PlanWarning, Unlisted> unlisted = new LinkedHashMap<>();
+
+    private static final class Unlisted {
+        private final Set<String> subjects = new LinkedHashSet<>();
+        private long count;
+    }
 
     PlanFindings(RestoreOptions options) {
         this.options = options;
     }
 
     void problem(String text) {
-        problems.add(text);
-    }
-
-    void warning(String text) {
-        warnings.add(text);
-    }
-
-    /** A warning about the restore as a whole, which those about single topics must not displace. There are few. */
-    void caveat(String text) {
-        caveats.add(text);
-    }
-
-    /** A caveat that the result may be inexact: an omission, unless the operator has accepted it with the flag. */
-    void doubt(String text, Flag acceptance) {
-        if (options.has(acceptance)) {
-            caveat(text);
+        if (problems.size() < LINES_MAX) {
+            problems.add(text);
         } else {
-            String option = "--" + acceptance.name().toLowerCase(Locale.ROOT).replace('_', '-');
-            omissionOfWhole(text + " Pass " + option + " to accept that.");
+            unlistedProblems++;
         }
     }
 
-    /** A caveat that is also an omission. */
-    void omissionOfWhole(String text) {
-        caveats.add(text);
-        doubts.add(text);
+    /** A warning about a single topic or partition. */
+    void add(PlanWarning warning) {
+        if (ofParts.stream()
+                        .filter(kept -> kept.getSeverity() == warning.getSeverity())
+                        .count()
+                < LINES_MAX) {
+            ofParts.add(warning);
+            return;
+        }
+        Unlisted rest = unlisted.computeIfAbsent(
+                warning.toBuilder().clearSubjects().clearMessage().build(), kind -> new Unlisted());
+        rest.subjects.addAll(warning.getSubjectsList());
+        rest.count++;
     }
 
-    /** Something that was asked for, and that the restore leaves out or cannot establish. */
-    void omission(String text) {
-        warnings.add(text);
-        omissions.add(text);
+    /** A warning about the restore as a whole, which those about single topics must not displace. There are few. */
+    void caveat(PlanWarning warning) {
+        ofWhole.add(warning);
     }
 
-    /** Something that the backup lacks: a problem, unless the operator accepts it. */
-    void loss(String text, String remedy) {
+    /** A caveat that the result may be inexact: an error, unless the operator has accepted it with the flag. */
+    void doubt(Flag acceptance, PlanWarning error) {
+        String option = "--" + acceptance.name().toLowerCase(Locale.ROOT).replace('_', '-');
+        caveat(
+                options.has(acceptance)
+                        ? Warnings.accepted(error)
+                        : extended(error, " Pass " + option + " to accept that."));
+    }
+
+    /** Something that the backup lacks: a problem, unless the operator accepts it. The message has no full stop. */
+    void loss(PlanWarning error, String remedy) {
         if (options.has(Flag.ALLOW_GAPS)) {
-            omission(text + ".");
+            add(extended(error, "."));
         } else {
-            problem(text + ". " + remedy + ", or pass --allow-gaps to restore what the backup has.");
+            problem(error.getMessage() + ". " + remedy + ", or pass --allow-gaps to restore what the backup has.");
         }
     }
 
     List<String> problems() {
-        return problems.toList();
+        return unlistedProblems == 0
+                ? List.copyOf(problems)
+                : Stream.concat(problems.stream(), Stream.of(notShown(unlistedProblems)))
+                        .toList();
     }
 
-    List<String> warnings() {
-        return Stream.concat(warnings.toList().stream(), caveats.stream()).toList();
+    List<PlanWarning> warnings() {
+        List<PlanWarning> all = new ArrayList<>(ofParts);
+        unlisted.forEach((kind, rest) -> all.add(kind.toBuilder()
+                .addAllSubjects(rest.subjects)
+                .setMessage(notShown(rest.count) + " Their code is " + kind.getCode() + ".")
+                .build()));
+        all.addAll(ofWhole);
+        return all;
     }
 
-    List<String> omissions() {
-        return Stream.concat(omissions.toList().stream(), doubts.stream()).toList();
-    }
-
-    /** Whether there is an omission that is not about the restore as a whole. */
+    /** Whether there is an error that is not about the restore as a whole. */
     boolean omitsParts() {
-        return !omissions.kept.isEmpty();
+        return ofParts.stream().anyMatch(Warnings::isError);
     }
 
-    private static final class Lines {
-        private final List<String> kept = new ArrayList<>();
-        private long omitted;
+    private static String notShown(long count) {
+        return count + " more are not shown.";
+    }
 
-        void add(String text) {
-            if (kept.size() < LINES_MAX) {
-                kept.add(text);
-            } else {
-                omitted++;
-            }
-        }
-
-        List<String> toList() {
-            return omitted == 0
-                    ? List.copyOf(kept)
-                    : Stream.concat(kept.stream(), Stream.of(omitted + " more are not shown."))
-                            .toList();
-        }
+    private static PlanWarning extended(PlanWarning warning, String text) {
+        return warning.toBuilder().setMessage(warning.getMessage() + text).build();
     }
 }

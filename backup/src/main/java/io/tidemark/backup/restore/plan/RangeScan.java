@@ -12,6 +12,7 @@ import io.tidemark.backup.restore.plan.SourceSelection.Source;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.text.Times;
+import io.tidemark.text.internal.WarningCode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -114,9 +115,11 @@ final class RangeScan {
             }
             if (options.timeMs().isEmpty()
                     && chunk.arrival().lastMs() > backup.catalog().listedMs() + CLOCK_SKEW_MS) {
-                findings.omission("Partition " + partition + " has records that arrived while a clock was ahead, at "
-                        + Times.format(chunk.arrival().lastMs())
-                        + ". To include them, pass a later --to-time with --allow-gaps.");
+                findings.add(WarningCode.CLOCK_WAS_AHEAD.of(
+                        partition.toString(),
+                        "Partition " + partition + " has records that arrived while a clock was ahead, at "
+                                + Times.format(chunk.arrival().lastMs())
+                                + ". To include them, pass a later --to-time with --allow-gaps."));
             }
             // A hole before the first later chunk may hold records from before the chosen time.
             checkContinues(chunk);
@@ -129,8 +132,10 @@ final class RangeScan {
             if (!present) {
                 missingChunks++;
                 findings.loss(
-                        "Offsets " + chunk.startOffset() + " to " + (chunk.endOffset() - 1) + " of " + partition
-                                + " are lost: " + pack.key() + " is missing from the store",
+                        WarningCode.OFFSETS_LOST.of(
+                                partition.toString(),
+                                "Offsets " + chunk.startOffset() + " to " + (chunk.endOffset() - 1) + " of " + partition
+                                        + " are lost: " + pack.key() + " is missing from the store"),
                         "Recover the object");
             } else if (ended || chunk.arrival().lastMs() > untilMs) {
                 return true;
@@ -167,7 +172,10 @@ final class RangeScan {
         private void reportUnindexed(long from, long to) {
             if (from < to) {
                 findings.loss(
-                        "Offsets " + from + " to " + (to - 1) + " of " + partition + " are lost: no index lists them",
+                        WarningCode.OFFSETS_LOST.of(
+                                partition.toString(),
+                                "Offsets " + from + " to " + (to - 1) + " of " + partition
+                                        + " are lost: no index lists them"),
                         "Run 'tidemark backup verify'");
             }
         }
@@ -198,14 +206,17 @@ final class RangeScan {
             if (options.endOffsets().containsKey(partition)) {
                 applyLimit();
             } else if (!filtered && endsApproximately()) {
-                findings.omission(
-                        "The end of " + partition + " is approximate: its records there have no exact arrival times.");
+                findings.add(WarningCode.END_APPROXIMATE.of(
+                        partition.toString(),
+                        "The end of " + partition + " is approximate: its records there have no exact arrival times."));
             }
             for (Gap gap : timeline.gaps()) {
                 if (filtered && gap.cause() == Gap.Cause.DELETED && overlaps(gap)) {
                     findings.loss(
-                            "A filter by record time needs every record, but "
-                                    + SourceSelection.describe(gap, partition.toString()),
+                            WarningCode.BACKUP_INCOMPLETE.of(
+                                    partition.toString(),
+                                    "A filter by record time needs every record, but "
+                                            + SourceSelection.describe(gap, partition.toString())),
                             "Restore by arrival time");
                 }
             }
@@ -240,8 +251,10 @@ final class RangeScan {
                             && endOffset < timeline.endOffset())
                     .findFirst()
                     .ifPresent(gap -> findings.loss(
-                            "The log is incomplete at offset " + endOffset + ": "
-                                    + SourceSelection.describe(gap, partition.toString()),
+                            WarningCode.BACKUP_INCOMPLETE.of(
+                                    partition.toString(),
+                                    "The log is incomplete at offset " + endOffset + ": "
+                                            + SourceSelection.describe(gap, partition.toString())),
                             "Choose a later offset"));
         }
 

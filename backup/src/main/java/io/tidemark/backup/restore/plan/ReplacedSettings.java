@@ -4,6 +4,7 @@ package io.tidemark.backup.restore.plan;
 import io.tidemark.backup.restore.plan.SourceSelection.Source;
 import io.tidemark.backup.source.TopicIds;
 import io.tidemark.client.transfer.internal.KeptTiering;
+import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.wire.internal.OffsetGaps;
 import java.util.List;
@@ -65,8 +66,10 @@ record ReplacedSettings(TopicDescription topic, boolean isBackedUp) {
         changed.addAll(configs.keySet());
         changed.removeIf(key -> Objects.equals(before.get(key), configs.get(key)));
         if (!changed.isEmpty()) {
-            findings.warning("Topic " + topic.getName() + " keeps its present " + String.join(", ", changed)
-                    + ", and not the backup's.");
+            findings.add(WarningCode.SETTINGS_DIFFER.of(
+                    topic.getName(),
+                    "Topic " + topic.getName() + " keeps its present " + String.join(", ", changed)
+                            + ", and not the backup's."));
         }
     }
 

@@ -3,11 +3,15 @@ package io.tidemark.backup.restore.plan;
 
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.OffsetAndMetadata;
+import io.tidemark.text.internal.WarningCode;
+import io.tidemark.text.internal.Warnings;
+import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.ShareState;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /**
  * What a restore would do.
@@ -19,6 +23,8 @@ import java.util.SortedMap;
  * @param omissions the warnings about something that was asked for, and is left out or inexact
  * @param shareStates for those of {@code groups} that are share groups, the state above each offset
  * @param groupConfigs the configs to set, by group id
+ * @param findings the warnings with their codes, the losses first. The omissions are its errors, and {@code warnings} lacks only
+ *     the loss that a replacement intends.
  */
 public record RestorePlan(
         long timeMs,
@@ -28,7 +34,63 @@ public record RestorePlan(
         List<String> warnings,
         List<String> omissions,
         SortedMap<String, SortedMap<TopicPartition, ShareState>> shareStates,
-        SortedMap<String, Map<String, String>> groupConfigs) {
+        SortedMap<String, Map<String, String>> groupConfigs,
+        List<PlanWarning> findings) {
+    /** A plan whose warnings and omissions follow from its findings. */
+    public RestorePlan(
+            long timeMs,
+            List<TopicPlan> topics,
+            SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups,
+            List<String> problems,
+            List<PlanWarning> findings,
+            SortedMap<String, SortedMap<TopicPartition, ShareState>> shareStates,
+            SortedMap<String, Map<String, String>> groupConfigs) {
+        this(
+                timeMs,
+                topics,
+                groups,
+                problems,
+                Warnings.sorted(findings).stream()
+                        .filter(warning -> !WarningCode.RECORDS_DISCARDED.isCodeOf(warning))
+                        .map(PlanWarning::getMessage)
+                        .toList(),
+                Warnings.messages(Warnings.errors(findings)),
+                shareStates,
+                groupConfigs,
+                Warnings.sorted(findings));
+    }
+
+    /**
+     * A plan without codes.
+     *
+     * @deprecated pass the findings
+     */
+    @Deprecated(since = "0.5.0")
+    @SuppressWarnings("InlineMeSuggester")
+    public RestorePlan(
+            long timeMs,
+            List<TopicPlan> topics,
+            SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups,
+            List<String> problems,
+            List<String> warnings,
+            List<String> omissions,
+            SortedMap<String, SortedMap<TopicPartition, ShareState>> shareStates,
+            SortedMap<String, Map<String, String>> groupConfigs) {
+        this(
+                timeMs,
+                topics,
+                groups,
+                problems,
+                warnings,
+                omissions,
+                shareStates,
+                groupConfigs,
+                Stream.concat(omissions.stream(), warnings.stream())
+                        .distinct()
+                        .map(text -> Warnings.errorIf(omissions.contains(text), WarningCode.UNCLASSIFIED.of(text)))
+                        .toList());
+    }
+
     /** A plan without share groups and group configs. */
     public RestorePlan(
             long timeMs,

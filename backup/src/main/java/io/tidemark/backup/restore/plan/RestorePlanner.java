@@ -7,7 +7,9 @@ import io.tidemark.backup.restore.plan.SourceSelection.Source;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.record.CommitTimes;
-import io.tidemark.v1.PlanWarning;
+import io.tidemark.text.Times;
+import io.tidemark.text.internal.Names;
+import io.tidemark.text.internal.WarningCode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -86,14 +88,13 @@ public final class RestorePlanner {
             topics.add(gaps.withGaps(placement.place(source, name, owner, partitions)));
         }
         placement.finish(topics);
+        reportDiscarded(topics, timeMs);
 
         GroupReplay replay = new GroupReplay(backup.catalog(), topics, options.scratchPrefix(), transactional);
         SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups = replay.run(
                 selected, snapshot, groupLog.map(log -> rangesOf(log, ranges)).orElse(List.of()));
         if (options.scratchPrefix().isEmpty()) {
-            gaps.warnings(topics, groups.keySet()).stream()
-                    .map(PlanWarning::getMessage)
-                    .forEach(findings::caveat);
+            gaps.warnings(topics, groups.keySet()).forEach(findings::caveat);
         }
         checkTransactions(sources, groupLog, replay, timeMs);
         groups.keySet().stream()
@@ -106,9 +107,25 @@ public final class RestorePlanner {
                 Collections.unmodifiableSortedMap(groups),
                 findings.problems(),
                 findings.warnings(),
-                findings.omissions(),
                 Collections.unmodifiableSortedMap(replay.shareStates()),
                 Collections.emptySortedMap());
+    }
+
+    private void reportDiscarded(List<TopicPlan> topics, long timeMs) {
+        List<String> replaced = topics.stream()
+                .map(TopicPlan::destination)
+                .filter(destination -> destination.replaced() != null)
+                .map(Destination::name)
+                .toList();
+        if (!replaced.isEmpty()) {
+            String what = options.endOffsets().isEmpty() && options.renames().isEmpty()
+                    ? "from after " + Times.format(timeMs)
+                    : "that this restore lacks";
+            findings.caveat(WarningCode.RECORDS_DISCARDED.of(
+                    replaced,
+                    "The records of " + Names.brief(replaced) + " " + what
+                            + " are discarded. They stay readable in NAME.replaced-ID."));
+        }
     }
 
     private void checkTransactions(List<Source> sources, Optional<Source> groupLog, GroupReplay replay, long timeMs) {

@@ -13,6 +13,8 @@ import io.tidemark.backup.restore.plan.RestoreOptions.Flag;
 import io.tidemark.client.transfer.BatchMark;
 import io.tidemark.text.Times;
 import io.tidemark.text.internal.Names;
+import io.tidemark.text.internal.WarningCode;
+import io.tidemark.text.internal.Warnings;
 import io.tidemark.wire.ReservedNames;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -99,9 +101,11 @@ final class SourceSelection {
                 TopicHistory topic = holder.topic();
                 if (isTransactionState(topic)) {
                     findings.doubt(
-                            "Topic " + name + " is left out, because a cluster creates its own."
-                                    + " Release 0.2.0 has backed it up and does not track commits, so transactions may be restored in part.",
-                            Flag.ALLOW_PARTIAL_TRANSACTIONS);
+                            Flag.ALLOW_PARTIAL_TRANSACTIONS,
+                            WarningCode.PARTIAL_OLD_BACKUP.of(
+                                    name,
+                                    "Topic " + name + " is left out, because a cluster creates its own."
+                                            + " Release 0.2.0 has backed it up and does not track commits, so transactions may be restored in part."));
                 } else if (options.selects(name)
                         && !isAbandoned(topic, atMs)
                         && !sources.containsKey(name)
@@ -140,7 +144,10 @@ final class SourceSelection {
         }
         if (!isExact(topic, timeMs)) {
             findings.loss(
-                    "The group offsets are incomplete at " + Times.format(timeMs) + "; " + coverage(topic, timeMs),
+                    WarningCode.BACKUP_INCOMPLETE.of(
+                            TopicSettings.GROUP_OFFSETS,
+                            "The group offsets are incomplete at " + Times.format(timeMs) + "; "
+                                    + coverage(topic, timeMs)),
                     "Choose another time, pass --skip-groups");
         }
         reportPossibleLosses(TopicSettings.GROUP_OFFSETS, catalog.timelinesAt(topic, timeMs), timeMs);
@@ -166,8 +173,10 @@ final class SourceSelection {
         long checkedMs = timeMs < topic.prunedBeforeMs() ? timeMs : untilMs;
         if (!isExact(topic, checkedMs)) {
             findings.loss(
-                    "Topic " + settings.name() + " is incomplete at " + Times.format(checkedMs) + ": "
-                            + cause(topic, checkedMs) + "; " + coverage(topic, checkedMs),
+                    WarningCode.BACKUP_INCOMPLETE.of(
+                            settings.name(),
+                            "Topic " + settings.name() + " is incomplete at " + Times.format(checkedMs) + ": "
+                                    + cause(topic, checkedMs) + "; " + coverage(topic, checkedMs)),
                     "Choose another time");
         }
         List<Timeline> timelines = catalog.timelinesAt(topic, untilMs);
@@ -185,11 +194,23 @@ final class SourceSelection {
                             .computeIfAbsent(loss.cause(), unused -> new ArrayList<>())
                             .add(name + "-" + timeline.partition()));
         }
-        partitions.forEach((cause, names) -> findings.omission((names.size() == 1 ? "Partition " : "Partitions ")
-                + Names.brief(names) + " may lack "
-                + (name.equals(TopicSettings.GROUP_OFFSETS) ? "group offsets" : "records")
-                + " that the cluster had at " + Times.format(timeMs) + " and lost in " + cause.text()
-                + ", before the backup had read them. 'tidemark backup list' shows the times that are exact."));
+        partitions.forEach(
+                (cause, names) -> findings.add(
+                        codeOf(cause)
+                                .of(
+                                        names,
+                                        (names.size() == 1 ? "Partition " : "Partitions ")
+                                                + Names.brief(names) + " may lack "
+                                                + (name.equals(TopicSettings.GROUP_OFFSETS)
+                                                        ? "group offsets"
+                                                        : "records")
+                                                + " that the cluster had at " + Times.format(timeMs) + " and lost in "
+                                                + cause.text()
+                                                + ", before the backup had read them. 'tidemark backup list' shows the times that are exact.")));
+    }
+
+    private static WarningCode codeOf(PossibleLoss.Cause cause) {
+        return cause == PossibleLoss.Cause.ROLLBACK ? WarningCode.LOST_IN_ROLLBACK : WarningCode.LOST_IN_ELECTION;
     }
 
     /** Another topic, a gap or one stalled partition can hold the default time far behind the newest records. */
@@ -204,12 +225,17 @@ final class SourceSelection {
                 .max()
                 .orElse(-1);
         if (restorableMs - timeMs > LAG_WARNING_MS) {
-            findings.omission(
-                    "Topic " + name + " is backed up until " + Times.format(restorableMs)
-                            + ", but this restore ends earlier. To get the later records, restore it alone with --topic and --to-time.");
+            findings.add(
+                    WarningCode.LATER_RECORDS_LEFT_OUT.of(
+                            name,
+                            "Topic " + name + " is backed up until " + Times.format(restorableMs)
+                                    + ", but this restore ends earlier. To get the later records, restore it alone with --topic and --to-time."));
         } else if (storedMs - timeMs > LAG_WARNING_MS) {
-            findings.omission("The backup has records of topic " + name + " until " + Times.format(storedMs)
-                    + ", but this restore ends earlier, at its last complete point. To get them, pass --allow-gaps.");
+            findings.add(
+                    WarningCode.LATER_RECORDS_LEFT_OUT.of(
+                            name,
+                            "The backup has records of topic " + name + " until " + Times.format(storedMs)
+                                    + ", but this restore ends earlier, at its last complete point. To get them, pass --allow-gaps."));
         }
     }
 
@@ -232,7 +258,8 @@ final class SourceSelection {
             if (candidates.stream().flatMap(topic -> topic.versions().stream()).noneMatch(version -> filter.matcher(
                             version.settings().name())
                     .matches())) {
-                findings.omission("The backup has no topic whose whole name matches " + filter + ".");
+                findings.add(WarningCode.PATTERN_MATCHES_NOTHING.of(
+                        "The backup has no topic whose whole name matches " + filter + "."));
             }
         }
         for (TopicHistory topic : candidates) {
@@ -253,9 +280,9 @@ final class SourceSelection {
             if (ids.isEmpty()) {
                 findings.problem(text + " Choose another time.");
             } else if (options.selects(name) && (catalog.mayHaveExisted(topic, timeMs) || isOnlyMatch(name, names))) {
-                findings.omission(text);
+                findings.add(WarningCode.TOPIC_NOT_IN_BACKUP.of(name, text));
             } else {
-                findings.warning(text);
+                findings.add(Warnings.accepted(WarningCode.TOPIC_NOT_IN_BACKUP.of(name, text)));
             }
         }
     }
@@ -281,10 +308,11 @@ final class SourceSelection {
     private void reportEarlierTopic(TopicHistory topic) {
         OptionalLong lastMs = catalog.lastRestorableMs(topic);
         if (options.timeMs().isEmpty() && topic.latest().deleted() && lastMs.isPresent()) {
-            findings.warning(
+            findings.add(WarningCode.EARLIER_TOPIC_LEFT_OUT.of(
+                    topic.name(),
                     "An earlier topic named " + topic.name() + " was deleted, and this restore has only the later one."
                             + " To restore the earlier topic, pass --topic " + topic.name() + " --to-time "
-                            + Times.format(lastMs.getAsLong()) + ".");
+                            + Times.format(lastMs.getAsLong()) + "."));
         }
     }
 

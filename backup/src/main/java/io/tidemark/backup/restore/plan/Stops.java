@@ -7,6 +7,7 @@ import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.catalog.internal.PossibleLoss;
 import io.tidemark.backup.restore.plan.SourceSelection.Source;
 import io.tidemark.text.Times;
+import io.tidemark.text.internal.WarningCode;
 import java.util.List;
 
 /** Nothing tells a cluster that was stopped from one that ran and then started from older disks, unless a backup read it meanwhile. */
@@ -15,7 +16,11 @@ final class Stops {
 
     /** Reports a time of which the cluster has no record. */
     static void report(Catalog catalog, List<Source> sources, long timeMs, PlanFindings findings) {
-        if (sources.stream().noneMatch(source -> isInDoubt(source, timeMs))) {
+        List<String> topics = sources.stream()
+                .filter(source -> isInDoubt(source, timeMs))
+                .map(source -> source.settings().name())
+                .toList();
+        if (topics.isEmpty()) {
             return;
         }
         catalog.missed().stream()
@@ -23,7 +28,7 @@ final class Stops {
                 .map(MissedTopic::times)
                 .filter(times -> times.contains(timeMs))
                 .findFirst()
-                .ifPresent(times -> findings.omission(describe(times)));
+                .ifPresent(times -> findings.add(WarningCode.CLUSTER_NOT_RUNNING.of(topics, describe(times))));
     }
 
     /** A link copies its records again, and a known rollback is reported with its partitions. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.restore.plan;
 
+import io.tidemark.text.internal.WarningCode;
 import java.util.Map;
 
 /** How tiered storage changes the configs of a restored topic and the disk space that it needs. */
@@ -16,9 +17,10 @@ final class TieredTopics {
     static void fit(String topic, Map<String, String> configs, TargetState target, PlanFindings findings) {
         if (!target.hasTier() && Boolean.parseBoolean(configs.get(ENABLE))) {
             configs.keySet().removeIf(name -> name.startsWith("remote.") || name.startsWith("local.retention."));
-            findings.warning(
+            findings.add(WarningCode.SETTINGS_DIFFER.of(
+                    topic,
                     "Topic " + topic + " was tiered, but this cluster has no tiered storage, so its disks get all"
-                            + " records. To keep it tiered, set remote.log.storage.url first.");
+                            + " records. To keep it tiered, set remote.log.storage.url first."));
         }
     }
 

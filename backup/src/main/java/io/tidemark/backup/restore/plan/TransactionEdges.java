@@ -9,6 +9,10 @@ import io.tidemark.backup.restore.plan.RestoreOptions.Flag;
 import io.tidemark.backup.restore.plan.SourceSelection.Source;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.text.Times;
+import io.tidemark.text.internal.Names;
+import io.tidemark.text.internal.WarningCode;
+import io.tidemark.text.internal.Warnings;
+import io.tidemark.v1.PlanWarning;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -40,9 +44,10 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
         // A mirror of Kafka has no commit times, so this comes first.
         if (any(sources, TopicSettings::mirror)) {
             findings.doubt(
-                    "The backed-up cluster was a mirror at that time. Records that its link had not copied, as"
-                            + " during a pause or an outage, are missing, so transactions may be restored in part.",
-                    Flag.ALLOW_MIRROR);
+                    Flag.ALLOW_MIRROR,
+                    WarningCode.BACKUP_OF_MIRROR.of(
+                            "The backed-up cluster was a mirror at that time. Records that its link had not copied, as"
+                                    + " during a pause or an outage, are missing, so transactions may be restored in part."));
         }
         List<Timeline> timelines = Stream.concat(
                         sources.stream().flatMap(source -> source.timelines().stream()), offsetLogs.stream())
@@ -57,17 +62,22 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
                 .unwanted().stream()
                         .findFirst()
                         .ifPresent(name -> reportSelection(
-                                sources, "they may also have written to " + name + ", which no backup has read."));
+                                sources,
+                                WarningCode.PARTIAL_TOPICS_LEFT_OUT.of(
+                                        name,
+                                        TORN + "they may also have written to " + name
+                                                + ", which no backup has read.")));
         timelines.forEach(timeline -> checkCommitTimes(timeline, timeMs));
         timelines.forEach(timeline -> checkFork(timeline, timeMs));
         if (options.byRecordTime() || !options.endOffsets().isEmpty()) {
             reportSelection(
                     sources,
-                    (options.byRecordTime() ? "--by record-time" : "--to-offset")
-                            + " selects single records, whereas --to-time alone keeps transactions whole.");
+                    WarningCode.PARTIAL_RECORDS_SELECTED.of(
+                            TORN + (options.byRecordTime() ? "--by record-time" : "--to-offset")
+                                    + " selects single records, whereas --to-time alone keeps transactions whole."));
         }
         if (findings.omitsParts()) {
-            findings.caveat(TORN + "this restore leaves something out.");
+            findings.caveat(WarningCode.PARTIAL_RECORDS_MISSING.of(TORN + "this restore leaves something out."));
         }
         // Group offsets always arrive after their commit.
         timelines.stream()
@@ -75,9 +85,13 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
                 .filter(TransactionEdges::hasLateRecords)
                 .min(Comparator.comparingLong(TransactionEdges::wholeUntilMs))
                 .filter(timeline -> timeMs > wholeUntilMs(timeline))
-                .ifPresent(timeline -> reportTorn("records of " + catalog.nameOf(timeline) + " have arrived up to "
-                        + timeline.latenessMs() + " ms after their commit, as when the brokers' clocks differ, so only"
-                        + " --to-time " + Times.format(wholeUntilMs(timeline)) + " or earlier avoids this risk."));
+                .ifPresent(timeline -> reportTorn(WarningCode.PARTIAL_CLOCKS_DIFFER.of(
+                        catalog.nameOf(timeline).toString(),
+                        TORN + "records of " + catalog.nameOf(timeline) + " have arrived up to "
+                                + timeline.latenessMs()
+                                + " ms after their commit, as when the brokers' clocks differ, so only"
+                                + " --to-time " + Times.format(wholeUntilMs(timeline))
+                                + " or earlier avoids this risk.")));
     }
 
     private static boolean hasLateRecords(Timeline timeline) {
@@ -96,16 +110,19 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
     private void checkBackupsReach(List<Source> sources, List<Timeline> timelines, long timeMs) {
         boolean filtered = timelines.stream().anyMatch(timeline -> wasFiltered(timeline, timeMs));
         if (any(sources, TopicSettings::groupsHidden) && !options.has(Flag.SKIP_GROUPS)) {
-            findings.omissionOfWhole("The repository has no group offsets for that time, because the backup's"
-                    + " permissions did not include Read on " + TopicSettings.GROUP_OFFSETS
-                    + ". Consumers lose their positions"
-                    + (timelines.isEmpty() ? "" : ", and transactions may be restored in part")
-                    + ". Pass --skip-groups to accept that.");
+            findings.caveat(WarningCode.NO_GROUP_OFFSETS.of(
+                    "The repository has no group offsets for that time, because the backup's"
+                            + " permissions did not include Read on " + TopicSettings.GROUP_OFFSETS
+                            + ". Consumers lose their positions"
+                            + (timelines.isEmpty() ? "" : ", and transactions may be restored in part")
+                            + ". Pass --skip-groups to accept that."));
         } else if (filtered) {
-            reportTorn("the backup's topic filter or permissions left out topics to which they may also have written.");
+            reportTorn(WarningCode.PARTIAL_BACKUP_FILTERED.of(TORN
+                    + "the backup's topic filter or permissions left out topics to which they may also have written."));
         } else if (!timelines.isEmpty() && any(sources, TopicSettings::topicsHidden)) {
-            reportTorn("the backup's permissions did not include Describe on all topics, so they may also have written"
-                    + " to topics that it could not see.");
+            reportTorn(WarningCode.PARTIAL_BACKUP_FILTERED.of(TORN
+                    + "the backup's permissions did not include Describe on all topics, so they may also have written"
+                    + " to topics that it could not see."));
         }
     }
 
@@ -131,13 +148,14 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
                 .allMatch(version ->
                         version.seenMs() <= timeMs && version.settings().mirror() == null);
         if (seenPromoted) {
-            findings.caveat(
-                    text + " until shortly before that time, and a mirror's group offsets lag behind its records.");
+            findings.caveat(Warnings.accepted(WarningCode.BACKUP_OF_MIRROR.of(
+                    text + " until shortly before that time, and a mirror's group offsets lag behind its records.")));
         } else {
             findings.doubt(
-                    text
-                            + ", whose group offsets lag behind its records. A backup of its source restores them exactly.",
-                    Flag.ALLOW_MIRROR);
+                    Flag.ALLOW_MIRROR,
+                    WarningCode.BACKUP_OF_MIRROR.of(
+                            text
+                                    + ", whose group offsets lag behind its records. A backup of its source restores them exactly."));
         }
     }
 
@@ -145,10 +163,12 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
         for (Window window :
                 Objects.requireNonNull(timeline.resume().transactions()).misdated()) {
             if (window.contains(timeMs)) {
-                findings.omission("Partition " + catalog.nameOf(timeline)
-                        + " has transactions that committed while a clock was ahead, at up to "
-                        + Times.format(window.lastMs() + 1)
-                        + ". To include them, pass that --to-time, with --allow-gaps if it is still to come.");
+                findings.add(WarningCode.CLOCK_WAS_AHEAD.of(
+                        catalog.nameOf(timeline).toString(),
+                        "Partition " + catalog.nameOf(timeline)
+                                + " has transactions that committed while a clock was ahead, at up to "
+                                + Times.format(window.lastMs() + 1)
+                                + ". To include them, pass that --to-time, with --allow-gaps if it is still to come."));
             }
         }
     }
@@ -156,20 +176,23 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
     private void checkFork(Timeline timeline, long timeMs) {
         Timeline.Transactions seen = Objects.requireNonNull(timeline.resume().transactions());
         if (seen.forked() && timeMs > seen.sharedUntilMs()) {
-            findings.omission("Partition " + catalog.nameOf(timeline)
-                    + " has records that the cluster may have lost later, and the backup may lack the rest of their transactions."
-                    + (seen.sharedUntilMs() > 0
-                            ? " The last time without this risk is " + Times.format(seen.sharedUntilMs()) + "."
-                            : ""));
+            findings.add(WarningCode.PARTIAL_AFTER_ROLLBACK.of(
+                    catalog.nameOf(timeline).toString(),
+                    "Partition " + catalog.nameOf(timeline)
+                            + " has records that the cluster may have lost later, and the backup may lack the rest of their transactions."
+                            + (seen.sharedUntilMs() > 0
+                                    ? " The last time without this risk is " + Times.format(seen.sharedUntilMs()) + "."
+                                    : "")));
         }
     }
 
     /** A snapshot has only each group's last offset, so one that committed after the restore's time cannot be undone. */
     void checkSnapshot(long lastCommitMs, long timeMs) {
         if (lastCommitMs > timeMs) {
-            findings.omission("A group's offset belongs to a transaction that committed while a clock was ahead, so its"
-                    + " application would skip input. To include the transaction, pass --to-time "
-                    + Times.format(lastCommitMs) + ".");
+            findings.add(WarningCode.CLOCK_WAS_AHEAD.of(
+                    "A group's offset belongs to a transaction that committed while a clock was ahead, so its"
+                            + " application would skip input. To include the transaction, pass --to-time "
+                            + Times.format(lastCommitMs) + "."));
         }
     }
 
@@ -189,16 +212,19 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
             if (isLeftOut && catalog.timelines(topic).stream().anyMatch(Timeline::hasTransactions)) {
                 others.add(name);
             } else if (otherInputs.contains(topic.id())) {
-                inputs.add("the group offsets of " + name);
+                inputs.add(name);
             }
         });
-        others.addAll(inputs);
+        List<String> topics = Stream.concat(others.stream(), inputs.stream()).toList();
+        inputs.forEach(name -> others.add("the group offsets of " + name));
         if (!others.isEmpty()) {
             reportSelection(
                     sources,
-                    "transactions also write to " + others.get(0)
-                            + (others.size() > 1 ? " and " + (others.size() - 1) + " more topics" : "")
-                            + ", which this restore leaves out.");
+                    WarningCode.PARTIAL_TOPICS_LEFT_OUT.of(
+                            topics,
+                            TORN + "transactions also write to "
+                                    + Names.first(others) + (others.size() > 1 ? " topics" : "")
+                                    + ", which this restore leaves out."));
         }
     }
 
@@ -213,20 +239,20 @@ record TransactionEdges(Catalog catalog, RestoreOptions options, PlanFindings fi
     }
 
     /** A copy or a drill of a part has all that was asked for, and no application continues from it. */
-    private void reportSelection(List<Source> sources, String reason) {
+    private void reportSelection(List<Source> sources, PlanWarning error) {
         boolean isCopy = !options.scratchPrefix().isEmpty()
                 || (!options.has(Flag.REPLACE)
                         && sources.stream().allMatch(source -> options.renames()
                                 .containsKey(source.settings().name())));
         if (isCopy) {
-            findings.caveat(TORN + reason);
+            findings.caveat(Warnings.accepted(error));
         } else {
-            reportTorn(reason);
+            reportTorn(error);
         }
     }
 
-    private void reportTorn(String reason) {
-        findings.doubt(TORN + reason, Flag.ALLOW_PARTIAL_TRANSACTIONS);
+    private void reportTorn(PlanWarning error) {
+        findings.doubt(Flag.ALLOW_PARTIAL_TRANSACTIONS, error);
     }
 
     private static boolean any(List<Source> sources, Function<TopicSettings, @Nullable Boolean> flag) {

@@ -5,6 +5,8 @@ import io.tidemark.backup.catalog.Catalog;
 import io.tidemark.backup.catalog.MissedTopic;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.text.Times;
+import io.tidemark.text.internal.WarningCode;
+import io.tidemark.text.internal.Warnings;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -35,14 +37,18 @@ record UnlistedTopics(Catalog catalog, RestoreOptions options, long timeMs) {
             if (id == null && !hasAll) {
                 reportUnknown(missed, findings);
             } else if (id != null && !restoredIds.contains(id) && isWanted(missed)) {
-                findings.omission("Topic " + String.join(", later named ", missed.names()) + " existed at "
-                        + Times.format(timeMs)
-                        + ", and this restore lacks it: "
-                        + (missed.cause() == MissedTopic.Cause.NEW
-                                ? "the backup found it only at "
-                                        + Times.format(missed.times().lastMs()) + ". Choose that time or a later one."
-                                : "it was deleted at "
-                                        + Times.format(missed.times().lastMs()) + ", before a backup had read it."));
+                findings.add(WarningCode.TOPIC_NEVER_READ.of(
+                        missed.names(),
+                        "Topic " + String.join(", later named ", missed.names()) + " existed at "
+                                + Times.format(timeMs)
+                                + ", and this restore lacks it: "
+                                + (missed.cause() == MissedTopic.Cause.NEW
+                                        ? "the backup found it only at "
+                                                + Times.format(missed.times().lastMs())
+                                                + ". Choose that time or a later one."
+                                        : "it was deleted at "
+                                                + Times.format(missed.times().lastMs())
+                                                + ", before a backup had read it.")));
             }
         }
     }
@@ -63,11 +69,13 @@ record UnlistedTopics(Catalog catalog, RestoreOptions options, long timeMs) {
         String text =
                 "The restore cannot know whether it lacks a topic that was created and deleted between two backups: ";
         if (missed.cause() == MissedTopic.Cause.UNRECORDED) {
-            findings.caveat(text + "at that time, the cluster was below feature level 11, and recorded no deletions.");
+            findings.caveat(Warnings.accepted(WarningCode.TOPICS_UNKNOWN.of(
+                    text + "at that time, the cluster was below feature level 11, and recorded no deletions.")));
         } else if (missed.cause() == MissedTopic.Cause.DELETED) {
-            findings.omission(text + "too many were deleted, or the quorum lost their record, until "
-                    + Times.format(missed.times().lastMs())
-                    + ". Choose a later time, or name each topic with --topic.");
+            findings.add(WarningCode.TOPICS_UNKNOWN.of(
+                    text + "too many were deleted, or the quorum lost their record, until "
+                            + Times.format(missed.times().lastMs())
+                            + ". Choose a later time, or name each topic with --topic."));
         }
     }
 

@@ -11,6 +11,7 @@ import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.text.internal.Names;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -172,7 +173,7 @@ final class RepairAttempt {
                 .limit(NAMED_RANGES_MAX)
                 .map(range -> "[" + range.fromOffset() + ", " + range.toOffset() + ")")
                 .toList();
-        String more = ranges.size() > named.size() ? " and " + (ranges.size() - named.size()) + " more ranges" : "";
+        String more = ranges.size() > named.size() ? Names.andMore(ranges.size() - named.size()) + " ranges" : "";
         String cause =
                 switch (verdict) {
                     case LOST ->
