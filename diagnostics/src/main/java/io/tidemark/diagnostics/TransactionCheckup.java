@@ -3,7 +3,6 @@ package io.tidemark.diagnostics;
 
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
-import io.tidemark.text.internal.Names;
 import io.tidemark.v1.ListTransactionsRequest;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.TopicDescription;
@@ -86,7 +85,7 @@ final class TransactionCheckup {
                 FindingCode.TRANSACTION_STATE_LESS_DURABLE,
                 Resource.topic(ReservedNames.TRANSACTION_TOPIC),
                 "is less durable than " + String.join(", ", named)
-                        + Names.andMore(safer.size() - named.size())
+                        + (safer.size() > named.size() ? " and " + (safer.size() - named.size()) + " more" : "")
                         + ": a failure that their records survive can lose a transaction's outcome",
                 "if they are written in transactions, run 'tidemark topic alter " + ReservedNames.TRANSACTION_TOPIC
                         + "' to give it "

@@ -12,7 +12,6 @@ import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.security.FairShare;
 import io.tidemark.security.SecurityNames;
-import io.tidemark.text.internal.UncodedMessages;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.PartitionCreatorRecord;
 import java.util.List;
@@ -30,7 +29,7 @@ public final class PartitionShares {
     /** Whether an answer is a refusal by this rule. No other refusal of an addition names a partition. */
     public static boolean isRefusal(CommandAnswer answer) {
         return answer.error() == ErrorCode.ERROR_CODE_INVALID_PARTITIONS
-                && (!answer.partitions().isEmpty() || UncodedMessages.isShareRefusal(answer.message()));
+                && !answer.partitions().isEmpty();
     }
 
     static Decision decide(ClusterDraft cluster, AddWithinShare command) {
@@ -55,7 +54,8 @@ public final class PartitionShares {
                     return refusal(
                             image,
                             new PartitionKey(topic.topicId(), first),
-                            SecurityNames.USER_PREFIX + command.user() + UncodedMessages.SHARE_USED_UP + broker.getKey()
+                            SecurityNames.USER_PREFIX + command.user()
+                                    + " has used up its share of the partitions of broker " + broker.getKey()
                                     + ": it would have "
                                     + own + " of " + all + ", and max.broker.partitions is "
                                     + command.brokerPartitions()

@@ -10,6 +10,7 @@ import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.text.internal.UncodedMessages;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -37,9 +38,7 @@ class PartitionSharesTest {
         assertThat(refused).matches(PartitionShares::isRefusal);
         assertThat(new CommandAnswer(refused.error(), "reworded", 0, -1, null, refused.partitions(), -1))
                 .matches(PartitionShares::isRefusal);
-        assertThat(CommandAnswer.failed(refused.error(), refused.message(), 0))
-                .as("from release 0.4.0")
-                .matches(PartitionShares::isRefusal);
+        assertThat(refused.message()).as("as release 0.4.0 matches it").matches(UncodedMessages::isShareRefusal);
         assertThat(refused.message()).startsWith("User:greedy has used up its share");
         assertThat(image.topic("b")).isNull();
         assertThat(add("tenant", topic("b", 100, 3)).isOk()).isTrue();

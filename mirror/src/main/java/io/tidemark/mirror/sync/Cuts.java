@@ -53,7 +53,7 @@ public final class Cuts {
     private static final String TORN = "A transaction can be torn: ";
 
     /** The causes that put transactions at risk, where they are errors. */
-    private static final Set<WarningCode> RISKS = Set.of(
+    private static final List<WarningCode> RISKS = List.of(
             WarningCode.TRANSACTIONS_AT_RISK,
             WarningCode.TRANSACTION_COPY_BEHIND,
             WarningCode.TRANSACTION_RECORDS_REMOVED,

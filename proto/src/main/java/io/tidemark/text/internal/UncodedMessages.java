@@ -17,9 +17,6 @@ public final class UncodedMessages {
     /** Begins the reason of a copy that stopped because its source lost records. */
     public static final String TRUNCATED = "the source was truncated";
 
-    /** Is part of a controller's refusal of partitions beyond a user's share. */
-    public static final String SHARE_USED_UP = " has used up its share of the partitions of broker ";
-
     private UncodedMessages() {}
 
     static PlanWarning warning(String sentence) {
@@ -32,7 +29,7 @@ public final class UncodedMessages {
 
     /** Whether a controller has refused partitions because of a user's share. */
     public static boolean isShareRefusal(String message) {
-        return message.contains(SHARE_USED_UP);
+        return message.contains(" has used up its share of the partitions of broker ");
     }
 
     /** Whether a stored stop reason says that the source lost records. The only other reason is expired tombstones. */

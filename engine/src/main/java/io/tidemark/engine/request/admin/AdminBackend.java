@@ -21,6 +21,7 @@ import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.security.FairShare;
+import io.tidemark.text.internal.UncodedMessages;
 import io.tidemark.v1.ErrorCode;
 import java.util.List;
 import java.util.Map;
@@ -132,7 +133,8 @@ public record AdminBackend(
                 ? CompletableFuture.completedFuture(expected)
                 : submit(command);
         return done.thenApply(answer -> {
-            if (PartitionShares.isRefusal(answer) && !validateOnly) {
+            boolean isRefusal = PartitionShares.isRefusal(answer) || UncodedMessages.isShareRefusal(answer.message());
+            if (isRefusal && !validateOnly) {
                 authorizer.refusals().add("partitions", user);
             }
             return answer;
