@@ -13,6 +13,7 @@ public final class MutantHunt {
     private static final String CHECK = "io.tidemark.chaos.simulation.SeedCheck";
     private static final String TRANSACTION_CHECK = "io.tidemark.chaos.simulation.TransactionSeedCheck";
     private static final String QUEUE_CHECK = "io.tidemark.chaos.simulation.QueueSeedCheck";
+    private static final String SWITCH_CHECK = "io.tidemark.chaos.simulation.SwitchSimulation";
 
     private final Mutant mutant;
     private final LongFunction<@Nullable String> check;
@@ -34,6 +35,7 @@ public final class MutantHunt {
                 switch (mutant.guard()) {
                     case TransactionMutants.GUARD -> TRANSACTION_CHECK;
                     case ShareMutants.GUARD -> QUEUE_CHECK;
+                    case SwitchMutants.GUARD -> SWITCH_CHECK;
                     default -> CHECK;
                 });
     }

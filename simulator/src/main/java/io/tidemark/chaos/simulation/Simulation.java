@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * converge with nothing missing.
  */
 public final class Simulation implements Stage, SimQuorum.Cluster {
+    private static final String CLUSTER_ID = "simulated";
     private static final long FULL_CHECK_STEPS = 1_000;
     private static final long SLICE_MICROS = 50_000;
     private static final long QUIET_MS = 4_000;
@@ -86,7 +87,7 @@ public final class Simulation implements Stage, SimQuorum.Cluster {
             SortedMap<String, Long> coverage,
             List<String> lines) {}
 
-    private Simulation(long seed, SimulationConfig config, FaultPlan plan, boolean verbose) {
+    private Simulation(String clusterId, long seed, SimulationConfig config, FaultPlan plan, boolean verbose) {
         this.seed = seed;
         this.config = config;
         this.plan = plan;
@@ -97,7 +98,7 @@ public final class Simulation implements Stage, SimQuorum.Cluster {
         for (int node = 0; node < config.brokers(); node++) {
             machines.add(new Machine(this, node));
         }
-        this.quorum = new SimQuorum(world, network, this, config.leaseMs());
+        this.quorum = new SimQuorum(clusterId, world, network, this, config.leaseMs());
         this.operator = new Operator(this);
         this.actions = new FaultActions(this, operator);
     }
@@ -109,7 +110,7 @@ public final class Simulation implements Stage, SimQuorum.Cluster {
 
     /** Runs a seed with another plan. */
     static Outcome run(long seed, SimulationConfig config, FaultPlan plan, boolean verbose) {
-        return new Simulation(seed, config, plan, verbose).run();
+        return new Simulation(CLUSTER_ID, seed, config, plan, verbose).run();
     }
 
     /** Runs a plan after the observer has scheduled its own events. */
@@ -119,14 +120,18 @@ public final class Simulation implements Stage, SimQuorum.Cluster {
 
     static Outcome observe(
             long seed, SimulationConfig config, FaultPlan plan, boolean verbose, Consumer<Stage> observer) {
-        Simulation simulation = new Simulation(seed, config, plan, verbose);
+        Simulation simulation = new Simulation(CLUSTER_ID, seed, config, plan, verbose);
         observer.accept(simulation);
         return simulation.run();
     }
 
     /** A cluster without topics or clients that suffers the plan and then heals. The caller advances its world. */
     static Stage empty(long seed, SimulationConfig config, FaultPlan plan) {
-        Simulation simulation = new Simulation(seed, config, plan, false);
+        return empty(CLUSTER_ID, seed, config, plan, false);
+    }
+
+    static Stage empty(String clusterId, long seed, SimulationConfig config, FaultPlan plan, boolean verbose) {
+        Simulation simulation = new Simulation(clusterId, seed, config, plan, verbose);
         simulation.machines.forEach(machine -> machine.startAfter(0));
         plan.faults().forEach(simulation.actions::plan);
         simulation.world.after((config.faultsMs() + 500) * 1000, null, World.FAULT, simulation::heal);

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * and the violations, and exits with code 1 if an invariant was violated. With {@code --shrink} it prints the smallest plan
  * that still violates it. Without {@code --first} a campaign starts at a random seed. {@code --mirror} simulates two
  * clusters and a link, {@code --transactions} adds coordinators and transactional clients, and {@code --queue} adds share
- * groups to those. With {@code --tier} the topics are tiered.
+ * groups to those. With {@code --tier} the topics are tiered. {@code --switches} switches a link between two clusters.
  */
 public final class SimulationMain {
     private static final int SHRINK_RUNS = 400;
@@ -36,7 +36,8 @@ public final class SimulationMain {
             "threads",
             "transactions",
             "tier",
-            "queue");
+            "queue",
+            "switches");
 
     private SimulationMain() {}
 
@@ -52,13 +53,16 @@ public final class SimulationMain {
         boolean mirror = options.containsKey("mirror");
         boolean tier = options.containsKey("tier");
         boolean queue = options.containsKey("queue");
-        if ((mirror || tier || queue) && options.containsKey("seed")) {
+        boolean switches = options.containsKey("switches");
+        if ((mirror || tier || queue || switches) && options.containsKey("seed")) {
             long seed = Long.parseLong(options.get("seed"));
-            Simulation.Outcome outcome = queue
-                    ? QueueSimulation.run(seed, swarm, true)
-                    : tier
-                            ? TierSimulation.run(seed, swarm, transactions, true)
-                            : MirrorSimulation.run(seed, swarm, transactions, true);
+            Simulation.Outcome outcome = switches
+                    ? SwitchSimulation.run(seed, true)
+                    : queue
+                            ? QueueSimulation.run(seed, swarm, true)
+                            : tier
+                                    ? TierSimulation.run(seed, swarm, transactions, true)
+                                    : MirrorSimulation.run(seed, swarm, transactions, true);
             print(outcome);
             System.exit(outcome.violation() == null ? 0 : 1);
         }
@@ -72,22 +76,20 @@ public final class SimulationMain {
         System.out.println("first seed " + first + "; repeat with --first " + first);
         long minutes = Long.parseLong(options.getOrDefault("minutes", "0"));
         long seeds = Long.parseLong(options.getOrDefault("seeds", minutes > 0 ? "1000000000" : "100"));
-        if (tier) {
+        long limitMs = minutes * 60_000;
+        if (switches) {
+            System.exit(SwitchSimulation.campaign(first, seeds, limitMs, System.out::println) ? 0 : 1);
+        } else if (tier) {
             System.exit(
-                    TierSimulation.campaign(first, seeds, minutes * 60_000, swarm, transactions, System.out::println)
-                            ? 0
-                            : 1);
-        }
-        if (mirror) {
+                    TierSimulation.campaign(first, seeds, limitMs, swarm, transactions, System.out::println) ? 0 : 1);
+        } else if (mirror) {
             System.exit(
-                    MirrorSimulation.campaign(first, seeds, minutes * 60_000, swarm, transactions, System.out::println)
-                            ? 0
-                            : 1);
+                    MirrorSimulation.campaign(first, seeds, limitMs, swarm, transactions, System.out::println) ? 0 : 1);
         }
         Campaign campaign = queue
                 ? Campaign.ofQueues(swarm, System.out::println)
                 : new Campaign(swarm, transactions, System.out::println);
-        campaign.run(first, seeds, minutes * 60_000, Integer.parseInt(options.getOrDefault("threads", "1")));
+        campaign.run(first, seeds, limitMs, Integer.parseInt(options.getOrDefault("threads", "1")));
         campaign.summary();
         System.exit(campaign.failures() == 0 ? 0 : 1);
     }
@@ -140,6 +142,11 @@ public final class SimulationMain {
                                 .count()
                         > 1) {
             System.err.println("--tier and --queue cannot be combined with each other, --mirror, --replay or --shrink");
+            System.exit(2);
+        }
+        if (options.containsKey("switches")
+                && !List.of("switches", "seed", "seeds", "first", "minutes").containsAll(options.keySet())) {
+            System.err.println("--switches can be combined only with --seed, --seeds, --first and --minutes");
             System.exit(2);
         }
         String threads = options.get("threads");

@@ -28,6 +28,10 @@ class MutantsTest {
         return TransactionMutants.all().stream();
     }
 
+    static Stream<Mutant> ofSwitches() {
+        return SwitchMutants.all().stream();
+    }
+
     static Stream<Mutant> ofShareGroups() {
         return ShareMutants.all().stream();
     }
@@ -41,7 +45,7 @@ class MutantsTest {
     }
 
     @ParameterizedTest
-    @MethodSource({"builds", "ofTransactions", "ofShareGroups"})
+    @MethodSource({"builds", "ofTransactions", "ofShareGroups", "ofSwitches"})
     void everyMutantFitsTheClassesItChangesAndTheyVerify(Mutant mutant) throws ReflectiveOperationException {
         MutantClassLoader loader = new MutantClassLoader(mutant);
 
@@ -55,7 +59,7 @@ class MutantsTest {
     }
 
     @ParameterizedTest
-    @MethodSource({"builds", "ofTransactions", "ofShareGroups"})
+    @MethodSource({"builds", "ofTransactions", "ofShareGroups", "ofSwitches"})
     void everySiteOfAMutantChangesItsClass(Mutant mutant) throws IOException {
         for (Site site : mutant.sites()) {
             byte[] original = bytesOf(site.className());

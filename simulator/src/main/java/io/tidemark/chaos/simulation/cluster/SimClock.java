@@ -5,7 +5,7 @@ import io.tidemark.engine.runtime.Clock;
 
 /** A machine's clocks: the monotonic one starts anywhere and runs at a rate of its own, the wall clock jumps. */
 public final class SimClock implements Clock {
-    private static final long WALL_START_MS = 1_700_000_000_000L;
+    static final long WALL_START_MS = 1_700_000_000_000L;
     private static final long MILLION = 1_000_000;
 
     private final World world;

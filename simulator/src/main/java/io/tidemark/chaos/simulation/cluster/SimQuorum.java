@@ -14,6 +14,7 @@ import io.tidemark.metadata.control.ProbeResult;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.ControllerTerm;
 import io.tidemark.v1.ErrorCode;
@@ -21,6 +22,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * A model of the quorum's metadata log. Entries commit in order, and each is decided when it is applied. A leader change
@@ -46,6 +48,8 @@ public final class SimQuorum {
     private boolean stalled;
 
     private long silentSinceMs;
+    /** The time of an entry at the start of the run. */
+    private long startMs;
 
     /** The quorum's callbacks into the simulated cluster. */
     public interface Cluster {
@@ -59,7 +63,7 @@ public final class SimQuorum {
     private record Proposal(
             long term, ClusterCommand command, CommandContext context, SimVoter by, Consumer<CommandAnswer> answer) {}
 
-    public SimQuorum(World world, SimNetwork network, Cluster cluster, int leaseMs) {
+    public SimQuorum(String clusterId, World world, SimNetwork network, Cluster cluster, int leaseMs) {
         this.world = world;
         this.network = network;
         this.cluster = cluster;
@@ -73,9 +77,14 @@ public final class SimQuorum {
             network.setProcess(node, voter);
         }
         apply(new Proposal(
-                1, new FormatCluster("simulated", 1000), new CommandContext(-1, 1, 0, 0), voters.get(0), unused -> {}));
+                1, new FormatCluster(clusterId, 1000), new CommandContext(-1, 1, 0, 0), voters.get(0), unused -> {}));
         voters.forEach(voter -> voter.applied(image()));
         voters.get(0).becomeActive(1);
+    }
+
+    /** Dates the entries as the brokers' wall clocks would, which a failback's truncation compares with the times of commits. */
+    public void useWallClock() {
+        startMs = SimClock.WALL_START_MS;
     }
 
     public ClusterImage image() {
@@ -88,8 +97,36 @@ public final class SimQuorum {
 
     /** Rewinds the tables to an earlier index, as when a quorum is recovered from a lagging voter. */
     public void rewindTables(long toIndex) {
+        rewind(toIndex, List.of());
+    }
+
+    /** Also rewinds the states and fences of the topics that existed then. */
+    public void rewindStates(long toIndex) {
+        rewind(
+                toIndex,
+                imageAt(toIndex).topics().values().stream()
+                        .flatMap(old -> Stream.ofNullable(image().topics().get(old.topicId()))
+                                .map(topic -> topic.withStatus(old.status())))
+                        .toList());
+    }
+
+    private void rewind(long toIndex, List<TopicImage> topics) {
         ClusterImage before = image();
-        ClusterDelta delta = ClusterDelta.empty(before.index(), images.size())
+        ClusterDelta none = ClusterDelta.empty(before.index(), images.size());
+        ClusterDelta delta = new ClusterDelta(
+                        none.fromIndex(),
+                        none.toIndex(),
+                        none.brokers(),
+                        none.removedBrokers(),
+                        topics,
+                        none.partitions(),
+                        none.deletedTopics(),
+                        none.topicConfigs(),
+                        none.clusterConfigs(),
+                        null,
+                        null,
+                        null,
+                        none.tables())
                 .withTables(before.tables()
                         .diff(Tiers.recovered(
                                 before.topics().values(), imageAt(toIndex).tables())));
@@ -135,7 +172,7 @@ public final class SimQuorum {
     /** Proposes a command to a voter that considers itself the leader. */
     void propose(
             SimVoter by, long byTerm, ClusterCommand command, long controllerTerm, Consumer<CommandAnswer> answer) {
-        CommandContext context = new CommandContext(-1, controllerTerm, world.nowMs(), prng.nextLong());
+        CommandContext context = new CommandContext(-1, controllerTerm, startMs + world.nowMs(), prng.nextLong());
         Proposal proposal = new Proposal(byTerm, command, context, by, answer);
         if (changing || byTerm != term || by != voters.get(leader)) {
             unknownLater(proposal);
