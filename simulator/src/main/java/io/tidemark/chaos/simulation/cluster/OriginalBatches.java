@@ -98,8 +98,9 @@ public final class OriginalBatches {
         return appended;
     }
 
-    void onAppended(ByteBuffer batch, long stamp) {
-        appended.add(batch);
+    void onAppended(PartitionLog log, ByteBuffer batch, long stamp) {
+        long offset = RecordBatch.baseOffset(batch);
+        appended.add(batch, () -> log.logStartOffset() < offset ? Truth.epochBelow(log, offset) : -1);
         if (ArrivalStamp.isImported(stamp) && CompactedBatches.hasExpiredTombstones(batch)) {
             importedMarkEndOffset = Math.max(importedMarkEndOffset, RecordBatch.endOffset(batch));
         }

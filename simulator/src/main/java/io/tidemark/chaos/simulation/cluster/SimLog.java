@@ -10,6 +10,7 @@ import io.tidemark.engine.log.LogFailedException;
 import io.tidemark.engine.log.LogFold;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.PartitionLog.BatchVisitor;
 import io.tidemark.engine.log.RetentionPolicy;
 import io.tidemark.engine.log.TimestampedOffset;
 import io.tidemark.record.ArrivalStamp;
@@ -105,7 +106,7 @@ final class SimLog implements PartitionLog {
         stored.append(batch, previousEndOffset, stamp);
         wasAppendedTo = true;
         world.reached("effect AppendBatch");
-        originals.onAppended(batch, stamp);
+        originals.onAppended(stored, batch, stamp);
         if (OriginalBatches.isRewritten(batch)) {
             world.reached("follower copies a compacted batch");
         }

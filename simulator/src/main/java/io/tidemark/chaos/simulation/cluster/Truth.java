@@ -108,6 +108,12 @@ public final class Truth {
         return offset;
     }
 
+    /** The leader epoch of the last committed batch; -1 if none is known to end at the high watermark. */
+    public int lastEpoch() {
+        BatchHeader last = batches.isEmpty() ? null : batches.get(batches.size() - 1);
+        return last == null || last.endOffset() != highWatermark ? -1 : last.leaderEpoch();
+    }
+
     /** Leader epoch of the last unclean election that is accounted for; -1 when there was none. */
     public int lossEpoch() {
         return lossEpoch;

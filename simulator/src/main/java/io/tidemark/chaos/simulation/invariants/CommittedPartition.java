@@ -3,6 +3,7 @@ package io.tidemark.chaos.simulation.invariants;
 
 import io.tidemark.chaos.history.PollOperation.Seen;
 import io.tidemark.chaos.simulation.clients.BatchValues;
+import io.tidemark.chaos.simulation.cluster.Lineage;
 import io.tidemark.chaos.simulation.cluster.Truth;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.TransactionMarker;
@@ -36,10 +37,23 @@ final class CommittedPartition {
         return this;
     }
 
+    /** Applies the batches of a lineage below an offset. A model follows one lineage, and never goes back. */
+    CommittedPartition follow(Lineage lineage, long untilOffset) {
+        endOffset = lineage.replay(endOffset, untilOffset, this::add);
+        return this;
+    }
+
+    /** A model of the committed batches that begin below an offset. */
+    static CommittedPartition below(Truth truth, long offset) {
+        CommittedPartition kept = new CommittedPartition(truth);
+        kept.endOffset = truth.replay(0, offset, kept::add);
+        return kept;
+    }
+
     /** Returns the records whose outcome is decided by the batches below an offset. */
     static KeptPrefix prefix(String name, Truth truth, long keptOffset) {
-        CommittedPartition kept = new CommittedPartition(truth);
-        long stable = kept.stableOffsetAt(truth.replay(0, keptOffset, kept::add));
+        CommittedPartition kept = below(truth, keptOffset);
+        long stable = kept.stableOffsetAt(kept.endOffset);
         return new KeptPrefix(
                 name,
                 stable,

@@ -50,8 +50,9 @@ public final class MirroredPartition {
         this.transactions = new MirroredTransactions(source, from, target, to);
     }
 
-    /** Samples the source. */
+    /** Samples both clusters. */
     public void observe() {
+        transactions.observe();
         long committed = sourceEndOffset();
         if (committedAt.isEmpty() || committedAt.lastEntry().getValue() != committed) {
             committedAt.put(source.machines().get(0).clock().wallMs(), committed);
@@ -146,7 +147,7 @@ public final class MirroredPartition {
         return baseless ? status + " without a cause" : null;
     }
 
-    /** Whichever replica leads, it has the records below a mirrored group offset. */
+    /** Whichever replica leads, it has the records below a mirrored group offset, except those that an unclean election lost. */
     public @Nullable String checkGroup(long offset) {
         PartitionImage partition = target.quorum().image().partition(to);
         SimBroker leader = partition == null || !partition.hasLeader()
@@ -156,8 +157,7 @@ public final class MirroredPartition {
         return state != null
                         && state.role() == ReplicaState.Role.LEADER
                         && Objects.requireNonNull(partition).leaderEpoch() == state.leaderEpoch()
-                        && state.logEndOffset() < offset
-                        && !mayHaveLost(target, to)
+                        && Math.max(state.logEndOffset(), transactions.abandonedEndOffset()) < offset
                 ? "offset " + offset + " is beyond " + state
                 : null;
     }

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.simulation.invariants;
 
+import io.tidemark.chaos.simulation.cluster.AppendedBatches;
+import io.tidemark.chaos.simulation.cluster.Lineage;
 import io.tidemark.chaos.simulation.cluster.Machine;
 import io.tidemark.chaos.simulation.cluster.SimBroker;
 import io.tidemark.chaos.simulation.cluster.Stage;
+import io.tidemark.chaos.simulation.cluster.Truth;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.metadata.image.MirrorCuts;
@@ -13,6 +16,9 @@ import io.tidemark.record.CommitTimes;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The invariants between a source's transactions and their mirror. Each check returns a violation, or null. */
@@ -21,7 +27,12 @@ final class MirroredTransactions {
     private final Stage target;
     private final PartitionKey from;
     private final PartitionKey to;
-    private final CommitHistory history = new CommitHistory();
+    /** The source's transactions that no unclean election has touched. */
+    private CommitHistory history = new CommitHistory();
+    /** After such an election, those of each of its lineages, by leader epoch. */
+    private final Map<Integer, CommitHistory> histories = new TreeMap<>();
+    /** The highest end that a replica of the mirror has had, by the leader epoch of its last record. */
+    private final TreeMap<Integer, Long> copiedEnds = new TreeMap<>();
 
     MirroredTransactions(Stage source, PartitionKey from, Stage target, PartitionKey to) {
         this.source = source;
@@ -30,41 +41,78 @@ final class MirroredTransactions {
         this.to = to;
     }
 
-    /** No replica holds an aborted or undecided record, or one with another commit time than its marker's. */
+    /** Samples the mirror. */
+    void observe() {
+        for (Machine machine : target.machines()) {
+            PartitionLog log = machine.disk().log(to);
+            if (log != null) {
+                copiedEnds.merge(Truth.epochBelow(log, log.logEndOffset()), log.logEndOffset(), Math::max);
+            }
+        }
+    }
+
+    /** The offset up to which the mirror's leader may lack what an earlier one had, because it won an unclean election. */
+    long abandonedEndOffset() {
+        PartitionImage partition = target.quorum().image().partition(to);
+        return partition == null
+                ? Long.MAX_VALUE
+                : copiedEnds.headMap(partition.lastUncleanLeaderEpoch()).values().stream()
+                        .reduce(0L, Math::max);
+    }
+
+    /** No replica holds a record that no lineage of the source has committed, or one with another commit time than its marker's. */
     @Nullable
     String checkRecords() {
-        for (Machine machine : catchUp() ? target.machines() : List.<Machine>of()) {
+        for (Machine machine : catchUp() && followLineages() ? target.machines() : List.<Machine>of()) {
             PartitionLog log = machine.disk().log(to);
             for (ByteBuffer batch : log == null ? List.<ByteBuffer>of() : MirroredPartition.batches(log)) {
-                Long commitMs = RecordBatch.count(batch) > 0 ? commitMsOf(RecordBatch.endOffset(batch)) : null;
                 long copiedMs = CommitTimes.of(batch);
                 // A producer's last batch loses its commit time if the source compacts it before it is copied.
                 boolean mayLackTime = copiedMs == CommitTimes.NONE
                         && source.oracle().truth(from).originals().compactedEndOffset() > RecordBatch.baseOffset(batch);
-                if (RecordBatch.count(batch) > 0 && (commitMs == null || (commitMs != copiedMs && !mayLackTime))) {
+                long endOffset = RecordBatch.endOffset(batch);
+                if (RecordBatch.count(batch) > 0
+                        && commitTimes(endOffset).noneMatch(commitMs -> commitMs == copiedMs || mayLackTime)) {
                     return to + " has offset " + RecordBatch.baseOffset(batch) + " with commit time " + copiedMs
-                            + ", the source with " + commitMs;
+                            + ", the source with " + commitTimes(endOffset).toList();
                 }
             }
         }
         return null;
     }
 
-    private @Nullable Long commitMsOf(long batchEndOffset) {
+    private Stream<Long> commitTimes(long batchEndOffset) {
         Long commitMs = history.committed().get(batchEndOffset);
-        return commitMs != null
-                ? commitMs
-                : history.imminentCommitMs(
-                        batchEndOffset,
-                        source.oracle().truth(from).originals().appended().all());
+        if (commitMs != null) {
+            return Stream.of(commitMs);
+        } else if (source.isIntact(from)) {
+            return Stream.ofNullable(history.imminentCommitMs(
+                    batchEndOffset,
+                    source.oracle().truth(from).originals().appended().all()));
+        }
+        return histories.values().stream()
+                .flatMap(each -> Stream.ofNullable(each.committed().get(batchEndOffset)));
+    }
+
+    /** Returns false if the source has elected uncleanly, and one of its lineages is unknown. */
+    private boolean followLineages() {
+        AppendedBatches appended = source.oracle().truth(from).originals().appended();
+        for (int leaderEpoch : source.isIntact(from) ? List.<Integer>of() : appended.leaderEpochs()) {
+            Lineage lineage = appended.lineage(leaderEpoch);
+            if (lineage == null) {
+                return false;
+            }
+            CommitHistory own = histories.computeIfAbsent(leaderEpoch, unused -> new CommitHistory());
+            lineage.replay(own.endOffset(), Long.MAX_VALUE, own::add);
+            target.world().reached("mirror compared with the lineages of its source");
+        }
+        return true;
     }
 
     /** The latest commit time that any replica would show a reader, by its own metadata; 0 if none. */
     long shownMs() {
-        PartitionImage partition = target.quorum().image().partition(to);
         long shownMs = 0;
-        for (Machine machine :
-                partition == null || partition.lastUncleanLeaderEpoch() >= 0 ? List.<Machine>of() : target.machines()) {
+        for (Machine machine : target.machines()) {
             SimBroker broker = machine.broker();
             ReplicaState state = broker == null ? null : broker.stateOf(to);
             PartitionLog log = machine.disk().log(to);
@@ -88,7 +136,7 @@ final class MirroredTransactions {
     @Nullable
     String checkCut(long cutMs) {
         PartitionImage partition = target.quorum().image().partition(to);
-        if (!catchUp() || partition == null || partition.lastUncleanLeaderEpoch() >= 0) {
+        if (!catchUp() || partition == null) {
             return null;
         }
         SimBroker leader = partition.hasLeader()
@@ -104,7 +152,11 @@ final class MirroredTransactions {
                 .anyMatch(commitMs -> commitMs > 0 && commitMs <= cutMs)) {
             target.world().reached("mirror cut holds a transaction");
         }
-        return history.committed().tailMap(state.logEndOffset(), false).entrySet().stream()
+        return history
+                .committed()
+                .tailMap(Math.max(state.logEndOffset(), abandonedEndOffset()), false)
+                .entrySet()
+                .stream()
                 .filter(batch -> batch.getValue() != CommitTimes.NONE && batch.getValue() <= cutMs)
                 .map(batch -> to + " ends at " + state.logEndOffset() + " and lacks offset " + (batch.getKey() - 1)
                         + ", which committed at " + batch.getValue() + ", by the cut " + cutMs)
@@ -112,12 +164,16 @@ final class MirroredTransactions {
                 .orElse(null);
     }
 
-    /** Returns false if the source may have lost records. */
+    /** Returns false if nothing is promised of the source's transactions. */
     private boolean catchUp() {
-        if (!source.isIntact(from) || !source.keepsTransactionState()) {
+        if (source.quorum().image().partition(from) == null || !source.keepsTransactionState()) {
             return false;
         }
-        source.oracle().truth(from).replay(history.endOffset(), history::add);
+        long keptOffset = source.keptEndOffset(from, -1);
+        if (history.endOffset() > keptOffset) {
+            history = new CommitHistory();
+        }
+        source.oracle().truth(from).replay(history.endOffset(), keptOffset, history::add);
         return true;
     }
 }

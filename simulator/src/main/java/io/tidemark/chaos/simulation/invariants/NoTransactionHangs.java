@@ -4,7 +4,7 @@ package io.tidemark.chaos.simulation.invariants;
 import io.tidemark.engine.transaction.Participants;
 import org.jspecify.annotations.Nullable;
 
-/** Whatever is open in a partition has a marker coming. */
+/** Whatever is open in a partition has a marker coming, unless an unclean election has lost one of its producer. */
 record NoTransactionHangs(TransactionModel model) implements Invariant {
     @Override
     public String name() {
@@ -13,14 +13,16 @@ record NoTransactionHangs(TransactionModel model) implements Invariant {
 
     @Override
     public @Nullable String onReplica(ReplicaStep step) {
-        CommittedPartition partition = step.isLeader() ? model.partition(step.key()) : null;
+        CommittedPartition partition = step.isLeader() ? model.committed(step) : null;
         if (partition == null
                 || partition.openProducers().isEmpty()
                 || !model.decisions().catchUp()) {
             return null;
         }
         for (long producerId : partition.openProducers()) {
-            if (!model.decisions().expects(producerId, Participants.of(step.key()))) {
+            if (!model.decisions().expects(producerId, Participants.of(step.key()))
+                    && !TransactionModel.mayHaveOrphan(
+                            step, TransactionModel.committedLineage(step), partition.endOffset(), producerId)) {
                 return "no coordinator will end the transaction of producer " + producerId + ": " + step;
             }
         }

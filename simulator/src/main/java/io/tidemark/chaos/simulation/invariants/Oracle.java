@@ -103,8 +103,7 @@ public final class Oracle implements Witness {
 
     @Override
     public void onStable(PartitionKey key, long offset, String purpose) {
-        CommittedPartition partition = transactions.partition(key);
-        String undecided = partition == null ? null : partition.undecidedBelow(offset);
+        String undecided = transactions.undecidedBelow(key, offset);
         if (undecided != null) {
             stage.world()
                     .violated(

@@ -6,7 +6,7 @@ import io.tidemark.engine.replication.internal.TierInputs;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every replica derives the last stable offset that the committed batches imply, so replicas agree at equal watermarks. It may
+ * Every replica derives the last stable offset that its log's lineage implies, so replicas agree at equal watermarks. It may
  * be higher only by markers above the high watermark, whose outcomes are final. No log starts inside an undecided transaction.
  */
 record StableOffsetFollowsTheLog(TransactionModel model) implements Invariant {
@@ -18,7 +18,7 @@ record StableOffsetFollowsTheLog(TransactionModel model) implements Invariant {
     @Override
     public @Nullable String onReplica(ReplicaStep step) {
         ReplicaState now = step.now();
-        CommittedPartition partition = now.role() == ReplicaState.Role.OFFLINE ? null : model.partition(step.key());
+        CommittedPartition partition = now.role() == ReplicaState.Role.OFFLINE ? null : model.ofLog(step);
         if (partition == null || now.highWatermark() > partition.endOffset()) {
             return null;
         }

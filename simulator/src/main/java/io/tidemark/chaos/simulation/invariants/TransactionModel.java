@@ -5,15 +5,18 @@ import io.tidemark.chaos.isolation.Findings;
 import io.tidemark.chaos.isolation.IsolationChecker;
 import io.tidemark.chaos.isolation.TransactionHistory;
 import io.tidemark.chaos.simulation.clients.TransactionJournal;
+import io.tidemark.chaos.simulation.cluster.Lineage;
 import io.tidemark.chaos.simulation.cluster.Machine;
 import io.tidemark.chaos.simulation.cluster.SimBroker;
 import io.tidemark.chaos.simulation.cluster.Stage;
+import io.tidemark.chaos.simulation.cluster.Truth;
 import io.tidemark.engine.replication.OpenTransaction;
 import io.tidemark.engine.runtime.OffsetsTopic;
 import io.tidemark.engine.runtime.PartitionHost;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.wire.ReservedNames;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -25,6 +28,14 @@ public final class TransactionModel {
     private final Stage stage;
     private final CommittedDecisions decisions;
     private final Map<PartitionKey, CommittedPartition> partitions = new TreeMap<>();
+
+    /** After an unclean election: the models of the replicas' logs, and those of the committed records. */
+    private final Map<Tip, CommittedPartition> ofLogs = new HashMap<>();
+
+    private final Map<Tip, CommittedPartition> ofTruths = new HashMap<>();
+
+    /** Names a lineage of a partition. The committed part of one can shrink with every loss. */
+    private record Tip(PartitionKey key, int leaderEpoch, long losses) {}
 
     TransactionModel(Stage stage) {
         this.stage = stage;
@@ -52,6 +63,72 @@ public final class TransactionModel {
                 .computeIfAbsent(
                         key, unused -> new CommittedPartition(stage.oracle().truth(key)))
                 .catchUp();
+    }
+
+    /** As {@link #partition}, but after an unclean election it is the history that the replica's own log continues. */
+    @Nullable
+    CommittedPartition ofLog(ReplicaStep step) {
+        if (!hasLineages(step.key())) {
+            return partition(step.key());
+        }
+        Lineage lineage = lineageOf(step);
+        return lineage == null
+                ? null
+                : ofLogs.computeIfAbsent(
+                                new Tip(step.key(), step.lastEpoch(), 0),
+                                unused -> new CommittedPartition(step.truth()))
+                        .follow(lineage, Long.MAX_VALUE);
+    }
+
+    /** As {@link #partition}, but also after an unclean election, once its winner has shown what is still committed. */
+    @Nullable
+    CommittedPartition committed(ReplicaStep step) {
+        if (!hasLineages(step.key())) {
+            return partition(step.key());
+        }
+        Truth truth = step.truth();
+        Lineage lineage = committedLineage(step);
+        return lineage == null
+                ? null
+                : ofTruths.computeIfAbsent(
+                                new Tip(step.key(), truth.lastEpoch(), truth.losses()),
+                                unused -> new CommittedPartition(truth))
+                        .follow(lineage, truth.highWatermark());
+    }
+
+    /** A transaction below an offset that has no marker in any log. After an unclean election, only the part that all logs share counts. */
+    @Nullable
+    String undecidedBelow(PartitionKey key, long offset) {
+        if (!hasLineages(key)) {
+            CommittedPartition partition = partition(key);
+            return partition == null ? null : partition.undecidedBelow(offset);
+        }
+        return CommittedPartition.below(stage.oracle().truth(key), stage.keptEndOffset(key, -1))
+                .undecidedBelow(offset);
+    }
+
+    private boolean hasLineages(PartitionKey key) {
+        return holdsTransactions(key) && !stage.isIntact(key) && !stage.oracle().isBeyondBudget(key);
+    }
+
+    /** Null if the log is empty, or its history is unknown. */
+    static @Nullable Lineage lineageOf(ReplicaStep step) {
+        return step.log().logStartOffset() == step.log().logEndOffset()
+                ? null
+                : step.truth().originals().appended().lineage(step.lastEpoch());
+    }
+
+    /** Null until the winner of the last unclean election leads, or if its history is unknown. */
+    static @Nullable Lineage committedLineage(ReplicaStep step) {
+        return step.mayHaveLost()
+                ? null
+                : step.truth().originals().appended().lineage(step.truth().lastEpoch());
+    }
+
+    /** Whether an unclean election may have left a transaction of this producer in a lineage without its marker. */
+    static boolean mayHaveOrphan(ReplicaStep step, @Nullable Lineage lineage, long endOffset, long producerId) {
+        int uncleanEpoch = step.metadata().lastUncleanLeaderEpoch();
+        return uncleanEpoch >= 0 && (lineage == null || lineage.lacksMarker(producerId, endOffset, uncleanEpoch));
     }
 
     /** The partitions that have a model. */

@@ -33,15 +33,13 @@ record TransactionsEndOnce(TransactionModel model) implements Invariant {
                 || !model.decisions().catchUp()) {
             return null;
         }
-        // A partition that has lost a marker aborts the orphan on its own, but only a coordinator commits.
-        boolean mayHaveOrphans = !step.stage().isIntact(step.key());
         String[] fault = {null};
         try {
             step.log().scan(before.logEndOffset(), batch -> {
                 say(step, batch);
                 TransactionMarker marker = RecordBatch.isControl(batch) ? TransactionMarker.of(batch) : null;
                 if (marker != null
-                        && (marker.isCommit() || !mayHaveOrphans)
+                        && !mayEndOrphan(step, marker, RecordBatch.baseOffset(batch))
                         && !marker.equals(model.decisions().decisionOf(marker))) {
                     fault[0] = step.host().label() + " has " + marker + " at offset " + RecordBatch.baseOffset(batch)
                             + ", but the committed decision is "
@@ -52,6 +50,12 @@ record TransactionsEndOnce(TransactionModel model) implements Invariant {
             throw new UncheckedIOException(failed);
         }
         return fault[0];
+    }
+
+    /** A partition that has lost a marker aborts the orphan on its own, but only a coordinator commits. */
+    private static boolean mayEndOrphan(ReplicaStep step, TransactionMarker marker, long offset) {
+        return !marker.isCommit()
+                && TransactionModel.mayHaveOrphan(step, TransactionModel.lineageOf(step), offset, marker.producerId());
     }
 
     private static void say(ReplicaStep step, ByteBuffer batch) {

@@ -210,7 +210,7 @@ class TruthExcusesTest {
 
     private ByteBuffer store(ByteBuffer batch) throws IOException {
         log.append(batch.duplicate(), log.logEndOffset());
-        truth.originals().appended().add(batch);
+        truth.originals().appended().add(batch, () -> -1);
         return batch;
     }
 }

@@ -35,7 +35,7 @@ class MarkerExcusesTest {
                     .toList());
 
     @Test
-    void aLossExcusesAnAbortWithoutADecisionButNoCommit() {
+    void aLossExcusesNoMarkerWithoutADecisionOfAProducerThatHasLostNone() {
         Simulation.Outcome outcome = Simulation.observe(
                 SEED,
                 SimulationConfig.of(SEED, false, true),
@@ -43,7 +43,17 @@ class MarkerExcusesTest {
                 MarkerExcusesTest::inventAfterTheLoss);
 
         assertThat(String.valueOf(outcome.violation()))
-                .contains("abort: null", "isCommit=true", "the committed decision is null");
+                .contains("isCommit=false", "isCommit=true", "the committed decision is null")
+                .doesNotContain("abort: null", "commit: null");
+    }
+
+    @Test
+    void pendingOffsetsWhoseMarkerWasLostAreExcused() {
+        SimulationConfig config = SimulationConfig.of(17, false, true);
+
+        assertThat(Simulation.observe(17, config, FaultPlan.of(17, config), stage -> {})
+                        .violation())
+                .isNull();
     }
 
     private static void inventAfterTheLoss(Stage stage) {
