@@ -383,7 +383,7 @@ final class ChaosRun {
                 !evidence.isEmpty(),
                 evidence,
                 injury.lostDisks(),
-                injury.damagedPartitions()));
+                injury.damages()));
         return wholeNanos >= 0;
     }
 

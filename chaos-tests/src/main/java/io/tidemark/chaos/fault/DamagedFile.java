@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.fault;
 
+import io.tidemark.chaos.history.FaultRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 
 /** Kills a node that leads a partition, corrupts one file of any of the topic's logs on it, and restarts it. */
 final class DamagedFile implements Nemesis {
@@ -45,15 +45,14 @@ final class DamagedFile implements Nemesis {
         }
         Kill.Dead dead = new Kill.Dead(field, List.of(nodeId));
         if (files.isEmpty()) {
-            return new Damaged(dead, which.word() + " of node " + nodeId + ", of which there is none", "", Map.of());
+            return new Damaged(dead, which.word() + " of node " + nodeId + ", of which there is none", "", List.of());
         }
         Path file = files.get(field.random().nextInt(files.size()));
         FileDamage damage = damages.get(field.random().nextInt(damages.size()));
+        List<FaultRecord.Damage> segment =
+                LogFile.damageOf(nodeId, file, field.topic()).stream().toList();
         return new Damaged(
-                dead,
-                which.word() + " of node " + nodeId + ": " + file,
-                damage.done(file, field.random()),
-                Map.of(nodeId, LogFile.partitionOf(file, field.topic())));
+                dead, which.word() + " of node " + nodeId + ": " + file, damage.done(file, field.random()), segment);
     }
 
     private List<Path> killed(Battlefield field, int nodeId) throws IOException {
@@ -67,7 +66,7 @@ final class DamagedFile implements Nemesis {
     }
 
     /** A node that stays down until the fault is healed, and then starts on the changed files. */
-    private record Damaged(Kill.Dead dead, String targets, String evidence, Map<Integer, Integer> damagedPartitions)
+    private record Damaged(Kill.Dead dead, String targets, String evidence, List<FaultRecord.Damage> damages)
             implements Injury {
         @Override
         public void heal() {

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.fault;
 
+import io.tidemark.chaos.history.FaultRecord;
 import java.io.IOException;
-import java.util.Map;
+import java.util.List;
 
 /** An injected fault that can be healed. */
 public interface Injury {
@@ -20,8 +21,8 @@ public interface Injury {
         return 0;
     }
 
-    /** By node id, the partition of the topic under load in whose log a file was corrupted. */
-    default Map<Integer, Integer> damagedPartitions() {
-        return Map.of();
+    /** The segments of the topic under load that were corrupted. */
+    default List<FaultRecord.Damage> damages() {
+        return List.of();
     }
 }

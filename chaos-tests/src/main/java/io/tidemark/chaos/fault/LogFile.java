@@ -1,11 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.fault;
 
+import io.tidemark.chaos.history.FaultRecord;
+import io.tidemark.engine.log.chronicle.LogInspector;
+import io.tidemark.engine.log.chronicle.StoredRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import java.util.LongSummaryStatistics;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -45,6 +53,30 @@ enum LogFile {
     static int partitionOf(Path file, String topic) {
         String directory = file.getName(file.getNameCount() - 2).toString();
         return Integer.parseInt(directory.substring(topic.length() + 1, directory.indexOf('.', topic.length())));
+    }
+
+    /** The records in a file of a stopped node, before it is corrupted; empty unless it is a segment that has some. */
+    static Optional<FaultRecord.Damage> damageOf(int nodeId, Path file, String topic) throws IOException {
+        if (!isSegment(file)) {
+            return Optional.empty();
+        }
+        // The name is the segment's number, as seconds since 1970.
+        long number = LocalDateTime.parse(
+                        file.getFileName().toString(), DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss'P" + SEGMENT + "'"))
+                .toEpochSecond(ZoneOffset.UTC);
+        LongSummaryStatistics offsets = new LongSummaryStatistics();
+        try (LogInspector inspector = LogInspector.open(file.resolveSibling(""))) {
+            inspector.dump(inspector.logs().get(0), stored -> {
+                if (stored.segmentNumber() == number && stored.kind() == StoredRecord.Kind.BATCH) {
+                    offsets.accept(stored.baseOffset());
+                    offsets.accept(stored.endOffset());
+                }
+            });
+        }
+        return offsets.getCount() == 0
+                ? Optional.empty()
+                : Optional.of(
+                        new FaultRecord.Damage(nodeId, partitionOf(file, topic), offsets.getMin(), offsets.getMax()));
     }
 
     /** Matches the full topic name, which may be a prefix of other topics' names. */

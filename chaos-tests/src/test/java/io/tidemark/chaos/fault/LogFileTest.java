@@ -4,10 +4,17 @@ package io.tidemark.chaos.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.tidemark.chaos.history.FaultRecord;
+import io.tidemark.engine.log.LogConfig;
+import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.chronicle.ChronicleLogStore;
+import io.tidemark.record.BatchBuilder;
+import io.tidemark.record.Compression;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,5 +68,22 @@ class LogFileTest {
     void belongToThePartitionThatTheirDirectoryNames() {
         assertThat(LogFile.partitionOf(topics.resolve("a.b-1-12.c-3/1.cq4"), "a.b-1"))
                 .isEqualTo(12);
+    }
+
+    @Test
+    void theDamageOfASegmentNamesItsOffsetsAndThatOfAnotherFileNothing() throws IOException {
+        Path real = topics.resolve("real");
+        BatchBuilder builder = new BatchBuilder(Compression.NONE);
+        builder.append(1, null, new byte[1], List.of());
+        builder.append(2, null, new byte[1], List.of());
+        try (ChronicleLogStore store = ChronicleLogStore.open(real);
+                PartitionLog log =
+                        store.open("t", UUID.randomUUID(), 3, LogConfig.DEFAULT).log()) {
+            log.append(builder.build(0, 0), 0);
+        }
+
+        assertThat(LogFile.damageOf(5, LogFile.OTHER_PARTITION.of(real, "t").get(0), "t"))
+                .contains(new FaultRecord.Damage(5, 3, 0, 2));
+        assertThat(LogFile.damageOf(5, LogFile.MARK.of(real, "t").get(0), "t")).isEmpty();
     }
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.history;
 
-import java.util.Map;
+import java.util.List;
 import java.util.OptionalLong;
 
 /**
@@ -15,7 +15,7 @@ import java.util.OptionalLong;
  * @param isProven whether it was seen to take effect
  * @param evidence the evidence that it took effect
  * @param lostDisks number of disks that may have lost unflushed data
- * @param damagedPartitions by node id, the partition of the topic under load in whose log it corrupted a file
+ * @param damages the segments of the topic under load that it corrupted
  */
 public record FaultRecord(
         String fault,
@@ -26,7 +26,10 @@ public record FaultRecord(
         boolean isProven,
         String evidence,
         int lostDisks,
-        Map<Integer, Integer> damagedPartitions) {
+        List<Damage> damages) {
+
+    /** A corrupt segment of a replica, which held the records from {@code baseOffset} up to {@code endOffset}. */
+    public record Damage(int nodeId, int partition, long baseOffset, long endOffset) {}
     /** A fault that corrupted no log. */
     public FaultRecord(
             String fault,
@@ -37,7 +40,7 @@ public record FaultRecord(
             boolean isProven,
             String evidence,
             int lostDisks) {
-        this(fault, targets, startNanos, endNanos, wholeNanos, isProven, evidence, lostDisks, Map.of());
+        this(fault, targets, startNanos, endNanos, wholeNanos, isProven, evidence, lostDisks, List.of());
     }
 
     /** How long the replicas took to be in sync again after the fault was healed; empty if they never were. */

@@ -57,6 +57,26 @@ class RepairedReplicaTest {
     }
 
     @Test
+    void reportsAFallThatDropsRecordsBeforeTheDamagedSegment() {
+        assertThat(violations(follower(follower(damaged(), 4, 9, 1, 2, 3), 5, 4, 1, 3)))
+                .isEmpty();
+        assertThat(violations(follower(follower(damaged(), 4, 9, 1, 2, 3), 5, 3, 1, 3)))
+                .hasSize(1);
+    }
+
+    @Test
+    void reportsAFallAfterAStartHasDroppedTheDamagedSegment() {
+        assertThat(violations(repaired(follower(damaged(), 4, 4, 1, 3)))).hasSize(1);
+    }
+
+    @Test
+    void reportsAFallAfterRetentionHasDeletedTheDamagedSegment() {
+        Runs trimmed = damaged().told(told -> told.node(2).role("FOLLOWER", 4).offsets(8, 20, 20));
+
+        assertThat(violations(follower(trimmed, 5, 10, 1, 3))).hasSize(1);
+    }
+
+    @Test
     void reportsASecondFallAfterOneDamage() {
         assertThat(violations(follower(repaired(damaged()), 6, 5, 1, 3))).hasSize(1);
     }

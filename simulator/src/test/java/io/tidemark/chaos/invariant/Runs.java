@@ -13,7 +13,6 @@ import io.tidemark.chaos.history.StoredBatch;
 import io.tidemark.chaos.history.StoredRecord;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
@@ -96,9 +95,18 @@ final class Runs {
         return this;
     }
 
+    /** Corrupts the segment with the offsets from 4 up to 8. */
     Runs damaged(long timeNanos, int nodeId, int partition) {
         faults.add(new FaultRecord(
-                "bit-flip", "a file", timeNanos, timeNanos, timeNanos, true, "flipped", 0, Map.of(nodeId, partition)));
+                "bit-flip",
+                "a file",
+                timeNanos,
+                timeNanos,
+                timeNanos,
+                true,
+                "flipped",
+                0,
+                List.of(new FaultRecord.Damage(nodeId, partition, 4, 8))));
         return this;
     }
 
