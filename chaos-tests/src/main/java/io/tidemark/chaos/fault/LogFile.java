@@ -62,7 +62,8 @@ enum LogFile {
         }
         // The name is the segment's number, as seconds since 1970.
         long number = LocalDateTime.parse(
-                        file.getFileName().toString(), DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss'P" + SEGMENT + "'"))
+                        file.getFileName().toString(),
+                        DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss'P" + SEGMENT + "'", Locale.ROOT))
                 .toEpochSecond(ZoneOffset.UTC);
         LongSummaryStatistics offsets = new LongSummaryStatistics();
         try (LogInspector inspector = LogInspector.open(file.resolveSibling(""))) {
