@@ -31,6 +31,7 @@ import org.apache.kafka.common.requests.RequestUtils;
 public final class KafkaSocket implements AutoCloseable {
     private final Socket socket;
     private final DataInputStream in;
+    private String clientId = "";
 
     public KafkaSocket(String address) throws IOException {
         this(new Socket(HostPort.parse(address).host(), HostPort.parse(address).port()));
@@ -43,9 +44,21 @@ public final class KafkaSocket implements AutoCloseable {
         in = new DataInputStream(socket.getInputStream());
     }
 
+    /** Sets the client id of later calls. */
+    KafkaSocket as(String id) {
+        clientId = id;
+        return this;
+    }
+
     static byte[] frame(int version, ApiMessage body) {
-        RequestHeaderData header =
-                new RequestHeaderData().setRequestApiKey(body.apiKey()).setRequestApiVersion((short) version);
+        return frame(version, body, "");
+    }
+
+    private static byte[] frame(int version, ApiMessage body, String clientId) {
+        RequestHeaderData header = new RequestHeaderData()
+                .setRequestApiKey(body.apiKey())
+                .setRequestApiVersion((short) version)
+                .setClientId(clientId);
         ByteBuffer bytes = RequestUtils.serialize(
                 header, ApiKeys.forId(body.apiKey()).requestHeaderVersion((short) version), body, (short) version);
         return ByteBuffer.allocate(4 + bytes.remaining())
@@ -115,7 +128,7 @@ public final class KafkaSocket implements AutoCloseable {
     }
 
     public <T extends ApiMessage> T call(int version, ApiMessage request, T response) throws IOException {
-        send(frame(version, request));
+        send(frame(version, request, clientId));
         return receive(version, response);
     }
 

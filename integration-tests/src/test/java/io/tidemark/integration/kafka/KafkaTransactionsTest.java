@@ -125,6 +125,19 @@ class KafkaTransactionsTest {
     }
 
     @Test
+    void theOffsetsOfAnUnknownProducerOfStreamsFailAsInARebalance() throws Exception {
+        InitProducerIdResponseData producer = init(60_000);
+        producer.setProducerId(producer.producerId() + 1_000_000);
+        var find = new FindCoordinatorRequestData().setKey(name);
+        await(() -> broker.call(3, find, new FindCoordinatorResponseData()).errorCode() == 0);
+
+        await(() -> sendOffset(producer, 1) == Errors.INVALID_PRODUCER_ID_MAPPING);
+        broker.close();
+        broker = new KafkaSocket(cluster.kafkaBootstrap()).as("bank-StreamThread-1-producer");
+        assertThat(sendOffset(producer, 1)).isEqualTo(Errors.UNKNOWN_MEMBER_ID);
+    }
+
+    @Test
     void aFetchSessionWakesForACommitInAQuietPartition() throws Exception {
         try (var producer = start();
                 var reader = reader("read_committed")) {
@@ -382,7 +395,7 @@ class KafkaTransactionsTest {
         return error;
     }
 
-    private void sendOffset(InitProducerIdResponseData producer, long offset) throws Exception {
+    private Errors sendOffset(InitProducerIdResponseData producer, long offset) throws Exception {
         var wanted = new TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition().setCommittedOffset(offset);
         var request = new TxnOffsetCommitRequestData()
                 .setTransactionalId(name)
@@ -392,7 +405,8 @@ class KafkaTransactionsTest {
                 .setTopics(List.of(new TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic()
                         .setName(name)
                         .setPartitions(List.of(wanted))));
-        broker.call(5, request, new TxnOffsetCommitResponseData());
+        var response = broker.call(5, request, new TxnOffsetCommitResponseData());
+        return Errors.forCode(response.topics().get(0).partitions().get(0).errorCode());
     }
 
     private Errors end(KafkaSocket over, int version, InitProducerIdResponseData producer, boolean commit)

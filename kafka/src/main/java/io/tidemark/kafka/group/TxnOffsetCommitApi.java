@@ -70,7 +70,8 @@ final class TxnOffsetCommitApi {
                 .thenApply(outcome -> {
                     Errors error = error(outcome, call.version());
                     if (error != Errors.NONE) {
-                        submitted.forEach(result -> result.setErrorCode(error.code()));
+                        short code = forClient(call, error).code();
+                        submitted.forEach(result -> result.setErrorCode(code));
                     }
                     return response;
                 });
@@ -111,6 +112,17 @@ final class TxnOffsetCommitApi {
             }
         }
         return response;
+    }
+
+    /**
+     * After a switch, this cluster knows no running producer. Kafka Streams replaces one that any other request reports as unknown,
+     * but here it would shut down. It does survive the error of a rebalance.
+     */
+    private static Errors forClient(KafkaCall call, Errors error) {
+        return error == Errors.INVALID_PRODUCER_ID_MAPPING
+                        && call.context().clientId().contains("-StreamThread-")
+                ? Errors.UNKNOWN_MEMBER_ID
+                : error;
     }
 
     private static Errors error(TransactionalCommits.Outcome outcome, short version) {
