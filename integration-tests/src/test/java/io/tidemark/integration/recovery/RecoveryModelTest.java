@@ -2,6 +2,7 @@
 package io.tidemark.integration.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.tidemark.integration.mirror.KafkaBroker;
 import java.io.IOException;
@@ -65,6 +66,22 @@ class RecoveryModelTest {
                 seeds -> TransactionBatch.run(seeds, TransactionBatch.schedule(seeds.get(0)), directory, tally),
                 4 * Batch.SIZE,
                 "restore");
+    }
+
+    @Test
+    @Tag("full")
+    void newHistoriesKeepBareOffsetsValid() {
+        long first = Long.getLong("recovery.seed", new SplittableRandom().nextLong(1_000_000_000));
+        long count = Integer.getInteger("recovery.histories", 3);
+        for (long seed = first; seed < first + count && Instant.now().isBefore(end); seed++) {
+            System.out.println("history " + seed);
+            try (ReplicatedSite east = new ReplicatedSite();
+                    ReplicatedSite west = new ReplicatedSite()) {
+                assertThatCode(new PositionHistory(seed, east, west)::play)
+                        .as("repeat it with -Drecovery.seed=%d -Drecovery.histories=1", seed)
+                        .doesNotThrowAnyException();
+            }
+        }
     }
 
     @Test
