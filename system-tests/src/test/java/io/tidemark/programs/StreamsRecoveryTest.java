@@ -10,14 +10,11 @@ import com.google.gson.stream.JsonReader;
 import io.tidemark.command.Polling;
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -40,22 +37,27 @@ class StreamsRecoveryTest {
     /** The payments that the mirror lacks when its source is lost: at least several purge intervals. */
     private static final int LAG = 100;
 
+    private static final String STATE = "state";
+
     @TempDir
     Path directory = Path.of("");
 
+    private Operator operator;
+
     @BeforeEach
     void compile() throws Exception {
+        operator = new Operator(directory);
         Installation.kafka().compile(directory, "streams/Ledger.java");
     }
 
     @Test
     void totalsAreExactAfterARollingRestart() throws Exception {
-        try (NewCluster cluster = cluster("east", 3);
+        try (NewCluster cluster = operator.cluster("east", 3);
                 Bank bank = openBank(cluster)) {
             bank.awaitPurges(1);
             for (int node = 1; node <= 3; node++) {
                 String canStop = "broker can-stop " + node;
-                bank.application.await(() -> run(canStop, cluster));
+                bank.application.await(() -> operator.run(canStop, cluster));
                 cluster.restart(node);
                 bank.awaitProgress();
             }
@@ -66,62 +68,59 @@ class StreamsRecoveryTest {
 
     @Test
     void totalsAreExactAfterARestoreToATimeLongPast() throws Exception {
-        try (NewCluster east = cluster("east", 1);
-                NewCluster west = cluster("west", 1);
+        try (NewCluster east = operator.cluster("east", 1);
+                NewCluster west = operator.cluster("west", 1);
                 Bank original = openBank(east);
-                Program backup = start("backup run --repo repository --follow --interval 1s", east)) {
+                Program backup = operator.start("backup run --repo repository --follow --interval 1s", east)) {
             original.awaitPurges(3);
             long pointMs = awaitRestorablePoint(backup);
             original.awaitPurges(PURGES);
             awaitRestorablePoint(backup);
 
             String restore = "backup restore --repo repository --to-time " + pointMs + " --yes";
-            run(restore, west);
+            operator.run(restore, west);
             original.stop();
-            Set<Integer> restored = resume(west);
+            // Each of the two restores meets the state that the original run left.
+            new Program(directory, List.of("cp", "-R", STATE, "copied-state")).finish();
+            Set<Integer> restored = resume(west, "copied-state");
             assertThat(restored).containsAll(original.payments.acknowledgedBy(pointMs));
             assertThat(original.payments.sentBy(pointMs)).containsAll(restored);
 
             Polling.await().pollInterval(Duration.ofMillis(250)).until(() -> !original.hasMembers());
-            run(restore + " --replace", east);
-            assertThat(resume(east)).isEqualTo(restored);
+            operator.run(restore + " --replace", east);
+            assertThat(resume(east, STATE)).isEqualTo(restored);
         }
     }
 
     @Test
     void totalsAreExactAfterAFailover() throws Exception {
-        try (NewCluster east = cluster("east", 1);
-                NewCluster west = cluster("west", 1);
+        try (NewCluster east = operator.cluster("east", 1);
+                NewCluster west = operator.cluster("west", 1);
                 Bank original = openBank(east);
                 Clients mirror = new Clients(west.bootstrap(), "read_committed")) {
             original.awaitPurges(1);
-            run("mirror create dr --source " + east.bootstrap(), west);
+            operator.run("mirror create dr --source " + east.bootstrap(), west);
             Set<Integer> early = original.payments.acknowledged();
             original.application.await(() ->
                     assertThat(mirror.committed(Bank.GROUP, PaymentFlow.TOPIC)).isGreaterThan(early.size()));
             Set<Integer> copied = Bank.ids(Bank.input(mirror));
 
-            run("mirror alter dr --throttle 2kB/s", west);
+            operator.run("mirror alter dr --throttle 2kB/s", west);
             original.application.await(() -> {
                 int acknowledged = original.payments.acknowledged().size();
                 assertThat(acknowledged - Bank.input(mirror).size()).isGreaterThan(LAG);
             });
             original.awaitPurges(1);
+            original.stop();
             east.kill(1);
-            original.payments.close();
-            original.application.close();
-            run("mirror failover dr --yes", west);
+            operator.run("mirror failover dr --yes", west);
 
-            Set<Integer> survived = resume(west);
+            Set<Integer> survived = resume(west, STATE);
             assertThat(survived)
                     .containsAll(copied)
                     .hasSizeLessThan(original.payments.acknowledged().size());
             assertThat(original.payments.sent()).containsAll(survived);
         }
-    }
-
-    private NewCluster cluster(String name, int nodes) throws IOException {
-        return new NewCluster(Files.createDirectory(directory.resolve(name)), nodes);
     }
 
     private Bank openBank(NewCluster cluster) throws Exception {
@@ -131,12 +130,12 @@ class StreamsRecoveryTest {
                     .toList();
             clients.admin.createTopics(topics).all().get();
         }
-        return new Bank(directory, cluster.bootstrap(), "state");
+        return new Bank(directory, cluster.bootstrap(), STATE);
     }
 
-    /** Runs and audits the application on recovered topics, without its old state. Returns the ids of the payments that were recovered. */
-    private Set<Integer> resume(NewCluster cluster) throws Exception {
-        try (Bank bank = new Bank(directory, cluster.bootstrap(), "state-" + UUID.randomUUID())) {
+    /** Runs and audits the application on recovered topics, with its old state. Returns the ids of the payments that were recovered. */
+    private Set<Integer> resume(NewCluster cluster, String state) throws Exception {
+        try (Bank bank = new Bank(directory, cluster.bootstrap(), state)) {
             bank.awaitProgress();
             bank.awaitPurges(1);
             return bank.audit();
@@ -148,7 +147,7 @@ class StreamsRecoveryTest {
         long nowMs = System.currentTimeMillis();
         AtomicLong pointMs = new AtomicLong();
         backup.await(() -> {
-            String output = finish(start("backup list --repo repository -o json"));
+            String output = operator.run("backup list --repo repository -o json");
             JsonObject listing = JsonParser.parseReader(new JsonReader(new StringReader(output)))
                     .getAsJsonObject();
             JsonArray windows = listing.getAsJsonArray("windows");
@@ -160,25 +159,5 @@ class StreamsRecoveryTest {
             assertThat(pointMs.get()).as(output).isGreaterThan(nowMs);
         });
         return pointMs.get();
-    }
-
-    /** Runs the {@code tidemark} command, and requires exit code 0. */
-    private void run(String words, NewCluster cluster) throws IOException, InterruptedException {
-        System.out.println("tidemark " + words + "\n" + finish(start(words, cluster)));
-    }
-
-    private Program start(String words, NewCluster cluster) throws IOException {
-        return start(words + " --cluster " + directory.relativize(Path.of(cluster.directory())));
-    }
-
-    private Program start(String words) throws IOException {
-        List<String> command = new ArrayList<>(List.of("bash", System.getProperty("tidemark.home") + "/tidemark"));
-        command.addAll(List.of(words.split(" ", -1)));
-        return new Program(directory, command);
-    }
-
-    private static String finish(Program command) throws IOException, InterruptedException {
-        command.finish();
-        return command.output();
     }
 }

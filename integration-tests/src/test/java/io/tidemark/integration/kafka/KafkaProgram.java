@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 
 /** A process on the class path that {@code build/install-kafka} installs. */
-final class KafkaProgram implements AutoCloseable {
+public final class KafkaProgram implements AutoCloseable {
     private static final Path HOME = Path.of(
             System.getenv().getOrDefault("TEST_KAFKA_DIR", System.getProperty("user.home") + "/.cache/tidemark/kafka"));
 
@@ -21,7 +21,7 @@ final class KafkaProgram implements AutoCloseable {
     private final Process process;
 
     /** Starts a main class or source file in a directory. The command is split at spaces. */
-    KafkaProgram(Path directory, String command) throws IOException {
+    public KafkaProgram(Path directory, String command) throws IOException {
         this(HOME, directory, command);
     }
 
@@ -51,11 +51,16 @@ final class KafkaProgram implements AutoCloseable {
     }
 
     /** Sends the input, waits for exit code 0 and returns the output. */
-    String finish(String input) throws IOException, InterruptedException {
+    public String finish(String input) throws IOException, InterruptedException {
         try (var stdin = process.outputWriter(StandardCharsets.UTF_8)) {
             stdin.write(input);
         }
         assertThat(process.waitFor()).as("%s", Files.readString(output)).isZero();
+        return Files.readString(output);
+    }
+
+    /** Standard output and standard error so far. */
+    public String output() throws IOException {
         return Files.readString(output);
     }
 
