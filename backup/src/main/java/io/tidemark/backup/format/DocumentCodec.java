@@ -80,10 +80,9 @@ public final class DocumentCodec {
             missed = commit.change().append().missed();
             authors = List.of(commit.author());
         }
-        if (authors.stream()
-                        .anyMatch(author ->
-                                author.cluster() != null && author.cluster().allowsVersion4())
-                && hasPossibleLosses(timelines, missed)) {
+        boolean allowsVersion4 = authors.stream()
+                .anyMatch(author -> author.cluster() != null && author.cluster().allowsVersion4());
+        if (hasOffsetGaps(topics) || (allowsVersion4 && hasPossibleLosses(timelines, missed))) {
             return Frame.POSSIBLE_LOSSES_VERSION;
         }
         boolean lacksTopics =
@@ -100,6 +99,12 @@ public final class DocumentCodec {
         return timelines.stream().anyMatch(Timeline::hasTransactions)
                 ? Frame.TRANSACTIONS_VERSION
                 : Frame.FIRST_VERSION;
+    }
+
+    private static boolean hasOffsetGaps(List<TopicHistory> topics) {
+        return topics.stream()
+                .flatMap(topic -> topic.versions().stream())
+                .anyMatch(version -> version.settings().offsetGaps() != null);
     }
 
     private static boolean hasPossibleLosses(List<Timeline> timelines, @Nullable List<MissedTopic> missed) {

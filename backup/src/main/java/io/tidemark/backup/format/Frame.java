@@ -18,7 +18,10 @@ final class Frame {
     /** Adds merged gaps, their interludes, and failovers. An older release would drop those, and misjudge which times are exact. */
     static final int INTERLUDES_VERSION = 3;
 
-    /** Adds the times at which the cluster may have lost records unread. An older release would drop those, and call the times exact. */
+    /**
+     * Adds offset gaps, and the times at which the cluster may have lost records unread. An older release would drop both, and call the
+     * times exact.
+     */
     static final int POSSIBLE_LOSSES_VERSION = 4;
 
     private static final int MAGIC = 0x544d424b; // "TMBK"

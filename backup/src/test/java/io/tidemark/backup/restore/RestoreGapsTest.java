@@ -4,6 +4,7 @@ package io.tidemark.backup.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.backup.catalog.TopicSettings.SkippedRanges;
+import io.tidemark.backup.format.Layout;
 import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.restore.plan.RestoreOptions.Flag;
 import io.tidemark.backup.restore.plan.RestoreOptions.TimeBasis;
@@ -74,6 +75,17 @@ class RestoreGapsTest extends TransactionalSource {
         gapsAfter(LATEST, "debits");
 
         assertThat(gapsAfter(LATEST.with(Flag.REPLACE), "debits")).containsExactly("2..2002");
+    }
+
+    /** A prune by release 0.4.0 would rewrite the catalog without the gaps. */
+    @Test
+    void theJournalHasFormatVersion4OnceItDescribesAGap() {
+        assertThat(formatVersions(Layout.COMMITS)).doesNotContain(4);
+
+        debits.offsetGaps.add(new SkippedRanges(1_000, List.of(0L), List.of(0L), List.of(1_000L)));
+        source.backUp();
+
+        assertThat(formatVersions(Layout.COMMITS)).contains(4);
     }
 
     @Test

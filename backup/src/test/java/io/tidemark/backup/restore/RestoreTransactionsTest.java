@@ -9,7 +9,6 @@ import io.tidemark.backup.repository.Repair;
 import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.record.RecordBatch;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -193,12 +192,5 @@ class RestoreTransactionsTest extends TransactionalSource {
         source.backUp();
         assertThat(formatVersions(Layout.COMMITS)).contains(2);
         assertThat(formatVersions(Layout.CHECKPOINTS)).endsWith(2);
-    }
-
-    private List<Integer> formatVersions(String prefix) {
-        return Stored.keys(source.store, prefix).stream()
-                .sorted()
-                .map(key -> ByteBuffer.wrap(source.store.get(key)).getInt(Integer.BYTES))
-                .toList();
     }
 }

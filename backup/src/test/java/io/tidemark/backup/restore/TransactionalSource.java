@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.backup.catalog.ArrivedBatch;
+import io.tidemark.backup.model.Stored;
 import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.run.BackupOptions;
 import io.tidemark.backup.source.TopicIds;
@@ -35,6 +36,13 @@ abstract class TransactionalSource {
     final Map<String, Long> effectiveMs = new TreeMap<>();
 
     record Open(int number, List<ByteBuffer> batches) {}
+
+    List<Integer> formatVersions(String prefix) {
+        return Stored.keys(source.store, prefix).stream()
+                .sorted()
+                .map(key -> ByteBuffer.wrap(source.store.get(key)).getInt(Integer.BYTES))
+                .toList();
+    }
 
     List<String> omissions(RestoreOptions options) {
         return Restore.prepare(source.repository(), new TargetModel(), options)
