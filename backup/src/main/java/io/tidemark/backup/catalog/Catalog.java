@@ -29,7 +29,6 @@ public final class Catalog {
      * @deprecated use {@link #Catalog(long, Collection, Collection, List)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public Catalog(long listedMs, Collection<TopicHistory> topics, Collection<Timeline> timelines) {
         this(listedMs, topics, timelines, List.of());
     }

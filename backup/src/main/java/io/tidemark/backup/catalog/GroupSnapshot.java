@@ -34,7 +34,6 @@ public record GroupSnapshot(List<Part> parts) {
          * @deprecated use the canonical constructor
          */
         @Deprecated(since = "0.5.0")
-        @SuppressWarnings("InlineMeSuggester")
         public Part(int timelineId, long startOffset, long endOffset, long lastArrivalMs, Map<String, String> offsets) {
             this(timelineId, startOffset, endOffset, lastArrivalMs, offsets, null);
         }

@@ -156,7 +156,6 @@ public record Timeline(
          * @deprecated use the canonical constructor
          */
         @Deprecated(since = "0.5.0")
-        @SuppressWarnings("InlineMeSuggester")
         public Transactions(
                 long latenessMs,
                 Map<String, Long> pendingOffsets,
@@ -173,7 +172,6 @@ public record Timeline(
          * @deprecated use the canonical constructor
          */
         @Deprecated(since = "0.5.0")
-        @SuppressWarnings("InlineMeSuggester")
         public Transactions(
                 long latenessMs, Map<String, Long> pendingOffsets, List<Window> misdated, boolean filtered) {
             this(latenessMs, pendingOffsets, misdated, filtered, 0, false);
@@ -185,7 +183,6 @@ public record Timeline(
          * @deprecated use the canonical constructor
          */
         @Deprecated(since = "0.5.0")
-        @SuppressWarnings("InlineMeSuggester")
         public Transactions(long latenessMs, Map<String, Long> pendingOffsets, List<Window> misdated) {
             this(latenessMs, pendingOffsets, misdated, false);
         }

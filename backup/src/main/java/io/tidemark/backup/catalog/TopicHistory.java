@@ -38,7 +38,6 @@ public record TopicHistory(
          * @deprecated use the canonical constructor
          */
         @Deprecated(since = "0.5.0")
-        @SuppressWarnings("InlineMeSuggester")
         public Version(long seenMs, boolean deleted, TopicSettings settings) {
             this(seenMs, deleted, settings, null);
         }

@@ -90,7 +90,6 @@ public record TopicSettings(
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public TopicSettings(
             String name,
             int partitionCount,
@@ -121,7 +120,6 @@ public record TopicSettings(
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public TopicSettings(
             String name,
             int partitionCount,
@@ -139,7 +137,6 @@ public record TopicSettings(
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public TopicSettings(
             String name,
             int partitionCount,

@@ -30,7 +30,6 @@ public record Author(
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public Author(Role role, UUID id, long epoch, long commit, int nextSequence, long committedMs, long intervalMs) {
         this(role, id, epoch, commit, nextSequence, committedMs, intervalMs, null);
     }

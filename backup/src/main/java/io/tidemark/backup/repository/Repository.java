@@ -198,7 +198,6 @@ public final class Repository {
      * @deprecated use {@link #select(Set, long, long, GroupSnapshot)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public Selection select(Set<Integer> timelineIds, long startMs, long untilMs) {
         return select(timelineIds, startMs, untilMs, GroupSnapshot.EMPTY);
     }

@@ -27,7 +27,6 @@ public record Verification(
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public Verification(
             long objects, long bytes, long records, long badObjects, List<String> problems, List<Loss> losses) {
         this(objects, bytes, records, badObjects, problems, losses, 0);

@@ -32,7 +32,6 @@ public record RestoreResult(RestorePlan plan, SortedMap<String, List<Partition>>
          * @deprecated use the canonical constructor
          */
         @Deprecated(since = "0.5.0")
-        @SuppressWarnings("InlineMeSuggester")
         public Partition(int partition, long startOffset, long endOffset, long records, long bytes, String sha256) {
             this(partition, startOffset, endOffset, records, bytes, sha256, endOffset);
         }

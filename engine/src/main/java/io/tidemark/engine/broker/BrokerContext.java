@@ -35,7 +35,6 @@ public record BrokerContext(
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public BrokerContext(
             NodeConfig config,
             BrokerIdentity identity,

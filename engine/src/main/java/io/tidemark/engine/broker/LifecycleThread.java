@@ -77,7 +77,6 @@ public final class LifecycleThread implements LifecycleActions, ImageListener, A
      * @deprecated use {@link #LifecycleThread(LifecycleTimes, Function, Parts, ScheduledExecutorService)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public LifecycleThread(
             LifecycleTimes times, RegisterBroker registration, Parts parts, ScheduledExecutorService thread) {
         this(times, image -> registration, parts, thread);

@@ -76,7 +76,6 @@ public sealed interface GroupRequest
          * @deprecated use the canonical constructor
          */
         @Deprecated(since = "0.5.0")
-        @SuppressWarnings("InlineMeSuggester")
         public Commit(
                 String groupId,
                 String memberId,

@@ -19,7 +19,6 @@ public record GroupTopic(UUID topicId, List<SortedSet<String>> racks, boolean di
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public GroupTopic(UUID topicId, List<SortedSet<String>> racks) {
         this(topicId, racks, false);
     }

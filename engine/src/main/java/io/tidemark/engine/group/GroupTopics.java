@@ -36,7 +36,6 @@ public record GroupTopics(
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public GroupTopics(
             SortedMap<String, GroupTopic> byName,
             SortedSet<UUID> known,
@@ -55,7 +54,6 @@ public record GroupTopics(
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public GroupTopics(
             SortedMap<String, GroupTopic> byName,
             SortedSet<UUID> known,
@@ -70,7 +68,6 @@ public record GroupTopics(
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public GroupTopics(SortedMap<String, GroupTopic> byName, SortedSet<UUID> known) {
         this(byName, known, new TreeSet<>(), new TreeMap<>());
     }

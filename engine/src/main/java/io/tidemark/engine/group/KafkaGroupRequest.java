@@ -65,7 +65,6 @@ public sealed interface KafkaGroupRequest extends GroupRequest {
          * @deprecated use the canonical constructor
          */
         @Deprecated(since = "0.5.0")
-        @SuppressWarnings("InlineMeSuggester")
         public CommitOffsets(String groupId, Identity caller, SortedMap<PartitionKey, CommittedOffset> offsets) {
             this(groupId, caller, offsets, true);
         }

@@ -37,7 +37,6 @@ public final class DiskProbe {
      * @deprecated use {@link #start(Runnable)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public Future<?> start() {
         return start(() -> {});
     }

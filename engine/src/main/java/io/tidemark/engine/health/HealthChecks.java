@@ -53,7 +53,6 @@ public final class HealthChecks {
      * @deprecated use {@link #HealthChecks(int, long, List, Supplier, PeerProbe, NetworkLag)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public HealthChecks(
             int brokerId, long timeoutMs, List<Progress> workers, Supplier<Future<?>> diskProbe, PeerProbe peerProbe) {
         this(brokerId, timeoutMs, workers, diskProbe, peerProbe, new NetworkLag(List.of()));

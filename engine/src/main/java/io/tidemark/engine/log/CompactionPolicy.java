@@ -58,7 +58,6 @@ public record CompactionPolicy(
      * @deprecated use {@link #CompactionPolicy(long, double, int, long, long, long, long, long)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public CompactionPolicy(
             long deleteRetentionMs,
             double minDirtyShare,
@@ -76,7 +75,6 @@ public record CompactionPolicy(
      * @deprecated use {@link #CompactionPolicy(long, double, int, long, long, long, long, long)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public CompactionPolicy(
             long deleteRetentionMs,
             double minDirtyShare,

@@ -60,7 +60,6 @@ public final class Compactor {
      * @deprecated use {@link #Compactor(CompactionPolicy, long, long, long, LogFold)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public Compactor(CompactionPolicy policy, long dirtyOffset, long nowMs) {
         this(policy, dirtyOffset, Long.MAX_VALUE, nowMs);
     }
@@ -71,7 +70,6 @@ public final class Compactor {
      * @deprecated use {@link #Compactor(CompactionPolicy, long, long, long, LogFold)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public Compactor(CompactionPolicy policy, long dirtyOffset, long upperOffset, long nowMs) {
         this(policy, dirtyOffset, upperOffset, nowMs, null);
     }

@@ -29,7 +29,6 @@ public final class DenseBatches {
      * @deprecated use {@link #DenseBatches(StampedSink, long)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public DenseBatches(long startOffset, Sink sink) {
         this((batch, stamp) -> sink.add(batch), startOffset);
     }
@@ -61,7 +60,6 @@ public final class DenseBatches {
      * @deprecated use {@link #keep(ByteBuffer, long)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public void keep(ByteBuffer batch) throws IOException {
         keep(batch, ArrivalStamp.NONE);
     }
@@ -100,7 +98,6 @@ public final class DenseBatches {
      * @deprecated use {@link #drop(ByteBuffer, long)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public void drop(ByteBuffer batch) throws IOException {
         drop(batch, ArrivalStamp.NONE);
     }

@@ -24,7 +24,6 @@ public final class HeapSlice implements LogSlice {
      * @deprecated use {@link #HeapSlice(int, long, List)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public HeapSlice(List<ByteBuffer> buffers, int sizeBytes, long endOffset) {
         this(
                 sizeBytes,

@@ -39,7 +39,6 @@ public record NodeMemory(
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public NodeMemory(
             MemoryLimits limits,
             MemoryPool fetch,

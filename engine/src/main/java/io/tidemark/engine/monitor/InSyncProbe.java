@@ -15,7 +15,6 @@ public final class InSyncProbe {
      * @deprecated use {@link #problem(ClusterImage, int, long, boolean)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public static String problem(ClusterImage image, int brokerId, long brokerEpoch) {
         return problem(image, brokerId, brokerEpoch, true);
     }

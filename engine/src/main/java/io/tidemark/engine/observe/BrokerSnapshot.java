@@ -31,7 +31,6 @@ public record BrokerSnapshot(
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public BrokerSnapshot(long wallMs, long diskUsableBytes, long diskTotalBytes, List<PartitionSnapshot> partitions) {
         this(wallMs, diskUsableBytes, diskTotalBytes, partitions, List.of(), List.of(), List.of());
     }

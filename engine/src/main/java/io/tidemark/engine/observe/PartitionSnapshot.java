@@ -36,7 +36,6 @@ public record PartitionSnapshot(
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public PartitionSnapshot(
             String topic,
             UUID topicId,
@@ -56,7 +55,6 @@ public record PartitionSnapshot(
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public PartitionSnapshot(
             String topic,
             UUID topicId,

@@ -156,7 +156,6 @@ public sealed interface Effect {
          * @deprecated use {@link #ServeFetch(long, long, int, long, int, long, long, long, long, long, boolean, long)}
          */
         @Deprecated(since = "0.5.0")
-        @SuppressWarnings("InlineMeSuggester")
         public ServeFetch(
                 long replyToken,
                 long fetchOffset,
@@ -405,7 +404,6 @@ public sealed interface Effect {
          * @deprecated use the canonical constructor
          */
         @Deprecated(since = "0.5.0")
-        @SuppressWarnings("InlineMeSuggester")
         public RequestGrant(
                 long requestId, long producerId, short producerEpoch, ProduceInput.Transaction transaction) {
             this(requestId, producerId, producerEpoch, transaction, GrantPosition.UNKNOWN);

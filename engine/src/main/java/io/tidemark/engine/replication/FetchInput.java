@@ -132,7 +132,6 @@ public sealed interface FetchInput {
          * @deprecated use the canonical constructor
          */
         @Deprecated(since = "0.5.0")
-        @SuppressWarnings("InlineMeSuggester")
         public Follower(
                 long replyToken,
                 ReplicaLife replica,

@@ -50,7 +50,6 @@ public sealed interface ImportInput {
          * @deprecated use the canonical constructor
          */
         @Deprecated(since = "0.5.0")
-        @SuppressWarnings("InlineMeSuggester")
         public Append(
                 long replyToken,
                 String owner,

@@ -26,7 +26,6 @@ public record MarkerInput(
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public MarkerInput(
             long replyToken, TransactionMarker marker, OptionalInt leaderEpoch, long deadlineMs, boolean hasRoom) {
         this(replyToken, marker, leaderEpoch, deadlineMs, hasRoom, 0);
@@ -38,7 +37,6 @@ public record MarkerInput(
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public MarkerInput(long replyToken, TransactionMarker marker, long deadlineMs) {
         this(replyToken, marker, OptionalInt.empty(), deadlineMs, true);
     }

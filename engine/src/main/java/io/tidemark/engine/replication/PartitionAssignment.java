@@ -56,7 +56,6 @@ public record PartitionAssignment(
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public PartitionAssignment(
             long metadataIndex,
             List<Integer> replicas,
@@ -101,7 +100,6 @@ public record PartitionAssignment(
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public PartitionAssignment(
             long metadataIndex,
             List<Integer> replicas,
@@ -142,7 +140,6 @@ public record PartitionAssignment(
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public PartitionAssignment(
             long metadataIndex,
             List<Integer> replicas,
@@ -180,7 +177,6 @@ public record PartitionAssignment(
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public PartitionAssignment(
             long metadataIndex,
             List<Integer> replicas,

@@ -42,7 +42,6 @@ public record ProduceInput(
          * @deprecated use the canonical constructor
          */
         @Deprecated(since = "0.5.0")
-        @SuppressWarnings("InlineMeSuggester")
         public Transaction(String transactionalId, boolean addsPartition) {
             this(transactionalId, addsPartition, FairShare.EXEMPT);
         }

@@ -52,7 +52,6 @@ public final class FetchRequests {
      * @deprecated use {@link #watch(RequestContext, FetchPartition, String, Isolation, Runnable)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public @Nullable Fetch watch(RequestContext context, FetchPartition wanted, String rack, Runnable ended) {
         return watch(context, wanted, rack, Isolation.ISOLATION_READ_COMMITTED, ended);
     }

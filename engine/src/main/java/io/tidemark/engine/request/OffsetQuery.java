@@ -20,7 +20,6 @@ public record OffsetQuery(
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public OffsetQuery(PartitionRef partition, OffsetInput.Spec spec, long argument, OptionalInt leaderEpoch) {
         this(partition, spec, argument, leaderEpoch, true);
     }

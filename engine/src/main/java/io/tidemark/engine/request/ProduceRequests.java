@@ -122,7 +122,6 @@ public final class ProduceRequests {
 
     /** @deprecated use {@link #produceUnpaced(RequestContext, ProduceRequest, IntPredicate, Consumer)} */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public void produceUnpaced(RequestContext context, ProduceRequest request, Consumer<ProduceResponse> answer) {
         produceUnpaced(context, request, leaderEpoch -> false, answer);
     }
@@ -144,7 +143,6 @@ public final class ProduceRequests {
      * @deprecated use {@link #produceUnlessOpening(RequestContext, ProduceRequest, int, IntPredicate, Consumer)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public boolean produceUnlessOpening(
             RequestContext context, ProduceRequest request, int brokerId, Consumer<ProduceResponse> answer) {
         return produceUnlessOpening(context, request, brokerId, leaderEpoch -> false, answer);

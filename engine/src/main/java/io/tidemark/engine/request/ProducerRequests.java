@@ -41,7 +41,6 @@ public final class ProducerRequests {
          * @deprecated use the canonical constructor
          */
         @Deprecated(since = "0.5.0")
-        @SuppressWarnings("InlineMeSuggester")
         public ActiveProducer(long producerId, short producerEpoch, int lastSequence, long lastTimestampMs) {
             this(producerId, producerEpoch, lastSequence, lastTimestampMs, -1);
         }

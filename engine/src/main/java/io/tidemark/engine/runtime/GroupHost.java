@@ -92,7 +92,6 @@ public final class GroupHost implements ImageListener {
          * @deprecated use the canonical constructor
          */
         @Deprecated(since = "0.5.0")
-        @SuppressWarnings("InlineMeSuggester")
         public Settings(GroupSettings groups, int partitionCount, int replicationFactor) {
             this(groups, partitionCount, replicationFactor, OffsetsTopic.MIN_INSYNC_REPLICAS);
         }

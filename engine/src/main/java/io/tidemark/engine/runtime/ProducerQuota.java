@@ -49,7 +49,6 @@ public final class ProducerQuota {
      * @deprecated use {@link #admits(String, PartitionHost, ByteBuffer, MemoryLimits, long)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public boolean admits(PartitionHost host, ByteBuffer batch, MemoryLimits limits, long nowMs) {
         return admits(FairShare.EXEMPT, host, batch, limits, nowMs);
     }

@@ -37,7 +37,6 @@ public final class ReplicaSurvey {
          * @deprecated use the canonical constructor
          */
         @Deprecated(since = "0.5.0")
-        @SuppressWarnings("InlineMeSuggester")
         public LedLog(PartitionKey key, int leaderEpoch, long logStartOffset, long highWatermark, PartitionLog log) {
             this(key, leaderEpoch, logStartOffset, highWatermark, log, MirrorCuts.Visibility.ALL);
         }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
 
-import io.tidemark.metadata.image.internal.ControllerTerms;
-import io.tidemark.v1.HistoryPosition;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.internal.MappedReads;
@@ -14,10 +12,12 @@ import io.tidemark.engine.tier.internal.ObjectWriter;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.ControllerTerms;
 import io.tidemark.record.BatchSubset;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.StampedBatch;
+import io.tidemark.v1.HistoryPosition;
 import io.tidemark.v1.TierRoot;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -44,7 +44,6 @@ public interface TransactionGrants {
          * @deprecated use the canonical constructor
          */
         @Deprecated(since = "0.5.0")
-        @SuppressWarnings("InlineMeSuggester")
         public Request(
                 PartitionKey partition,
                 String transactionalId,
@@ -61,7 +60,6 @@ public interface TransactionGrants {
          * @deprecated use the canonical constructor
          */
         @Deprecated(since = "0.5.0")
-        @SuppressWarnings("InlineMeSuggester")
         public Request(
                 PartitionKey partition,
                 String transactionalId,

@@ -39,7 +39,6 @@ public final class TransactionBudget {
      * @deprecated use {@link #TransactionBudget(long, LongFunction)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public TransactionBudget(long limitBytes) {
         this(limitBytes, Account.ALONE);
     }

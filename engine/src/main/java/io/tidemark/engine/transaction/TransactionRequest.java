@@ -52,7 +52,6 @@ public sealed interface TransactionRequest {
          * @deprecated use the canonical constructor
          */
         @Deprecated(since = "0.5.0")
-        @SuppressWarnings("InlineMeSuggester")
         public Verify(String transactionalId, ProducerEpoch producer, TransactionParticipant participant) {
             this(transactionalId, producer, participant, 0, -1);
         }
@@ -77,7 +76,6 @@ public sealed interface TransactionRequest {
          * @deprecated use the canonical constructor
          */
         @Deprecated(since = "0.5.0")
-        @SuppressWarnings("InlineMeSuggester")
         public End(String transactionalId, ProducerEpoch producer, boolean commit, @Nullable String connection) {
             this(transactionalId, producer, commit, connection, true);
         }

@@ -71,7 +71,6 @@ public final class EventLoops implements Helpers, AutoCloseable {
      * @deprecated use {@link #EventLoops(int, NodeMemory, NodeTls)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public EventLoops(int servingThreads) {
         this(servingThreads, NodeMemory.of(MemoryLimits.ofJvm()));
     }
@@ -82,7 +81,6 @@ public final class EventLoops implements Helpers, AutoCloseable {
      * @deprecated use {@link #EventLoops(int, NodeMemory, NodeTls)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public EventLoops(int servingThreads, NodeMemory memory) {
         this(servingThreads, memory, null);
     }

@@ -46,7 +46,6 @@ public final class GroupService extends GroupServiceGrpc.GroupServiceImplBase {
      * @deprecated use {@link #GroupService(GroupRequests)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public GroupService(GroupHost host, GroupSettings settings, Supplier<ClusterImage> image, Clock clock) {
         this(new GroupRequests(host, settings, image, clock, Authorizer.ALLOW_ALL));
     }

@@ -102,7 +102,6 @@ public final class GrpcServer implements AutoCloseable {
      * @deprecated use {@link #start(InetSocketAddress, EventLoops, int, Services, Authorizer)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public static GrpcServer start(InetSocketAddress address, EventLoops loops, int maxBatchBytes, Services services)
             throws IOException {
         return start(address, loops, maxBatchBytes, services, Authorizer.ALLOW_ALL);

@@ -49,7 +49,6 @@ public final class PeerProbeClient implements PeerProbe, AutoCloseable {
      * @deprecated use {@link #PeerProbeClient(long, NodeDialer)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public PeerProbeClient(long timeoutMs) {
         this(timeoutMs, NodeDialer.PLAINTEXT);
     }

@@ -18,7 +18,6 @@ public final class TransferService extends TransferServiceGrpc.TransferServiceIm
      * @deprecated use {@link #TransferService(DataPath, int)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public TransferService(DataPath path) {
         this(path, 0);
     }

@@ -23,7 +23,6 @@ public final class KafkaEndpoints {
      * @deprecated use {@link #KafkaEndpoints(int, Map)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public KafkaEndpoints(int selfId, Endpoint self) {
         this(selfId, Map.of(BrokerListeners.KAFKA, self));
     }

@@ -21,7 +21,6 @@ public record Heartbeat(
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public Heartbeat(BrokerLife broker, long appliedIndex, boolean wantUnfence, boolean wantShutdown) {
         this(broker, appliedIndex, wantUnfence, wantShutdown, HealthReport.NONE);
     }

@@ -20,7 +20,6 @@ public record BrokerHeartbeat(
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public BrokerHeartbeat(BrokerLife broker, long appliedIndex, boolean wantUnfence, boolean wantShutdown) {
         this(broker, appliedIndex, wantUnfence, wantShutdown, HealthReport.NONE);
     }

@@ -70,7 +70,6 @@ public final class ControllerDuties {
      * @deprecated use {@link #ControllerDuties(DutyConfig, int, ClusterImage, long)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public ControllerDuties(DutyConfig config, ClusterImage image, long nowMs) {
         this(config, LOG_COMPARISON_WAIT_MS, image, nowMs);
     }

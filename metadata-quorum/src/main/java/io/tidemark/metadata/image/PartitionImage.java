@@ -74,7 +74,6 @@ public record PartitionImage(
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public PartitionImage(
             List<Integer> replicas,
             List<Integer> adding,

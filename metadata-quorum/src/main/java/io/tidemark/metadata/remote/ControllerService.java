@@ -58,7 +58,6 @@ public final class ControllerService extends ControllerServiceGrpc.ControllerSer
      * @deprecated use {@link #ControllerService(ControllerEndpoint, ImageFeed, List, NodeDialer)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public ControllerService(ControllerEndpoint endpoint, ImageFeed feed) {
         this(endpoint, feed, List.of());
     }
@@ -69,7 +68,6 @@ public final class ControllerService extends ControllerServiceGrpc.ControllerSer
      * @deprecated use {@link #ControllerService(ControllerEndpoint, ImageFeed, List, NodeDialer)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public ControllerService(ControllerEndpoint endpoint, ImageFeed feed, List<VoterAddress> configured) {
         this(endpoint, feed, configured, NodeDialer.PLAINTEXT);
     }

@@ -49,7 +49,6 @@ public final class QuorumForwarder extends ControllerServiceGrpc.ControllerServi
      * @deprecated use {@link #QuorumForwarder(String, Supplier, NodeDialer)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public QuorumForwarder(String clusterId, Supplier<List<VoterAddress>> voters) {
         this(clusterId, voters, NodeDialer.PLAINTEXT);
     }

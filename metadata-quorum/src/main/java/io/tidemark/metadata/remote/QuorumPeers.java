@@ -28,7 +28,6 @@ public final class QuorumPeers implements AutoCloseable {
      * @deprecated use {@link #QuorumPeers(String, NodeDialer)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public QuorumPeers(String name) {
         this(name, NodeDialer.PLAINTEXT);
     }

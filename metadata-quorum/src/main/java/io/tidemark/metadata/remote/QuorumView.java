@@ -32,7 +32,6 @@ public record QuorumView(
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public QuorumView(
             String clusterId,
             QuorumMember self,

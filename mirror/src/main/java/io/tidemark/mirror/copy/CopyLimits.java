@@ -25,7 +25,6 @@ public record CopyLimits(long bufferBytes, int batchMaxBytes, int chunkBytes) {
      * @deprecated use {@link #of(long, long, int)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public static CopyLimits of(long heapBytes, long directBytes) {
         return of(heapBytes, directBytes, 0);
     }

@@ -29,7 +29,6 @@ public record CopyTask(
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public CopyTask(
             PartitionKey key,
             String topic,

@@ -55,7 +55,6 @@ public final class BrokerPorts implements CopyPorts {
      * @deprecated use {@link #BrokerPorts(ImportRequests, FetchRequests, MetadataClient, Function, Executor, Executor)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public BrokerPorts(
             ImportRequests imports,
             MetadataClient metadata,

@@ -73,7 +73,6 @@ public sealed interface SourceRead {
          * @deprecated use {@link #Records(ByteBuffer, long, long, History, ReadSession, long)}
          */
         @Deprecated(since = "0.5.0")
-        @SuppressWarnings("InlineMeSuggester")
         public Records(
                 ByteBuffer batches,
                 long logStartOffset,
@@ -89,7 +88,6 @@ public sealed interface SourceRead {
          * @deprecated use {@link #Records(ByteBuffer, long, long, History, ReadSession, long)}
          */
         @Deprecated(since = "0.5.0")
-        @SuppressWarnings("InlineMeSuggester")
         public Records(ByteBuffer batches, long logStartOffset, long highWatermark, @Nullable History history) {
             this(batches, logStartOffset, highWatermark, history, null);
         }
@@ -170,7 +168,6 @@ public sealed interface SourceRead {
          * @deprecated use the canonical constructor
          */
         @Deprecated(since = "0.5.0")
-        @SuppressWarnings("InlineMeSuggester")
         public History(
                 List<Long> arrivalTimesMs,
                 long approximateEndOffset,

@@ -32,7 +32,6 @@ public record LogRange(
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public LogRange(
             int timelineId, long startOffset, long endOffset, long maxTimestampMs, long missingChunks, long bytes) {
         this(timelineId, startOffset, endOffset, maxTimestampMs, missingChunks, bytes, Long.MAX_VALUE);

@@ -66,7 +66,6 @@ public record RestorePlan(
      * @deprecated pass the findings
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public RestorePlan(
             long timeMs,
             List<TopicPlan> topics,
@@ -116,7 +115,6 @@ public record RestorePlan(
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public RestorePlan(
             long timeMs,
             List<TopicPlan> topics,

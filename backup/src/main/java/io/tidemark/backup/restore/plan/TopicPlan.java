@@ -44,7 +44,6 @@ public record TopicPlan(
      * @deprecated use the canonical constructor
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public TopicPlan(
             UUID sourceId,
             String sourceName,

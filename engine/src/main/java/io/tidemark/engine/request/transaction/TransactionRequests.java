@@ -203,7 +203,6 @@ public final class TransactionRequests {
      * @deprecated use {@link #endKeepingEpoch(RequestContext, EndTransactionRequest, boolean)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public CompletionStage<EndTransactionResponse> endKeepingEpoch(
             RequestContext context, EndTransactionRequest request) {
         return endKeepingEpoch(context, request, true);

@@ -45,7 +45,6 @@ public final class AclAuthorizer implements Authorizer, ImageListener {
      * @deprecated use {@link #AclAuthorizer(AuthorizationMode, Set, AuditLog, ShareRefusals, Set)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public AclAuthorizer(AuthorizationMode mode, Set<Principal> superUsers, AuditLog audit) {
         this(mode, superUsers, audit, ShareRefusals.NONE);
     }

@@ -70,7 +70,6 @@ public final class AuditFiles implements AuditLog, AutoCloseable {
      * @deprecated use {@link #AuditFiles(Settings, int, Clock, Counter, Counter, ShareRefusals)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public AuditFiles(Settings settings, int nodeId, Clock clock, Counter denialCount, Counter dropCount)
             throws IOException {
         this(settings, nodeId, clock, denialCount, dropCount, ShareRefusals.NONE);

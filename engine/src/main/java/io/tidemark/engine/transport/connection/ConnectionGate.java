@@ -65,7 +65,6 @@ public final class ConnectionGate extends ChannelInboundHandlerAdapter {
      * @deprecated use {@link #ConnectionGate(NodeMemory, ConnectionLimits, int, NodeTls, ConnectionObserver, ClientListeners)}
      */
     @Deprecated(since = "0.5.0")
-    @SuppressWarnings("InlineMeSuggester")
     public ConnectionGate(
             NodeMemory memory,
             ConnectionLimits limits,
