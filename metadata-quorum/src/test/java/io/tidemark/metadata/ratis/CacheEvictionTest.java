@@ -3,6 +3,7 @@ package io.tidemark.metadata.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.metadata.image.internal.ControllerTerms;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -21,6 +22,10 @@ class CacheEvictionTest {
     void aVoterStopsAlthoughAnEvictionStartsWhileItsLogCloses(@TempDir Path root) throws Exception {
         try (TestQuorum quorum = new TestQuorum(root, 1)) {
             quorum.startAll();
+            // An append that is under way would take the close's place in the lock's queue.
+            Await.until(
+                    "the controller has recorded its term",
+                    () -> new ControllerTerms(quorum.node(1).image()).last() != null);
             RaftLog log = quorum.node(1).division().log();
             Object cache = field(log.getClass(), "cache").get(log);
             field(cache.getClass(), "maxCachedSegments").set(cache, -1);
