@@ -105,6 +105,14 @@ class RestoreGapsTest extends TransactionalSource {
     }
 
     @Test
+    void theChangelogOfAJoinGetsAGapAlthoughItIsNotCompacted() {
+        source.create("bank-join-store-changelog", 1).write(0, 1);
+        source.backUp();
+
+        assertThat(gapsAfter(LATEST, "bank-join-store-changelog")).containsExactly("1..1000000001");
+    }
+
+    @Test
     void thePlanNamesWhatAGapDoesNotRepair() {
         source.create("bank-totals-changelog", 1).configs.put("cleanup.policy", "compact");
         source.create("rates", 1).configs.put("cleanup.policy", "compact");

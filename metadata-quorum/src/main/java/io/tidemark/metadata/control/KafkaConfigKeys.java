@@ -145,7 +145,7 @@ final class KafkaConfigKeys {
                         .describedAs(OffsetGaps.AUTO + ", or " + size.description()),
                 "How many offsets a failover or a restore skips, so that no new record takes the offset of a lost one."
                         + " auto is " + OffsetGaps.CHANGELOG_SIZE
-                        + " for a compacted topic whose name ends in -changelog, and otherwise 0.");
+                        + " for a topic whose name ends in -changelog, and otherwise 0.");
     }
 
     static {

@@ -273,7 +273,7 @@ public final class TopicConfigs {
     /** How many offsets a failover or a restore skips in a topic of this name. */
     public long offsetGap(String topicName) {
         String own = topic.getOrDefault(OffsetGaps.CONFIG, cluster.getOrDefault(OffsetGaps.CONFIG, OffsetGaps.AUTO));
-        return OffsetGaps.size(topicName, own, get(CLEANUP_POLICY));
+        return OffsetGaps.size(topicName, own);
     }
 
     /** Every config with the value in force, as text. */

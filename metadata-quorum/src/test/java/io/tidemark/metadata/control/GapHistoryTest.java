@@ -46,7 +46,7 @@ class GapHistoryTest {
         "a-changelog, compact, auto, 1000000007",
         "a-changelog, 'compact,delete', auto, 1000000007",
         "a-changelog, compact, 0, 0",
-        "a-changelog, delete, auto, 0",
+        "a-changelog, delete, auto, 1000000007",
         "events, compact, auto, 0",
         "events, delete, 50, 57"
     })

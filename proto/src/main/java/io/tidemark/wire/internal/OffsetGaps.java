@@ -31,12 +31,12 @@ public final class OffsetGaps {
 
     private OffsetGaps() {}
 
-    /** The offsets that a topic skips, given the valid values of its config and its cleanup policy. */
-    public static long size(String topic, String config, String cleanupPolicy) {
+    /** The offsets that a topic skips, given a valid value of its config. Only the name tells a changelog: a join's is not compacted. */
+    public static long size(String topic, String config) {
         if (!config.equals(AUTO)) {
             return Long.parseLong(config);
         }
-        return topic.endsWith("-changelog") && cleanupPolicy.contains("compact") ? CHANGELOG_SIZE : 0;
+        return topic.endsWith("-changelog") ? CHANGELOG_SIZE : 0;
     }
 
     /** Where a new gap of a partition ends, given the highest end that its old history is known to have reached. */

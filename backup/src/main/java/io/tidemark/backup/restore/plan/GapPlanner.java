@@ -40,8 +40,7 @@ final class GapPlanner {
         if (!target.hasOffsetGaps() || !name.equals(topic.sourceName())) {
             return topic;
         }
-        long size = OffsetGaps.size(
-                name, config(topic, OffsetGaps.CONFIG, OffsetGaps.AUTO), config(topic, "cleanup.policy", ""));
+        long size = OffsetGaps.size(name, config(topic, OffsetGaps.CONFIG, OffsetGaps.AUTO));
         List<TopicHistory> namesakes = backedUp.getOrDefault(name, List.of());
         List<OffsetGap> gaps = new ArrayList<>();
         namesakes.stream()
