@@ -8,18 +8,24 @@ import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.text.internal.MirrorWarnings;
 import io.tidemark.text.internal.Names;
 import io.tidemark.text.internal.StreamsState;
+import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorPlan;
+import io.tidemark.v1.MirrorProblem;
+import io.tidemark.v1.MirrorProblemKind;
 import io.tidemark.v1.PlannedOffsetGap;
 import io.tidemark.v1.TopicState;
 import io.tidemark.wire.internal.OffsetGaps;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Adds to a plan the offset gaps of a link's topics, and what they do not repair. */
 final class PlannedGaps {
     private PlannedGaps() {}
 
-    static void explainFailover(ClusterImage image, List<String> topics, MirrorPlan.Builder plan) {
+    static void explainFailover(ClusterImage image, MirrorDescription mirror, MirrorPlan.Builder plan) {
+        List<String> topics = mirror.getTopicsList();
         for (String name : topics) {
             TopicImage topic = image.topic(name);
             if (topic != null && size(image, topic) > 0) {
@@ -33,7 +39,12 @@ final class PlannedGaps {
                             .toList())
                     + ", so that no new record takes the offset of a lost one.");
         }
-        warn(image, topics, topic -> size(image, topic) > 0, plan);
+        // A restore on the source has left a gap of its own, after which it may have used the offsets that follow ours.
+        Set<String> replaced = mirror.getReport().getProblemsList().stream()
+                .filter(problem -> problem.getKind() == MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_RECREATED)
+                .map(MirrorProblem::getSubject)
+                .collect(Collectors.toSet());
+        warn(image, topics, topic -> size(image, topic) > 0 && !replaced.contains(topic.name()), plan);
     }
 
     static void explainFailback(ClusterImage image, List<String> topics, MirrorPlan.Builder plan) {

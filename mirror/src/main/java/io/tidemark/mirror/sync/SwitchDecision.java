@@ -219,7 +219,7 @@ public final class SwitchDecision {
                     MirrorWarnings.topicsAmong(uncopied),
                     "Selected topics have no copy here, or lack partitions: " + String.join(", ", uncopied) + "."));
         }
-        PlannedGaps.explainFailover(image, mirror.getTopicsList(), plan);
+        PlannedGaps.explainFailover(image, mirror, plan);
         MirrorWarnings.add(plan, StayingTopics.warnings(image, link));
 
         if (MirrorLinks.isFollowing(link)) {

@@ -12,6 +12,8 @@ import io.tidemark.text.internal.MirrorWarnings;
 import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorPlan;
+import io.tidemark.v1.MirrorProblemKind;
+import io.tidemark.v1.MirrorReport;
 import io.tidemark.v1.MirrorSwitch;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.PlanWarning;
@@ -33,6 +35,7 @@ class FailoverGapsTest {
 
     private final MetadataSite east = new MetadataSite("east");
     private final MetadataSite west = new MetadataSite("west");
+    private final MirrorReport.Builder report = MirrorReport.newBuilder();
 
     FailoverGapsTest() {
         east.create(LOG, TopicStatus.getDefaultInstance());
@@ -56,6 +59,18 @@ class FailoverGapsTest {
                 .extracting(PlanWarning::getCode)
                 .contains("STREAMS_STATE_REBUILT")
                 .doesNotContain("STREAMS_STATE_STALE");
+    }
+
+    @Test
+    void aCopyOfATopicThatTheSourceHasRestoredSincePromisesNoRebuild() {
+        report.addProblemsBuilder()
+                .setKind(MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_RECREATED)
+                .setSubject(LOG);
+
+        assertThat(plan(MIRROR_SWITCH_FAILOVER).getFindingsList())
+                .extracting(PlanWarning::getCode)
+                .contains("STREAMS_STATE_STALE")
+                .doesNotContain("STREAMS_STATE_REBUILT");
     }
 
     @ParameterizedTest
@@ -114,6 +129,7 @@ class FailoverGapsTest {
         MirrorDescription mirror = MirrorDescription.newBuilder()
                 .setLink(west.link())
                 .addTopics(LOG)
+                .setReport(report)
                 .build();
         return new SwitchDecision(
                         west.image,
