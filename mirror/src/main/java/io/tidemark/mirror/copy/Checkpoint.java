@@ -10,7 +10,9 @@ import io.tidemark.v1.MirrorPartitionRecord;
 import io.tidemark.v1.MirrorPartitionRecordOrBuilder;
 import io.tidemark.v1.MirrorReplacements;
 import io.tidemark.v1.PlanWarning;
+import io.tidemark.v1.SkippedOffsets;
 import io.tidemark.v1.SourceEpoch;
+import io.tidemark.wire.internal.OffsetGaps;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -96,9 +98,12 @@ final class Checkpoint {
         change().addGaps(gap);
     }
 
-    long skippedOffsets() {
+    /** The offsets that the source deleted before they were copied, except those of offset gaps, which had no records. */
+    long skippedOffsets(List<SkippedOffsets> offsetGaps) {
         return row.getGapsList().stream()
-                .mapToLong(gap -> gap.getEndOffset() - gap.getStartOffset())
+                .mapToLong(gap -> gap.getEndOffset()
+                        - gap.getStartOffset()
+                        - OffsetGaps.count(offsetGaps, gap.getStartOffset(), gap.getEndOffset()))
                 .sum();
     }
 

@@ -3,6 +3,8 @@ package io.tidemark.mirror.copy;
 
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.mirror.source.SourcePartition;
+import io.tidemark.v1.SkippedOffsets;
+import java.util.List;
 
 /**
  * One partition to copy during one local leader epoch.
@@ -12,6 +14,7 @@ import io.tidemark.mirror.source.SourcePartition;
  * @param tombstoneRetentionMs {@code delete.retention.ms} of a compacted topic; otherwise {@link Long#MAX_VALUE}
  * @param chained whether the source topic has itself been a mirror since the copy began
  * @param storesReplacements whether the feature level allows awaited replacements and the source's position in the checkpoint
+ * @param skipped the partition's offset gaps
  */
 public record CopyTask(
         PartitionKey key,
@@ -22,7 +25,8 @@ public record CopyTask(
         long tombstoneRetentionMs,
         Fork fork,
         boolean chained,
-        boolean storesReplacements) {
+        boolean storesReplacements,
+        List<SkippedOffsets> skipped) {
     /**
      * For a cluster at the latest feature level.
      *
@@ -38,7 +42,7 @@ public record CopyTask(
             long tombstoneRetentionMs,
             Fork fork,
             boolean chained) {
-        this(key, topic, leaderEpoch, owner, source, tombstoneRetentionMs, fork, chained, true);
+        this(key, topic, leaderEpoch, owner, source, tombstoneRetentionMs, fork, chained, true, List.of());
     }
 
     /** For a source topic that is an original. */

@@ -57,7 +57,9 @@ final class HeldTrims {
 
     /** Whether a source that starts at the offset has only found the records again that a copy without gaps has kept. */
     boolean hasKept(long offset, ImportQueue local, Checkpoint checkpoint) {
-        return keepsDropped() && local.logStartOffset() <= offset && checkpoint.skippedOffsets() == 0;
+        return keepsDropped()
+                && local.logStartOffset() <= offset
+                && checkpoint.row().getGapsCount() == 0;
     }
 
     /** Ends an old delay, which may be what fills the disk, and gives up the cuts that need its records. */

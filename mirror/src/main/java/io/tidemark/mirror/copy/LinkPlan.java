@@ -17,6 +17,7 @@ import io.tidemark.v1.MirrorSpec;
 import io.tidemark.v1.TopicOrigin;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
+import io.tidemark.wire.internal.OffsetGaps;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -108,7 +109,8 @@ public record LinkPlan(
                         retentionMs,
                         fork(topic, number),
                         topic.status().getOriginsCount() > 1,
-                        image.featureLevel() >= FeatureLevel.AWAITED_REPLACEMENTS));
+                        image.featureLevel() >= FeatureLevel.AWAITED_REPLACEMENTS,
+                        OffsetGaps.skipped(topic.status().getGapsList(), number, 0)));
             }
         }
         return tasks;

@@ -484,7 +484,7 @@ final class PartitionCopier {
                 queue.committedOffset(),
                 sourceEndOffset,
                 cut.keptUntilMs(copiedMs) > 0 ? cut.keptUntilMs(copiedMs) : -1,
-                checkpoint.skippedOffsets(),
+                checkpoint.skippedOffsets(task.skipped()),
                 copiedMs,
                 cut.status());
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.mirror.source.SourceRead;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.record.RecordBatch;
+import io.tidemark.v1.SkippedOffsets;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
@@ -79,6 +80,19 @@ class CopyLoopTest {
 
         rig.assertCopied();
         assertThat(rig.status().skippedOffsets()).isEqualTo(15);
+    }
+
+    @Test
+    void anOffsetGapThatRetentionPassesCountsAsNoSkippedRecords() {
+        rig.skipped = List.of(
+                SkippedOffsets.newBuilder().setStartOffset(12).setEndOffset(22).build());
+        rig.configure(false, 0);
+        copy(10);
+        source.start = 25;
+        copy(20);
+
+        rig.assertCopied();
+        assertThat(rig.status().skippedOffsets()).isEqualTo(5);
     }
 
     @ParameterizedTest

@@ -14,6 +14,7 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ImportRequest;
 import io.tidemark.v1.ImportResponse;
 import io.tidemark.v1.MirrorPartitionRecord;
+import io.tidemark.v1.SkippedOffsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -58,6 +59,8 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
     private int leaderEpoch;
     private long nowMs;
 
+    List<SkippedOffsets> skipped = List.of();
+
     CopyRig(int partitions) {
         sources = Stream.generate(ModelLog::new).limit(partitions).toList();
         targets = Stream.generate(ModelLog::new).limit(partitions).toList();
@@ -73,7 +76,10 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
                         "mirror:m",
                         new SourcePartition("t", TOPIC, number),
                         TOMBSTONE_RETENTION_MS,
-                        number == 0 ? fork : CopyTask.Fork.NONE))
+                        number == 0 ? fork : CopyTask.Fork.NONE,
+                        false,
+                        true,
+                        skipped))
                 .toList();
         loop.assign(List.of(new LinkPlan(
                 "m",

@@ -85,7 +85,8 @@ public final class ShareStates {
         return lag;
     }
 
-    private static long offsets(long from, long to, List<SkippedOffsets> skipped) {
+    /** The number of offsets from one up to another that no gap skips. */
+    public static long offsets(long from, long to, List<SkippedOffsets> skipped) {
         return Math.max(0, to - from) - OffsetGaps.count(skipped, from, to);
     }
 

@@ -4,6 +4,7 @@ package io.tidemark.engine.group.internal.share;
 import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.ShareEpochStart;
 import io.tidemark.v1.ShareState;
+import io.tidemark.v1.SkippedOffsets;
 import java.util.List;
 import java.util.OptionalInt;
 
@@ -12,8 +13,14 @@ import java.util.OptionalInt;
  *
  * @param epochs where its leader epochs begin, oldest first
  * @param lastUncleanEpoch the leader epoch of the partition's last unclean election; -1 for none
+ * @param skipped its offset gaps
  */
-public record LogHistory(long startOffset, long endOffset, List<ShareEpochStart> epochs, int lastUncleanEpoch) {
+public record LogHistory(
+        long startOffset,
+        long endOffset,
+        List<ShareEpochStart> epochs,
+        int lastUncleanEpoch,
+        List<SkippedOffsets> skipped) {
     /**
      * The offset up to which this log has the records that a stored state refers to. As for a follower, two logs that have the same
      * epoch at an offset are equal up to there.

@@ -21,6 +21,7 @@ import io.tidemark.v1.ShareAcknowledgement;
 import io.tidemark.v1.ShareRange;
 import io.tidemark.v1.ShareRecordState;
 import io.tidemark.v1.ShareState;
+import io.tidemark.v1.SkippedOffsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
@@ -39,6 +40,7 @@ public final class SharePartition {
 
     private final Window window;
     private Lineage lineage;
+    private List<SkippedOffsets> skipped;
     private final ShareTotals totals = new ShareTotals();
     private long logStartOffset;
     private long firstDeadlineMs = Long.MAX_VALUE;
@@ -53,6 +55,7 @@ public final class SharePartition {
         long commonEnd = log.commonEnd(stored, storedEnd);
         window = new Window(Math.min(startOffset, commonEnd));
         lineage = new Lineage(log.epochs());
+        skipped = log.skipped();
         for (ShareRange range : ShareStates.clip(stored, commonEnd).getRangesList()) {
             while (window.end() < range.getFirstOffset()) {
                 window.append(State.AVAILABLE, 0, 1);
@@ -82,6 +85,7 @@ public final class SharePartition {
     /** The same leader continues in its next epoch, with the same records. */
     public void onNextEpoch(LogHistory log) {
         lineage = new Lineage(log.epochs());
+        skipped = log.skipped();
     }
 
     /** Every record below this offset is finished. */
@@ -337,8 +341,9 @@ public final class SharePartition {
         if (offset <= logStartOffset) {
             return;
         }
-        long lost = Math.max(0, offset - Math.max(window.end(), logStartOffset));
-        boolean hasChanged = lost > 0;
+        long unread = Math.max(window.end(), logStartOffset);
+        boolean hasChanged = offset > unread;
+        long lost = ShareStates.offsets(unread, offset, skipped);
         for (long each = window.start(); each < Math.min(offset, window.end()); each++) {
             if (window.state(each) == State.AVAILABLE || window.state(each) == State.ACQUIRED) {
                 lost += window.state(each) == State.AVAILABLE ? 1 : 0;

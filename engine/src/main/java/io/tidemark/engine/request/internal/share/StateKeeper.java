@@ -12,13 +12,16 @@ import io.tidemark.engine.request.WireIds;
 import io.tidemark.engine.runtime.PartitionHost;
 import io.tidemark.engine.transaction.Results;
 import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.OpenedShareState;
 import io.tidemark.v1.ShareEpochStart;
 import io.tidemark.v1.ShareRange;
 import io.tidemark.v1.ShareState;
 import io.tidemark.v1.ShareStateCall;
+import io.tidemark.v1.SkippedOffsets;
 import io.tidemark.v1.TransactionCall;
 import io.tidemark.v1.TransactionResult;
+import io.tidemark.wire.internal.OffsetGaps;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -214,6 +217,10 @@ final class StateKeeper {
         int epoch = leaderEpoch;
         PartitionImage image = parts.image().partition(id.key());
         int lastUnclean = image == null ? -1 : image.lastUncleanLeaderEpoch();
+        TopicImage topic = parts.image().topics().get(id.key().topicId());
+        List<SkippedOffsets> skipped = topic == null
+                ? List.of()
+                : OffsetGaps.skipped(topic.status().getGapsList(), id.key().partition(), 0);
         Consumer<Optional<LogHistory>> done = attempts.start(log -> {
             if (log.isPresent() && epoch == leaderEpoch) {
                 needsLog = false;
@@ -231,7 +238,7 @@ final class StateKeeper {
                 .deliver(
                         id.key(),
                         rejection -> done.accept(Optional.empty()),
-                        (host, nowMs) -> done.accept(historyOf(host, epoch, lastUnclean)));
+                        (host, nowMs) -> done.accept(historyOf(host, epoch, lastUnclean, skipped)));
     }
 
     /** A stored state can need hundreds of times the memory that admitted its share-partition. */
@@ -245,7 +252,8 @@ final class StateKeeper {
         }
     }
 
-    private static Optional<LogHistory> historyOf(PartitionHost host, int leaderEpoch, int lastUncleanEpoch) {
+    private static Optional<LogHistory> historyOf(
+            PartitionHost host, int leaderEpoch, int lastUncleanEpoch, List<SkippedOffsets> skipped) {
         ReplicaState state = host.state();
         if (state.role() != ReplicaState.Role.LEADER || state.leaderEpoch() != leaderEpoch) {
             return Optional.empty();
@@ -259,6 +267,7 @@ final class StateKeeper {
                                 .setStartOffset(start.startOffset())
                                 .build())
                         .toList(),
-                lastUncleanEpoch));
+                lastUncleanEpoch,
+                skipped));
     }
 }

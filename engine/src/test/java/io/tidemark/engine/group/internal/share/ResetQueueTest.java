@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.ShareState;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A group was reset to offset 200 in leader epoch 5, and no leader has loaded it since. */
@@ -14,7 +15,7 @@ class ResetQueueTest {
 
     private static SharePartition load(int lastUncleanEpoch, long... epochs) {
         return new SharePartition(
-                200, RESET, new LogHistory(0, 300, history(0, 300, epochs).epochs(), lastUncleanEpoch));
+                200, RESET, new LogHistory(0, 300, history(0, 300, epochs).epochs(), lastUncleanEpoch, List.of()));
     }
 
     @Test

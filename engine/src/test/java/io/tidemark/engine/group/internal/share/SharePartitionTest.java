@@ -18,6 +18,7 @@ import io.tidemark.v1.ShareAcknowledgeType;
 import io.tidemark.v1.ShareAcknowledgement;
 import io.tidemark.v1.ShareEpochStart;
 import io.tidemark.v1.ShareState;
+import io.tidemark.v1.SkippedOffsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -53,7 +54,7 @@ class SharePartitionTest {
                     .setStartOffset(epochs[i + 1])
                     .build());
         }
-        return new LogHistory(startOffset, endOffset, starts, -1);
+        return new LogHistory(startOffset, endOffset, starts, -1, List.of());
     }
 
     static ShareAcknowledgement range(long first, long end, ShareAcknowledgeType type) {
@@ -233,6 +234,26 @@ class SharePartitionTest {
         assertThat(partition.startOffset()).isEqualTo(25);
         assertThat(partition.totals().get(ShareTotals.Kind.LOST_TO_RETENTION)).isEqualTo(15);
         assertThat(acquire("a")).isEqualTo("25-29#1");
+    }
+
+    @Test
+    void anOffsetGapIsNotLostToRetention() {
+        List<SkippedOffsets> gap = List.of(SkippedOffsets.newBuilder()
+                .setStartOffset(10)
+                .setEndOffset(1_010)
+                .build());
+        partition = new SharePartition(
+                4,
+                ShareStates.EMPTY,
+                new LogHistory(500, 1_020, history(500, 1_020, 0, 0).epochs(), -1, gap));
+        assertThat(partition.totals().get(ShareTotals.Kind.LOST_TO_RETENTION)).isEqualTo(6);
+
+        partition.onLogStart(1_010);
+        assertThat(partition.startOffset()).isEqualTo(1_010);
+        assertThat(partition.totals().get(ShareTotals.Kind.LOST_TO_RETENTION)).isEqualTo(6);
+
+        partition.onLogStart(1_012);
+        assertThat(partition.totals().get(ShareTotals.Kind.LOST_TO_RETENTION)).isEqualTo(8);
     }
 
     /** KAFKA-17351. */
