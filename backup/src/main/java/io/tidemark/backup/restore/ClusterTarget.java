@@ -111,8 +111,8 @@ final class ClusterTarget implements RestoreTarget, GroupTarget {
         }
     }
 
-    /** The high watermarks of existing partitions. Empty if one cannot be read, as when a restore replaces a topic that is offline. */
-    Map<TopicPartition, Long> logEnds(List<TopicPartition> partitions) {
+    @Override
+    public Map<TopicPartition, Long> logEnds(List<TopicPartition> partitions) {
         try (Consumer consumer = Consumer.create(staying.with("isolation.level", "read_uncommitted")
                 .with("default.api.timeout.ms", LOG_ENDS_TIMEOUT_MS))) {
             return consumer.endOffsets(partitions);

@@ -171,7 +171,19 @@ public final class Restore {
         RestoreResult result = stage(progress);
         gaps.readReplacedEnds(plan.pending(), target);
         slices(plan.pending(), TOPICS_PER_REQUEST).forEach(this::publish);
-        return result;
+        List<PlanWarning> errors = gaps.check(plan.pending(), target);
+        return errors.isEmpty() ? result : new RestoreResult(planWith(errors), result.topics());
+    }
+
+    private RestorePlan planWith(List<PlanWarning> findings) {
+        return new RestorePlan(
+                plan.timeMs(),
+                plan.topics(),
+                plan.groups(),
+                plan.problems(),
+                Stream.concat(plan.findings().stream(), findings.stream()).toList(),
+                plan.shareStates(),
+                plan.groupConfigs());
     }
 
     /** The offset gaps of many partitions may need several requests. */

@@ -8,6 +8,7 @@ import java.util.SortedMap;
 /**
  * A verified restore.
  *
+ * @param plan what was done. It has the errors that only the run could find, in addition to the prepared plan's.
  * @param topics the partitions of the plan's pending topics, by final name
  */
 public record RestoreResult(RestorePlan plan, SortedMap<String, List<Partition>> topics) {

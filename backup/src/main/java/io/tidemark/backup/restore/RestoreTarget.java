@@ -60,6 +60,11 @@ public interface RestoreTarget extends AutoCloseable {
     Map<TransferPartition, Bounds> read(
             Map<TransferPartition, Bounds> logs, BiConsumer<TransferPartition, ByteBuffer> action);
 
+    /** The high watermarks of existing partitions. Empty if one cannot be read, as when a restore replaces a topic that is offline. */
+    default Map<TopicPartition, Long> logEnds(List<TopicPartition> partitions) {
+        return Map.of();
+    }
+
     /** Sets offsets of a group that has no members. */
     void commit(String group, Map<TopicPartition, OffsetAndMetadata> offsets);
 

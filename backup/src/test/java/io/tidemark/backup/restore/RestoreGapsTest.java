@@ -9,9 +9,14 @@ import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.restore.plan.RestoreOptions.Flag;
 import io.tidemark.backup.restore.plan.RestoreOptions.TimeBasis;
 import io.tidemark.backup.restore.plan.RestorePlan;
+import io.tidemark.text.internal.Warnings;
+import io.tidemark.v1.PlanWarning;
+import io.tidemark.v1.TopicState;
 import io.tidemark.wire.internal.OffsetGaps;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A restored topic continues above every offset that its name is known to have had. */
 class RestoreGapsTest extends TransactionalSource {
@@ -88,6 +93,32 @@ class RestoreGapsTest extends TransactionalSource {
         assertThat(formatVersions(Layout.COMMITS)).contains(4);
     }
 
+    /** The gap has 1,000 offsets. The replaced topic's end is read before and after it is renamed, and -1 is a failure. */
+    @ParameterizedTest
+    @CsvSource({
+        "5000, 5999, 6000, ''",
+        "5000, 6000, 6000, OFFSET_GAP_TOO_SMALL [debits-0]",
+        "5000,   -1, 6000, OFFSET_GAP_UNVERIFIED [debits]",
+        "  -1,   -1, 1002, OFFSET_GAP_UNVERIFIED [debits]",
+        "  -1, 1001, 1002, ''",
+        "  -1, 5000, 1002, OFFSET_GAP_TOO_SMALL [debits-0]"
+    })
+    void itIsAnErrorUnlessTheReplacedTopicIsKnownToEndInTheGap(long before, long after, long resume, String error) {
+        debits.write(0, 1, 2);
+        source.backUp();
+        target.add("debits", TopicState.TOPIC_STATE_WRITABLE);
+        target.defaults.put(OffsetGaps.CONFIG, "1000");
+        target.reportedEnd = (name, end) -> name.equals("debits") ? before : after;
+
+        RestorePlan done = Restore.prepare(source.repository(), target, LATEST.with(Flag.REPLACE))
+                .run()
+                .plan();
+
+        assertThat(gaps("debits")).containsExactly("2.." + resume);
+        assertThat(String.join(", ", codes(Warnings.errors(done.findings())))).isEqualTo(error);
+        assertThat(done.omissions()).hasSize(error.isEmpty() ? 0 : 1);
+    }
+
     @Test
     void aCopyUnderAnotherNameHasNoGap() {
         assertThat(gapsAfter(LATEST.withRename("debits", "copy"), "copy")).isEmpty();
@@ -126,6 +157,17 @@ class RestoreGapsTest extends TransactionalSource {
                         text.contains("bank-totals-changelog by itself. If one of the groups bank uses at_least_once"))
                 .anyMatch(text -> text.contains("a table without a changelog, from rates,"))
                 .anyMatch(text -> text.startsWith("Readers of debits get every new record"));
+        assertThat(codes(plan().findings()))
+                .containsExactlyInAnyOrder(
+                        "STREAMS_STATE_REBUILT [bank, bank-totals-changelog]",
+                        "STREAMS_TABLES_STALE [rates]",
+                        "EXTERNAL_STATE_STALE [debits]");
+    }
+
+    private static List<String> codes(List<PlanWarning> warnings) {
+        return warnings.stream()
+                .map(warning -> warning.getCode() + " " + warning.getSubjectsList())
+                .toList();
     }
 
     private RestorePlan plan() {

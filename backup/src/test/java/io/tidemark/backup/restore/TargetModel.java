@@ -37,6 +37,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.ToLongBiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -53,6 +54,9 @@ class TargetModel implements RestoreTarget {
     long usableBytes = Long.MAX_VALUE;
     int imports;
     boolean hasOffsetGaps;
+    /** The end that a topic reports, given its name and its real end; -1 if it is offline. */
+    ToLongBiFunction<String, Long> reportedEnd = (name, end) -> end;
+
     private long created;
 
     record Topic(
@@ -178,6 +182,15 @@ class TargetModel implements RestoreTarget {
             found.put(partition, new Bounds(log.start, log.end));
         }
         return found;
+    }
+
+    @Override
+    public Map<TopicPartition, Long> logEnds(List<TopicPartition> partitions) {
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        partitions.forEach(each -> ends.put(
+                each,
+                reportedEnd.applyAsLong(each.topic(), topic(each.topic()).logs.get(each.partition()).end)));
+        return ends.containsValue(-1L) ? Map.of() : ends;
     }
 
     @Override

@@ -144,7 +144,7 @@ final class BackupRestore implements Callable<Integer> {
             long startMs = MonotonicClock.nowMs();
             RestoreResult result = run(restore);
             printer.result(result, MonotonicClock.nowMs() - startMs, !releasesHold);
-            return PlanWarnings.exitCode(plan.findings());
+            return PlanWarnings.exitCode(result.plan().findings());
         }
     }
 

@@ -44,7 +44,9 @@ class OffsetGapCrossingsTest {
             mirror(east, west);
             west.run(0, "backup run" + repo);
 
-            assertThat(west.run(0, "mirror failover dr --yes --no-fence")).containsPattern("orders +" + GAP);
+            assertThat(west.run(0, "mirror failover dr --yes --no-fence"))
+                    .containsPattern("orders +" + GAP)
+                    .contains("one of the groups app uses");
             long earlyMs = System.currentTimeMillis();
             TOPICS.forEach(topic -> east.write(topic, "lost", 5));
             west.write("app-changelog", "new", 1);
@@ -80,9 +82,11 @@ class OffsetGapCrossingsTest {
                         + "cleanup.policy=compact --config min.cleanable.dirty.ratio=0.01");
         east.run(0, "topic create sized" + small + "fork.offset.gap=3");
         TOPICS.forEach(topic -> east.write(topic, "old", 10));
+        east.run(0, "group reset app --topic orders --to 4 --yes");
         west.run(0, "mirror create dr --sync-interval 50ms --source " + east.cluster.bootstrapServers());
         Site.eventually(
                 () -> TOPICS.forEach(topic -> assertThat(west.read(topic)).hasSize(10)));
+        Site.eventually(() -> assertThat(west.run(0, "group list")).contains("app"));
     }
 
     private static void kafkaClientsContinueOrRebuild(Site site) {

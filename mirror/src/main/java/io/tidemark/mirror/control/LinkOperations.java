@@ -4,6 +4,8 @@ package io.tidemark.mirror.control;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INCONSISTENT_CLUSTER_ID;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_MIRRORING;
+import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILBACK;
+import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_FAILOVER;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_RESYNC;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_SWITCHOVER;
 
@@ -27,6 +29,7 @@ import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.mirror.sync.internal.switches.SwitchRequest.CheckSource;
 import io.tidemark.mirror.sync.internal.switches.SwitchRequest.CommitCutOffsets;
 import io.tidemark.text.internal.MirrorWarnings;
+import io.tidemark.text.internal.StreamsState;
 import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.AlterMirrorRequest;
 import io.tidemark.v1.ChangeMirror;
@@ -232,10 +235,14 @@ final class LinkOperations {
         // Before the recovery points are measured, so that the plan's time of day is never too late.
         long wallMs = target.broker().clock().wallMs();
         MirrorDescription mirror = settled(request);
+        boolean namesGroups =
+                (request.getKind() == MIRROR_SWITCH_FAILOVER || request.getKind() == MIRROR_SWITCH_FAILBACK)
+                        && mirror.getTopicsList().stream().anyMatch(StreamsState::isChangelog);
+        List<String> groups = namesGroups ? target.groupIds() : List.of();
         ClusterImage image = target.image();
         SwitchDecision decision = request.getKind() == MIRROR_SWITCH_RESYNC && request.getTopicsCount() == 0
                 ? ResyncCheck.decide(target, image, mirror, request)
-                : new SwitchDecision(image, mirror, request, wallMs);
+                : new SwitchDecision(image, mirror, request, wallMs, groups);
         MirrorPlan.Builder plan = decision.plan().toBuilder();
         new SwitchCalls(target)
                 .on(CheckSource.class, check -> new SourceCheck(target, image, check.link(), plan).run())

@@ -44,11 +44,14 @@ import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchServiceGrpc;
 import io.tidemark.v1.FetchedPartition;
 import io.tidemark.v1.GroupServiceGrpc;
+import io.tidemark.v1.ListGroupsRequest;
+import io.tidemark.v1.ListGroupsResponse;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorServiceGrpc;
 import io.tidemark.v1.MirrorSpec;
 import io.tidemark.v1.OffsetToCommit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -150,6 +153,30 @@ final class TargetCluster implements AutoCloseable {
         return call(other, Lane.CONTROL, MirrorServiceGrpc.getDescribeMirrorMethod(), request, STATUS_TIMEOUT_MS)
                 .thenApply(response -> response.getMirror())
                 .exceptionally(failure -> MirrorDescription.getDefaultInstance());
+    }
+
+    /** The ids of all groups. Empty unless every live broker lists its own at once, because a failover must not wait for them. */
+    List<String> groupIds() {
+        List<CompletableFuture<ListGroupsResponse>> calls = image().brokers().values().stream()
+                .filter(other -> !other.fenced())
+                .map(other -> call(
+                        other,
+                        Lane.CONTROL,
+                        GroupServiceGrpc.getListGroupsMethod(),
+                        ListGroupsRequest.getDefaultInstance(),
+                        STATUS_TIMEOUT_MS))
+                .toList();
+        List<String> ids = new ArrayList<>();
+        for (CompletableFuture<ListGroupsResponse> call : calls) {
+            ListGroupsResponse listed = Tasks.await(call.exceptionally(failure -> ListGroupsResponse.newBuilder()
+                    .setError(ERROR_CODE_REQUEST_TIMED_OUT)
+                    .build()));
+            if (listed.getError() != ERROR_CODE_UNSPECIFIED) {
+                return List.of();
+            }
+            listed.getGroupsList().forEach(group -> ids.add(group.getGroupId()));
+        }
+        return ids;
     }
 
     /** Reads stored batches, at least one, from a partition's leader. An offset that is out of range is no failure. */

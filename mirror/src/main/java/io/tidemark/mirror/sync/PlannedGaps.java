@@ -4,11 +4,15 @@ package io.tidemark.mirror.sync;
 import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.MirrorLinks;
+import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.text.internal.MirrorWarnings;
 import io.tidemark.text.internal.Names;
 import io.tidemark.text.internal.StreamsState;
 import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.MirrorPartitionRecord;
+import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorPlan;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorProblemKind;
@@ -24,7 +28,8 @@ import java.util.stream.Collectors;
 final class PlannedGaps {
     private PlannedGaps() {}
 
-    static void explainFailover(ClusterImage image, MirrorDescription mirror, MirrorPlan.Builder plan) {
+    static void explainFailover(
+            ClusterImage image, MirrorDescription mirror, List<String> groups, MirrorPlan.Builder plan) {
         List<String> topics = mirror.getTopicsList();
         for (String name : topics) {
             TopicImage topic = image.topic(name);
@@ -44,11 +49,32 @@ final class PlannedGaps {
                 .filter(problem -> problem.getKind() == MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_RECREATED)
                 .map(MirrorProblem::getSubject)
                 .collect(Collectors.toSet());
-        warn(image, topics, topic -> size(image, topic) > 0 && !replaced.contains(topic.name()), plan);
+        warn(image, topics, topic -> size(image, topic) > 0 && !replaced.contains(topic.name()), groups, plan);
+        List<String> overrun = mirror.getPartitionsList().stream()
+                .filter(copy -> isOverrun(image, copy))
+                .map(copy -> copy.getTopic() + "-" + copy.getPartition())
+                .toList();
+        if (!overrun.isEmpty()) {
+            MirrorWarnings.add(plan, StreamsState.gapTooSmall("The source", overrun));
+        }
     }
 
-    static void explainFailback(ClusterImage image, List<String> topics, MirrorPlan.Builder plan) {
-        warn(image, topics, topic -> OffsetGaps.ofLastFork(topic.status()).isPresent(), plan);
+    /** The quorum adds the gap to the source's end in the copier's row, which can be older than the copier's status. */
+    private static boolean isOverrun(ClusterImage image, MirrorPartitionStatus copy) {
+        TopicImage topic = image.topic(copy.getTopic());
+        long size = topic == null ? 0 : size(image, topic);
+        if (topic == null || size == 0) {
+            return false;
+        }
+        MirrorPartitionRecord row =
+                image.rows(MirrorLinks.PARTITIONS).get(new PartitionKey(topic.topicId(), copy.getPartition()));
+        long knownEnd = Math.max(copy.getEndOffset(), row == null ? 0 : row.getSourceEndOffset());
+        return copy.getSourceEndOffset()
+                >= OffsetGaps.nextResumeOffset(topic.status().getGapsList(), copy.getPartition(), knownEnd, size);
+    }
+
+    static void explainFailback(ClusterImage image, List<String> topics, List<String> groups, MirrorPlan.Builder plan) {
+        warn(image, topics, topic -> OffsetGaps.ofLastFork(topic.status()).isPresent(), groups, plan);
     }
 
     /** A topic that a switchover has begun to promote has lost nothing. */
@@ -59,7 +85,11 @@ final class PlannedGaps {
     }
 
     private static void warn(
-            ClusterImage image, List<String> names, Predicate<TopicImage> hasGap, MirrorPlan.Builder plan) {
+            ClusterImage image,
+            List<String> names,
+            Predicate<TopicImage> hasGap,
+            List<String> groups,
+            MirrorPlan.Builder plan) {
         List<StreamsState.Topic> topics = names.stream()
                 .map(name -> {
                     TopicImage topic = image.topic(name);
@@ -73,6 +103,6 @@ final class PlannedGaps {
                                     hasGap.test(topic));
                 })
                 .toList();
-        MirrorWarnings.add(plan, StreamsState.warnings(topics, List.of()));
+        MirrorWarnings.add(plan, StreamsState.warnings(topics, groups));
     }
 }

@@ -16,7 +16,7 @@ import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.text.internal.MirrorWarnings;
-import io.tidemark.text.internal.Names;
+import io.tidemark.text.internal.StreamsState;
 import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.MirrorLink;
@@ -225,13 +225,7 @@ public final class Reversal {
         ReverseMirrorRequest.Builder complete = request.clone();
         if (!overrunGaps.isEmpty()) {
             MirrorWarnings.addOfReversal(
-                    complete.getLinkBuilder(),
-                    WarningCode.OFFSET_GAP_TOO_SMALL.of(
-                            overrunGaps,
-                            "The old source reached the end of the offset gap of " + Names.brief(overrunGaps)
-                                    + ", so a position that was stored there may name another record here. Delete the state.dir of Kafka Streams,"
-                                    + " check the offsets that other readers store, and raise " + OffsetGaps.CONFIG
-                                    + "."));
+                    complete.getLinkBuilder(), StreamsState.gapTooSmall("The old source", overrunGaps));
         }
         if (unlistedFullCopies > 0) {
             MirrorWarnings.addOfReversal(

@@ -68,8 +68,22 @@ public final class SwitchDecision {
         this(image, mirror, request, 0);
     }
 
-    /** Decides; throws {@link LinkException} if the switch is not possible in the link's state. */
+    /** For a plan that need not name groups. */
     public SwitchDecision(ClusterImage image, MirrorDescription mirror, SwitchMirrorRequest request, long wallMs) {
+        this(image, mirror, request, wallMs, List.of());
+    }
+
+    /**
+     * Decides; throws {@link LinkException} if the switch is not possible in the link's state.
+     *
+     * @param groups the ids of this cluster's groups; empty if they are unknown
+     */
+    public SwitchDecision(
+            ClusterImage image,
+            MirrorDescription mirror,
+            SwitchMirrorRequest request,
+            long wallMs,
+            List<String> groups) {
         this.mirror = mirror;
         this.link = mirror.getLink();
         this.request = request;
@@ -77,8 +91,8 @@ public final class SwitchDecision {
         plan.setMirror(mirror);
         switch (request.getKind()) {
             case MIRROR_SWITCH_SWITCHOVER -> switchover(image);
-            case MIRROR_SWITCH_FAILOVER -> failover(image, wallMs);
-            case MIRROR_SWITCH_FAILBACK -> failback(image);
+            case MIRROR_SWITCH_FAILOVER -> failover(image, wallMs, groups);
+            case MIRROR_SWITCH_FAILBACK -> failback(image, groups);
             case MIRROR_SWITCH_RESYNC -> resync(image);
             case MIRROR_SWITCH_ABORT -> abort(image);
             default -> throw new LinkException("the kind of switch is missing or unknown");
@@ -204,7 +218,7 @@ public final class SwitchDecision {
                 .setReport(MirrorReport.getDefaultInstance());
     }
 
-    private void failover(ClusterImage image, long wallMs) {
+    private void failover(ClusterImage image, long wallMs, List<String> groups) {
         if (hasStarted(MIRROR_PHASE_FAILING_OVER, MIRROR_PHASE_FAILED_OVER)) {
             MirrorWarnings.add(plan, MirrorWarnings.ofFailover(link));
             return;
@@ -219,7 +233,7 @@ public final class SwitchDecision {
                     MirrorWarnings.topicsAmong(uncopied),
                     "Selected topics have no copy here, or lack partitions: " + String.join(", ", uncopied) + "."));
         }
-        PlannedGaps.explainFailover(image, mirror, plan);
+        PlannedGaps.explainFailover(image, mirror, groups, plan);
         MirrorWarnings.add(plan, StayingTopics.warnings(image, link));
 
         if (MirrorLinks.isFollowing(link)) {
@@ -269,7 +283,7 @@ public final class SwitchDecision {
         AccessAge.warning(link, mirror.getReport(), wallMs).ifPresent(this::warn);
     }
 
-    private void failback(ClusterImage image) {
+    private void failback(ClusterImage image, List<String> groups) {
         if (hasStarted(MIRROR_PHASE_FAILING_BACK, MIRROR_PHASE_FAILED_BACK)) {
             MirrorWarnings.add(plan.addAllTails(link.getTailsList()), MirrorWarnings.ofReversal(link));
             return;
@@ -300,7 +314,7 @@ public final class SwitchDecision {
                     "The old source needs disk space for a second copy until you delete the diverged topics."
                             + " With --incremental it copies only the records after the fork."));
         }
-        PlannedGaps.explainFailback(image, mirror.getTopicsList(), plan);
+        PlannedGaps.explainFailback(image, mirror.getTopicsList(), groups, plan);
         plan.addSteps("Reverse the link, so that " + source() + " copies the topics from this cluster.");
         warn(WarningCode.WRITES_STAY_HERE.of(
                 "Writes stay on this cluster. To move them back, then run `tidemark mirror switchover "

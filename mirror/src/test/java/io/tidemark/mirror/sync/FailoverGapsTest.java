@@ -8,9 +8,13 @@ import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_SWITCHOVER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.metadata.command.ClusterCommand;
+import io.tidemark.metadata.command.TopicStateCommands;
+import io.tidemark.metadata.image.Uuids;
 import io.tidemark.text.internal.MirrorWarnings;
 import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.MirrorPartitionRecord;
+import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorPlan;
 import io.tidemark.v1.MirrorProblemKind;
 import io.tidemark.v1.MirrorReport;
@@ -73,6 +77,37 @@ class FailoverGapsTest {
                 .doesNotContain("STREAMS_STATE_REBUILT");
     }
 
+    @Test
+    void thePlansOfAFailoverAndAFailbackNameTheApplicationsGroup() {
+        MirrorPlan failover = plan(MIRROR_SWITCH_FAILOVER);
+        beginFailback();
+        west.enter(MIRROR_PHASE_FAILED_OVER);
+
+        for (MirrorPlan plan : List.of(failover, plan(MIRROR_SWITCH_FAILBACK))) {
+            assertThat(subjects(plan, WarningCode.STREAMS_STATE_REBUILT)).containsExactly("bank", LOG);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1006, false", "0, 1007, true", "5000, 5999, false", "5000, 6000, true", "0, -1, false"})
+    void aFailoverReportsASourceThatIsKnownToHaveReachedTheResumeOffset(
+            long storedEnd, long reportedEnd, boolean isTooSmall) {
+        west.apply(new TopicStateCommands.PutPartitions(List.of(MirrorPartitionRecord.newBuilder()
+                .setTopicId(Uuids.toBytes(west.topic(LOG).topicId()))
+                .setLeaderEpoch(west.topic(LOG).partitions().get(0).leaderEpoch())
+                .setSequence(1)
+                .setSourceEndOffset(storedEnd)
+                .build())));
+        MirrorPartitionStatus copy = MirrorPartitionStatus.newBuilder()
+                .setTopic(LOG)
+                .setEndOffset(7)
+                .setSourceEndOffset(reportedEnd)
+                .build();
+
+        assertThat(subjects(plan(MIRROR_SWITCH_FAILOVER, copy), WarningCode.OFFSET_GAP_TOO_SMALL))
+                .isEqualTo(isTooSmall ? List.of(LOG + "-0") : List.of());
+    }
+
     @ParameterizedTest
     @CsvSource({"1006, false", "1007, true"})
     void bothKindsOfFailbackReportAnOldSourceThatReachedTheResumeOffset(long oldEnd, boolean isTooSmall) {
@@ -125,16 +160,26 @@ class FailoverGapsTest {
         return reversal.request();
     }
 
-    private MirrorPlan plan(MirrorSwitch kind) {
+    private static List<String> subjects(MirrorPlan plan, WarningCode code) {
+        return plan.getFindingsList().stream()
+                .filter(code::isCodeOf)
+                .flatMap(warning -> warning.getSubjectsList().stream())
+                .toList();
+    }
+
+    private MirrorPlan plan(MirrorSwitch kind, MirrorPartitionStatus... copies) {
         MirrorDescription mirror = MirrorDescription.newBuilder()
                 .setLink(west.link())
                 .addTopics(LOG)
                 .setReport(report)
+                .addAllPartitions(List.of(copies))
                 .build();
         return new SwitchDecision(
                         west.image,
                         mirror,
-                        SwitchMirrorRequest.newBuilder().setKind(kind).build())
+                        SwitchMirrorRequest.newBuilder().setKind(kind).build(),
+                        0,
+                        List.of("audit", "bank"))
                 .plan();
     }
 }

@@ -2,6 +2,7 @@
 package io.tidemark.text.internal;
 
 import io.tidemark.v1.PlanWarning;
+import io.tidemark.wire.internal.OffsetGaps;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -51,6 +52,24 @@ public final class StreamsState {
         return warnings;
     }
 
+    /** The error for partitions in which the old history, such as "The old source", has used the offsets of new records. */
+    public static PlanWarning gapTooSmall(String oldHistory, Collection<String> partitions) {
+        return WarningCode.OFFSET_GAP_TOO_SMALL.of(
+                partitions,
+                oldHistory + " reached the end of the offset gap of " + Names.brief(partitions)
+                        + ", so a position that was stored there may name another record here. Delete the state.dir of Kafka Streams,"
+                        + " check the offsets that other readers store, and raise " + OffsetGaps.CONFIG + ".");
+    }
+
+    /** The error for restored topics whose gaps could not be compared with the topics that they replaced. */
+    public static PlanWarning gapUnverified(Collection<String> topics) {
+        return WarningCode.OFFSET_GAP_UNVERIFIED.of(
+                topics,
+                "The ends of the replaced topics could not be read, so the offset gap of " + Names.brief(topics)
+                        + " may be too small. Unless the replaced topics end below the first new offsets, delete the state.dir"
+                        + " of Kafka Streams, and check the offsets that other readers store.");
+    }
+
     /** An application's id is its group's, and begins the names of its changelogs. */
     private static PlanWarning ofRebuilt(List<String> changelogs, Collection<String> groups) {
         List<String> applications = groups.stream()
@@ -68,7 +87,8 @@ public final class StreamsState {
         return topics.stream().filter(condition).map(Topic::name).toList();
     }
 
-    private static boolean isChangelog(String topic) {
+    /** Whether Kafka Streams would give a changelog this name. */
+    public static boolean isChangelog(String topic) {
         return topic.endsWith("-changelog");
     }
 

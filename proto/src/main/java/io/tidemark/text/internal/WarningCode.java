@@ -103,11 +103,6 @@ public enum WarningCode {
     ACCESS_OVERWRITTEN(WARNING_SEVERITY_WARNING),
     /** The reversed link copies this cluster's users, quotas or ACLs to the old source. */
     ACCESS_COPIED_BACK(WARNING_SEVERITY_INFO),
-    /**
-     * The old source reached the offsets at which these partitions resumed. No record is lost, but a stored position may name another
-     * record. Delete every {@code state.dir}, check external offsets, and raise {@code fork.offset.gap}.
-     */
-    OFFSET_GAP_TOO_SMALL(WARNING_SEVERITY_ERROR),
     /** An incremental failback truncates topics, which older clients do not notice. Stop the old source's consumers first. */
     CONSUMERS_MISS_TRUNCATION(WARNING_SEVERITY_WARNING),
     /** Groups on the old source keep offsets of dropped transactions, or return to the consistency point. Follow the message. */
@@ -151,7 +146,7 @@ public enum WarningCode {
     STREAMS_STATE_STALE(WARNING_SEVERITY_WARNING),
     /**
      * These changelogs get an offset gap, so Kafka Streams with {@code exactly_once_v2} rebuilds its stores by itself. With
-     * {@code at_least_once}, delete every {@code state.dir}. A restore also names the applications' groups.
+     * {@code at_least_once}, delete every {@code state.dir}. The subjects start with the applications' groups.
      */
     STREAMS_STATE_REBUILT(WARNING_SEVERITY_INFO),
     /**
@@ -159,6 +154,12 @@ public enum WarningCode {
      * every {@code state.dir}.
      */
     STREAMS_TABLES_STALE(WARNING_SEVERITY_WARNING),
+    /**
+     * The old source, or the topic that a restore replaced, reached the offsets at which these partitions resume. No record is lost,
+     * but a stored position may name another record. Delete every {@code state.dir}, check external offsets, and raise
+     * {@code fork.offset.gap}.
+     */
+    OFFSET_GAP_TOO_SMALL(WARNING_SEVERITY_ERROR),
     /** Readers of these topics get every new record, but the state that they keep elsewhere still includes the lost ones. */
     EXTERNAL_STATE_STALE(WARNING_SEVERITY_INFO),
     /** An instance of Kafka Streams that uses both clusters restores its stores only in part. Follow the message. */
@@ -261,6 +262,11 @@ public enum WarningCode {
     // ## The target of a restore
     /** A drill could not delete its scratch data or record its result, or its recovery point is in the future. */
     DRILL_INCOMPLETE(WARNING_SEVERITY_ERROR),
+    /**
+     * The ends of the replaced topics could not be read, as when a partition has no leader, so these offset gaps may be too small.
+     * Unless those topics end below the first new offsets, delete every {@code state.dir} and check external offsets.
+     */
+    OFFSET_GAP_UNVERIFIED(WARNING_SEVERITY_ERROR),
     /** The topic's replication factor or configs differ from the backup's. */
     SETTINGS_DIFFER(WARNING_SEVERITY_WARNING),
     /** The topic was read-only, and is restored so. */
