@@ -51,8 +51,11 @@ class StreamsStateTest {
     private static final String INPUT = "events";
     private static final String OUTPUT = "totals";
     private static final int PARTITIONS = 3;
-    private static final Map<String, String> SETTINGS =
-            Map.of("offsets.topic.num.partitions", "1", "transaction.state.log.num.partitions", "1");
+    /** With a broker's default delay, instances that start together join one rebalance, before any of them reads a changelog. */
+    private static final Map<String, String> SETTINGS = Map.of(
+            "offsets.topic.num.partitions", "1",
+            "transaction.state.log.num.partitions", "1",
+            "group.initial.rebalance.delay.ms", "3000");
 
     private final LinkSite east = new LinkSite(1, SETTINGS);
     private final MovableName name = new MovableName(east.cluster.kafkaBootstrap());
