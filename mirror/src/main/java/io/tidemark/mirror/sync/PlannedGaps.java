@@ -10,6 +10,7 @@ import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.text.internal.MirrorWarnings;
 import io.tidemark.text.internal.Names;
 import io.tidemark.text.internal.StreamsState;
+import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorPartitionRecord;
 import io.tidemark.v1.MirrorPartitionStatus;
@@ -71,6 +72,28 @@ final class PlannedGaps {
         long knownEnd = Math.max(copy.getEndOffset(), row == null ? 0 : row.getSourceEndOffset());
         return copy.getSourceEndOffset()
                 >= OffsetGaps.nextResumeOffset(topic.status().getGapsList(), copy.getPartition(), knownEnd, size);
+    }
+
+    /** A broker cannot tell a lost position from the same offset of a new record, once it has served that record to the client. */
+    static void warnOfReuse(ClusterImage image, List<String> topics, MirrorPlan.Builder plan) {
+        List<String> reused = topics.stream()
+                .filter(name -> {
+                    TopicImage topic = image.topic(name);
+                    return topic != null
+                            && topic.state() == TopicState.TOPIC_STATE_MIRROR
+                            && size(image, topic) == 0
+                            && !StreamsState.isChangelog(name);
+                })
+                .toList();
+        if (!reused.isEmpty()) {
+            MirrorWarnings.add(
+                    plan,
+                    WarningCode.OFFSETS_REUSED.of(
+                            reused,
+                            "New records take the offsets of lost ones in " + Names.brief(reused)
+                                    + ". A consumer that commits without leader epochs, or stores offsets itself, can skip them."
+                                    + " Stop it first, and lower what it has stored to the fork offset."));
+        }
     }
 
     static void explainFailback(ClusterImage image, List<String> topics, List<String> groups, MirrorPlan.Builder plan) {

@@ -238,6 +238,7 @@ public final class SwitchDecision {
 
         if (MirrorLinks.isFollowing(link)) {
             warnOfLosses(wallMs);
+            PlannedGaps.warnOfReuse(image, mirror.getTopicsList(), plan);
             Cuts.explain(image, mirror, true, plan);
         }
 

@@ -28,6 +28,7 @@ import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
 import io.tidemark.wire.internal.OffsetGaps;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ class FailoverGapsTest {
     private final MetadataSite east = new MetadataSite("east");
     private final MetadataSite west = new MetadataSite("west");
     private final MirrorReport.Builder report = MirrorReport.newBuilder();
+    private final List<String> topics = new ArrayList<>(List.of(LOG));
 
     FailoverGapsTest() {
         east.create(LOG, TopicStatus.getDefaultInstance());
@@ -63,6 +65,21 @@ class FailoverGapsTest {
                 .extracting(PlanWarning::getCode)
                 .contains("STREAMS_STATE_REBUILT")
                 .doesNotContain("STREAMS_STATE_STALE");
+    }
+
+    @Test
+    void aFailoverNamesTheTopicsWhoseLostOffsetsAreUsedAgain() {
+        assertThat(subjects(plan(MIRROR_SWITCH_FAILOVER), WarningCode.OFFSETS_REUSED))
+                .isEmpty();
+
+        east.create("orders", TopicStatus.getDefaultInstance());
+        topics.add("orders");
+        west.follow(east);
+
+        assertThat(subjects(plan(MIRROR_SWITCH_FAILOVER), WarningCode.OFFSETS_REUSED))
+                .containsExactly("orders");
+        assertThat(subjects(plan(MIRROR_SWITCH_SWITCHOVER), WarningCode.OFFSETS_REUSED))
+                .isEmpty();
     }
 
     @Test
@@ -170,7 +187,7 @@ class FailoverGapsTest {
     private MirrorPlan plan(MirrorSwitch kind, MirrorPartitionStatus... copies) {
         MirrorDescription mirror = MirrorDescription.newBuilder()
                 .setLink(west.link())
-                .addTopics(LOG)
+                .addAllTopics(topics)
                 .setReport(report)
                 .addAllPartitions(List.of(copies))
                 .build();

@@ -32,6 +32,11 @@ public enum WarningCode {
     ACCESS_OUTDATED(WARNING_SEVERITY_WARNING),
     /** The source accepts writes until this cluster can make it read-only. Stop or redirect its producers. */
     SOURCE_STILL_WRITABLE(WARNING_SEVERITY_WARNING),
+    /**
+     * These topics have no offset gap, so new records take the offsets of lost ones. A running consumer that commits without leader
+     * epochs can then skip records, and so can one that stores offsets itself. Stop those consumers first, and lower stored offsets.
+     */
+    OFFSETS_REUSED(WARNING_SEVERITY_WARNING),
 
     // ## Transactions in a switch
     /**
