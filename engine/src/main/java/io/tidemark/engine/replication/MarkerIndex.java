@@ -29,13 +29,17 @@ public record MarkerIndex(long endOffset, MarkerRuns all, MarkerRuns aborts) {
         return new MarkerIndex(toOffset, all.with(run, RUN_BYTES), aborts.with(run, ABORT_RUN_BYTES));
     }
 
-    /** @param previousOffset of the producer's previous marker; -1 if there is none */
-    MarkerIndex withMarker(ClosedTransaction closed, long previousOffset, long position) {
+    /** @param before the producer's state before the marker */
+    MarkerIndex withMarker(ClosedTransaction closed, ProducerTransaction before, long position) {
         long offset = closed.markerOffset();
+        if (before.isOpen() && (!closed.hasRecords() || closed.firstOffset() > before.openOffset())) {
+            // The leader could not read the first batches, which the marker decides too.
+            return withUnknown(before.openOffset(), before.openOffset(), offset + 1, position);
+        }
         if (!closed.hasRecords()) {
             return withBatch(offset + 1);
         }
-        if (previousOffset > closed.firstOffset()) {
+        if (before.markerOffset() > closed.firstOffset()) {
             // The leader could not read an earlier marker, which still decides the records before it.
             return withUnknown(closed.firstOffset(), closed.firstOffset(), offset + 1, position);
         }

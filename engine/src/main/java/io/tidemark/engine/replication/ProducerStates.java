@@ -393,7 +393,7 @@ public final class ProducerStates {
 
     private @Nullable ProducerWindow appendMarker(ClosedTransaction closed, long writeMs, long arrivalMs) {
         ProducerWindow before = windows.get(closed.marker().producerId());
-        markers = markers.withMarker(closed, before == null ? -1 : before.transaction.markerOffset(), position);
+        markers = markers.withMarker(closed, before == null ? ProducerTransaction.NONE : before.transaction, position);
         put(ProducerWindow.afterMarker(before, closed, writeMs, arrivalMs));
         return before;
     }

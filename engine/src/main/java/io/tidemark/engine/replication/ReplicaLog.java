@@ -171,6 +171,11 @@ final class ReplicaLog {
         return producers;
     }
 
+    void replaceProducers(ProducerStates replayed) {
+        Invariants.check(inFlight.isEmpty(), "no append is in flight during a replay");
+        producers = replayed;
+    }
+
     ArrivalClock arrivals() {
         return arrivals;
     }

@@ -83,6 +83,11 @@ public final class ReplicaTransactions {
         log.producers().forgetMarkersBelow(endOffset);
     }
 
+    /** Replaces the producer state with a replay of the whole log, after a repair has brought back batches that it lacked. */
+    public void onReplayed(ProducerStates producers) {
+        log.replaceProducers(producers);
+    }
+
     boolean isOpen(ProducerTransaction transaction) {
         return transaction.openOffset() >= firstCountedOffset();
     }

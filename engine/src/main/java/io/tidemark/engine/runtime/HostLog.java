@@ -9,6 +9,7 @@ import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.LogFailedException;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.RetentionPolicy;
+import io.tidemark.engine.log.internal.LogRepair;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.FetchReply;
 import io.tidemark.engine.replication.ProducerStates;
@@ -63,6 +64,7 @@ final class HostLog {
     private long waitingStart;
 
     private volatile boolean isFlushWaiting;
+    private boolean isAdmissionWaiting;
 
     private final AtomicBoolean compacting = new AtomicBoolean();
 
@@ -157,9 +159,40 @@ final class HostLog {
         });
     }
 
-    /** Whether the last append was refused. */
-    boolean wasRefused() {
-        return wasRefused;
+    /**
+     * Whether a marker is written even if it seems to close nothing. It is skipped if memory or disk space is short, unless an
+     * unreadable batch may have opened its transaction.
+     */
+    boolean takesAnyMarker(boolean hasMemory) {
+        LogRepair repair = LogRepair.of(log);
+        return (hasMemory && !wasRefused) || (repair != null && repair.mayHaveGaps());
+    }
+
+    /**
+     * Rebuilds the producer state if a repair has brought back batches that it may lack, and only then makes them readable. The core
+     * must have no other input or effect outstanding.
+     */
+    @Nullable
+    ReplicaInput admitRepaired() {
+        LogRepair repair = LogRepair.of(log);
+        Runnable release = repair == null ? null : repair.prepareRelease();
+        isAdmissionWaiting = false;
+        if (release == null) {
+            return null;
+        }
+        try {
+            ProducerStates producers = LogRecovery.producersOf(log, folds.get());
+            // Reads that are under way have the old index and last stable offset.
+            cuts.happened();
+            release.run();
+            return (replica, now, out) -> replica.transactions().onReplayed(producers);
+        } catch (DamagedLogException other) {
+            // The log has reported it, and each attempt to repair it leads here again.
+            return null;
+        } catch (IOException failed) {
+            isAdmissionWaiting = true;
+            return faults.failed(failed);
+        }
     }
 
     /** Later appends would leave a gap, so they are dropped until the core has processed the refusal. */
@@ -238,6 +271,7 @@ final class HostLog {
     /** Whether {@link #retryRefused} has anything to do. A deferred epoch waits for its first batch instead. */
     boolean hasRefused() {
         return isFlushWaiting
+                || isAdmissionWaiting
                 || waitingCut != null
                 || isTrimWaiting()
                 || (waitingEpoch != NO_EPOCH && !log.prefersDeferredEpoch());
@@ -256,6 +290,9 @@ final class HostLog {
         }
         if (isTrimWaiting()) {
             return trim(waitingStart);
+        }
+        if (isAdmissionWaiting) {
+            return admitRepaired();
         }
         return waitingEpoch == NO_EPOCH ? null : appendEpoch(waitingEpoch);
     }

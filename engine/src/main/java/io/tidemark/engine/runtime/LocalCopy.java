@@ -59,6 +59,7 @@ record LocalCopy(
                 log,
                 replica.epochs().starts(),
                 replica.transactions().markers(),
-                ReaderCut.of(image.get(), key, () -> true).visibility());
+                ReaderCut.of(image.get(), key, () -> true).visibility(),
+                TierSource.releaseCountOf(log));
     }
 }

@@ -14,10 +14,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -83,13 +81,13 @@ public final class Outcomes {
 
     private static Outcomes lookUp(LogSlice slice, MarkerRuns index, Reader log) throws IOException {
         List<ClosedTransaction> found = new ArrayList<>();
-        Set<Long> undecided = new HashSet<>();
+        // The offset of each producer's first batch without a marker.
+        Map<Long, Long> undecided = new HashMap<>();
         for (ByteBuffer batch : slice.buffers()) {
             if (RecordBatch.isControl(batch)) {
-                found.add(markerOf(batch));
-                undecided.remove(RecordBatch.producerId(batch));
+                found.add(ending(markerOf(batch), undecided.remove(RecordBatch.producerId(batch))));
             } else if (RecordBatch.isTransactional(batch)) {
-                undecided.add(RecordBatch.producerId(batch));
+                undecided.putIfAbsent(RecordBatch.producerId(batch), RecordBatch.baseOffset(batch));
             }
         }
         List<MarkerRuns.Run> spanning = index.spanning(slice.endOffset());
@@ -102,9 +100,10 @@ public final class Outcomes {
 
     /** A producer's first marker in the run ends the wanted transaction, or shows that it ended outside the indexed runs. */
     private static void scan(
-            MarkerRuns.Run run, long fromOffset, Reader log, Set<Long> undecided, List<ClosedTransaction> found)
+            MarkerRuns.Run run, long fromOffset, Reader log, Map<Long, Long> undecided, List<ClosedTransaction> found)
             throws IOException {
         long offset = Math.max(fromOffset, run.firstMarkerOffset());
+        boolean missesNoMarker = offset == fromOffset;
         int bytes = FIRST_SCAN_BYTES;
         while (offset <= run.lastMarkerOffset() && !undecided.isEmpty()) {
             try (LogSlice part = log.read(offset, bytes, Long.MAX_VALUE)) {
@@ -112,14 +111,23 @@ public final class Outcomes {
                     return;
                 }
                 for (ByteBuffer batch : part.buffers()) {
-                    if (RecordBatch.isControl(batch) && undecided.remove(RecordBatch.producerId(batch))) {
-                        found.add(markerOf(batch));
+                    Long batchOffset =
+                            RecordBatch.isControl(batch) ? undecided.remove(RecordBatch.producerId(batch)) : null;
+                    if (batchOffset != null) {
+                        found.add(missesNoMarker ? ending(markerOf(batch), batchOffset) : markerOf(batch));
                     }
                 }
                 offset = part.endOffset();
             }
             bytes = Math.min(2 * bytes, LARGEST_SCAN_BYTES);
         }
+    }
+
+    /** A producer's next marker ends a batch, even if it names a later first offset because its leader could not read that batch. */
+    private static ClosedTransaction ending(ClosedTransaction closed, @Nullable Long batchOffset) {
+        return batchOffset == null || (closed.hasRecords() && closed.firstOffset() <= batchOffset)
+                ? closed
+                : new ClosedTransaction(closed.marker(), batchOffset, closed.markerOffset());
     }
 
     private static ClosedTransaction markerOf(ByteBuffer batch) throws DamagedLogException {

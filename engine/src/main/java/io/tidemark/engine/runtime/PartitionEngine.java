@@ -153,8 +153,7 @@ public final class PartitionEngine {
         if (isIntact) {
             damaged.onRepaired(key);
         }
-        shards.shardFor(key)
-                .deliver(key, isIntact ? (host, nowMs) -> host.onRepaired() : PartitionHost::checkKnownDamage);
+        shards.shardFor(key).deliver(key, isIntact ? PartitionHost::onRepaired : PartitionHost::checkKnownDamage);
     }
 
     private CompletionStage<?> reportLogEnds(BrokerLife life, SortedMap<PartitionKey, LogEndReports.LogEnd> ends) {

@@ -107,13 +107,12 @@ public final class PartitionHost extends HostEffects {
     public void writeMarker(ProduceReply reply, LongFunction<MarkerInput> input, long nowMs) {
         if (isTaken(reply)) {
             MarkerInput asked = input.apply(replies.open(reply));
-            // On a full disk, a marker that closes nothing is skipped as it is when memory is short.
             MarkerInput marker = new MarkerInput(
                     asked.replyToken(),
                     asked.marker(),
                     asked.leaderEpoch(),
                     asked.deadlineMs(),
-                    asked.hasRoom() && !log.wasRefused(),
+                    log.takesAnyMarker(asked.hasRoom()),
                     asked.floorOffset());
             accept((r, now, out) -> r.onMarker(marker, now, out), nowMs);
         }
@@ -334,6 +333,7 @@ public final class PartitionHost extends HostEffects {
 
     /** The only copy of a corrupt log stops as soon as another replica is in sync. */
     void checkKnownDamage(long nowMs) {
+        admitRepaired(nowMs);
         String detail = ports.damaged().knownOf(key);
         if (detail != null) {
             damaged(detail, nowMs);
@@ -344,8 +344,13 @@ public final class PartitionHost extends HostEffects {
         return ports.damaged().repairs().isPending(key);
     }
 
-    void onRepaired() {
+    void onRepaired(long nowMs) {
         damageLogged = false;
+        admitRepaired(nowMs);
+    }
+
+    private void admitRepaired(long nowMs) {
+        acceptIfAny(offlineReason == null ? log.admitRepaired() : null, nowMs);
     }
 
     private void noteDamage(String detail) {

@@ -3,6 +3,7 @@ package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.internal.LogRepair;
 import io.tidemark.engine.log.internal.MappedReads;
 import io.tidemark.engine.replication.EpochHistory;
 import io.tidemark.engine.replication.MarkerIndex;
@@ -23,10 +24,23 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads a replica's decided batches for an upload, with the outcomes of their transactions. Any thread. */
+/**
+ * Reads a replica's decided batches for an upload, with the outcomes of their transactions. Any thread.
+ *
+ * @param releaseCount the log's {@link LogRepair#releaseCount} when the markers and the end of the upload were taken
+ */
 record TierSource(
-        PartitionLog log, List<EpochHistory.Start> epochs, MarkerIndex markers, MirrorCuts.Visibility visibility)
+        PartitionLog log,
+        List<EpochHistory.Start> epochs,
+        MarkerIndex markers,
+        MirrorCuts.Visibility visibility,
+        int releaseCount)
         implements UploadJob.Source {
+    static int releaseCountOf(PartitionLog log) {
+        LogRepair repair = LogRepair.of(log);
+        return repair == null ? 0 : repair.releaseCount();
+    }
+
     /** A root without its content and extents. */
     static TierRoot describe(ClusterImage image, TopicImage topic, long wallMs) {
         HistoryPosition position = new ControllerTerms(image).position();
@@ -48,7 +62,9 @@ record TierSource(
             Outcomes outcomes = markers.endOffset() <= offset
                     ? Outcomes.NONE
                     : Outcomes.of(slice, markers.all(), log::readVerified);
-            if (slice.sizeBytes() == 0 || log.compactedEndOffset() != compactedBefore) {
+            if (slice.sizeBytes() == 0
+                    || log.compactedEndOffset() != compactedBefore
+                    || releaseCountOf(log) != releaseCount) {
                 throw new IOException("the log changed at offset " + offset + " during the upload");
             }
             MappedReads.run(

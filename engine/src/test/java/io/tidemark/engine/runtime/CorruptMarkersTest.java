@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A replay guesses neither the outcome of a transaction nor its first offset from corrupt batches. */
 class CorruptMarkersTest {
@@ -153,6 +154,29 @@ class CorruptMarkersTest {
         startAndAbort(new Range(0, 1), intact);
 
         assertThat(isAborted(0)).isTrue();
+    }
+
+    /** The leader wrote the marker while the first batch was lost, so it names the second one or none. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, TransactionMarker.NO_RECORDS})
+    void aMarkerAlsoEndsTheBatchThatItsLeaderCouldNotRead(long namedOffset) throws IOException {
+        append(records(0));
+        if (namedOffset > 0) {
+            append(records(1));
+        }
+        append(marker(1, false, namedOffset));
+        long next = log.logEndOffset();
+        append(records(2));
+        append(marker(2, true, next));
+
+        assertThat(isAborted(0)).isTrue();
+        assertThat(isAborted(next)).isFalse();
+        try (LogSlice all = log.readVerified(0, 1 << 20, Long.MAX_VALUE)) {
+            assertThat(Outcomes.of(all, replay().markers().aborts(), log::readVerified)
+                            .aborted())
+                    .singleElement()
+                    .satisfies(aborted -> assertThat(aborted.firstOffset()).isZero());
+        }
     }
 
     @Test

@@ -37,6 +37,11 @@ final class ProducerReplay {
      * @return false if the state below the view's base is unknown or incomplete
      */
     boolean replay(LogView view, long upperOffset, LogFold fold) throws IOException {
+        return replay(view, upperOffset, fold, true);
+    }
+
+    /** @param mayPass whether the state may lack the live ranges that were given up */
+    private boolean replay(LogView view, long upperOffset, LogFold fold, boolean mayPass) throws IOException {
         fold.clear();
         List<SegmentSpan> spans = view.spans().stream()
                 .takeWhile(span -> span.baseOffset() < upperOffset)
@@ -60,7 +65,7 @@ final class ProducerReplay {
             }
         }
         for (SegmentSpan span : spans.subList(from, spans.size())) {
-            walk(span, view.logStartOffset(), upperOffset, fold);
+            walk(span, view.logStartOffset(), upperOffset, fold, mayPass);
         }
         return saved == null ? view.baseOffset() == 0 : saved.whole();
     }
@@ -87,14 +92,17 @@ final class ProducerReplay {
     }
 
     /**
-     * Returns the state below an offset as a snapshot.
+     * Returns the state below an offset as a snapshot. Fails at any live corruption, because the snapshot would outlast its repair.
      *
      * @param forgottenOffset see {@link LogFold#forgetBelow}
      */
     ProducerSnapshot value(LogView view, long upperOffset, Supplier<LogFold> maker, long forgottenOffset)
             throws IOException {
         LogFold fold = maker.get();
-        boolean whole = replay(view, upperOffset, fold);
+        return snapshot(fold, replay(view, upperOffset, fold, false), forgottenOffset);
+    }
+
+    private static ProducerSnapshot snapshot(LogFold fold, boolean whole, long forgottenOffset) {
         fold.forgetBelow(forgottenOffset);
         return new ProducerSnapshot(fold.save(), whole);
     }
@@ -113,7 +121,7 @@ final class ProducerReplay {
         }
         try {
             LogFold fold = maker.get();
-            ProducerSnapshot value = value(view, offset, () -> fold, offset);
+            ProducerSnapshot value = snapshot(fold, replay(view, offset, fold), offset);
             bases.digests().keep(view, offset, fold);
             return value;
         } catch (IOException | RuntimeException unreadable) {
@@ -125,12 +133,14 @@ final class ProducerReplay {
         }
     }
 
-    private void walk(SegmentSpan span, long logStartOffset, long upperOffset, LogFold fold) throws IOException {
+    private void walk(SegmentSpan span, long logStartOffset, long upperOffset, LogFold fold, boolean mayPass)
+            throws IOException {
         if (!span.reachesAbove(span.baseOffset())) {
             return;
         }
         SegmentCursor cursor = SegmentCursor.at(span, 0, 0);
-        cursor.passIf(range -> range.fromOffset() >= upperOffset || passes(range, logStartOffset, fold));
+        cursor.replayPassing(range -> range.fromOffset() >= upperOffset
+                || ((mayPass || range.toOffset() <= logStartOffset) && passes(range, logStartOffset, fold)));
         TransactionCheck check = new TransactionCheck(place.identity());
         try {
             MappedReads.run(() -> {

@@ -21,8 +21,12 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /** Repairs the segments of one open log in place. Any thread, but only one may survey and rewrite. */
 final class SegmentRepair implements LogRepair {
@@ -31,6 +35,7 @@ final class SegmentRepair implements LogRepair {
     private final PartitionLog log;
     private final boolean wasShortened;
     private final AtomicBoolean isAllSuspect = new AtomicBoolean();
+    private final AtomicInteger releases = new AtomicInteger();
 
     SegmentRepair(LogPlace place, LogState state, PartitionLog log, boolean wasShortened) {
         this.place = place;
@@ -121,6 +126,37 @@ final class SegmentRepair implements LogRepair {
     public void giveUp(boolean isFinal) {
         CorruptRange.Fate fate = isFinal ? CorruptRange.Fate.LOST : CorruptRange.Fate.OVERDUE;
         state.view().spans().forEach(span -> span.segment().giveUpCorruptRanges(fate));
+    }
+
+    @Override
+    public boolean mayHaveGaps() {
+        return state.view().live().stream()
+                .anyMatch(span ->
+                        span.corruptRanges().stream().anyMatch(range -> range.fate() != CorruptRange.Fate.PENDING)
+                                || !span.segment().withheldRanges().isEmpty());
+    }
+
+    @Override
+    public @Nullable Runnable prepareRelease() {
+        Map<Segment, List<CorruptRange>> withheld = new HashMap<>();
+        for (SegmentSpan span : state.view().spans()) {
+            List<CorruptRange> ranges = span.segment().withheldRanges();
+            if (!ranges.isEmpty()) {
+                withheld.put(span.segment(), ranges);
+            }
+        }
+        if (withheld.isEmpty()) {
+            return null;
+        }
+        return () -> {
+            releases.incrementAndGet();
+            withheld.forEach(Segment::release);
+        };
+    }
+
+    @Override
+    public int releaseCount() {
+        return releases.get();
     }
 
     @Override

@@ -41,6 +41,20 @@ public interface LogRepair {
      */
     void giveUp(boolean isFinal);
 
+    /** Whether the producer state may lack batches, because a range is given up or withheld. Does not block. */
+    boolean mayHaveGaps();
+
+    /**
+     * A range that was given up is withheld after its repair: only replays read it. Does not block.
+     *
+     * @return makes the ranges readable that are withheld now, for a caller that has replayed the log since; null if there are none
+     */
+    @Nullable
+    Runnable prepareRelease();
+
+    /** Rises before withheld ranges become readable. State that was derived at a lower count may lack their batches. */
+    int releaseCount();
+
     /** The intact batches in a range, from the log or else from its quarantined files. */
     Copy read(Range range) throws IOException;
 

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,7 @@ public final class Segment {
     private volatile boolean retired;
     private volatile boolean keepsTail;
     private volatile List<CorruptRange> corruptRanges = List.of();
+    private volatile List<CorruptRange> withheldRanges = List.of();
     private volatile boolean isSuspect;
 
     public Segment(
@@ -132,15 +134,33 @@ public final class Segment {
         return corruptRanges;
     }
 
-    /** Ranges that were given up stay so. */
+    /** Repaired ranges that a replay may have passed. Only replays read them, until they are {@link #release released}. */
+    public List<CorruptRange> withheldRanges() {
+        return withheldRanges;
+    }
+
+    public synchronized void release(List<CorruptRange> ranges) {
+        List<CorruptRange> left = new ArrayList<>(withheldRanges);
+        ranges.forEach(left::remove);
+        withheldRanges = List.copyOf(left);
+    }
+
+    /** Ranges that were given up stay so, or are withheld once they are gone. */
     synchronized void setCorruptRanges(List<CorruptRange> ranges) {
         List<CorruptRange> known = corruptRanges;
-        corruptRanges = ranges.stream()
+        List<CorruptRange> found = ranges.stream()
                 .map(range -> known.stream()
                         .filter(old -> old.with(range.fate()).equals(range))
                         .findFirst()
                         .orElse(range))
                 .toList();
+        List<CorruptRange> withheld = new ArrayList<>(withheldRanges);
+        known.stream()
+                .filter(old -> old.fate() != CorruptRange.Fate.PENDING && !found.contains(old))
+                .forEach(withheld::add);
+        // In this order, a cursor finds the range in at least one of the lists.
+        withheldRanges = List.copyOf(withheld);
+        corruptRanges = found;
     }
 
     public synchronized void giveUpCorruptRanges(CorruptRange.Fate fate) {

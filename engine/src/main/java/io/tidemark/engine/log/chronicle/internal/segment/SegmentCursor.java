@@ -10,6 +10,7 @@ import io.tidemark.engine.log.chronicle.internal.mapping.SegmentWindows;
 import io.tidemark.record.RecordBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +37,7 @@ public final class SegmentCursor {
     private boolean endsInGap;
     private long neededOffset;
     private Predicate<CorruptRange> passes = range -> false;
+    private boolean isReplay;
 
     /** Creates an unpositioned cursor. */
     public SegmentCursor() {}
@@ -70,15 +72,17 @@ public final class SegmentCursor {
         neededOffset = offset;
     }
 
-    /** Skips the corrupt records that the caller accepts to do without. It is asked when the cursor reaches them. */
-    public void passIf(Predicate<CorruptRange> condition) {
+    /** Reads withheld records, and skips the corrupt ones that the caller accepts to do without. It is asked when the cursor reaches them. */
+    public void replayPassing(Predicate<CorruptRange> condition) {
+        isReplay = true;
         passes = condition;
     }
 
     /** Moves to the next batch; false at the end of the span. */
     public boolean next() throws IOException {
         while (nextOffset < endOffset) {
-            if (!segment().corruptRanges().isEmpty() && skipsCorruption()) {
+            if (skips(segment().corruptRanges())
+                    || (!isReplay && skips(segment().withheldRanges()))) {
                 continue;
             }
             int header = header();
@@ -92,8 +96,9 @@ public final class SegmentCursor {
         return false;
     }
 
-    private boolean skipsCorruption() throws DamagedLogException {
-        for (CorruptRange range : segment().corruptRanges()) {
+    private boolean skips(List<CorruptRange> ranges) throws DamagedLogException {
+        for (int i = 0; i < ranges.size(); i++) {
+            CorruptRange range = ranges.get(i);
             if (range.covers(headerPosition)) {
                 if (range.toOffset() > Math.max(neededOffset, range.fromOffset()) && !passes.test(range)) {
                     throw new DamagedLogException(segment().file().path() + ": " + range.describe());
