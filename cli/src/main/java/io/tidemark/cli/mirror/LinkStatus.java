@@ -2,6 +2,7 @@
 package io.tidemark.cli.mirror;
 
 import io.tidemark.cli.terminal.Json;
+import io.tidemark.cli.terminal.PlanWarnings;
 import io.tidemark.diagnostics.MirrorProgress;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorOffsetRange;
@@ -26,7 +27,8 @@ record LinkStatus(
         List<String> topics,
         List<Partition> partitions,
         List<Tail> tails,
-        List<CutHold> cutHeldBy) {
+        List<CutHold> cutHeldBy,
+        List<PlanWarnings.Entry> findings) {
 
     record CutHold(String subject, String message) {}
 
@@ -129,7 +131,8 @@ record LinkStatus(
                 Tail.of(mirror.getLink().getTailsList()),
                 mirror.getCutHoldsList().stream()
                         .map(hold -> new CutHold(hold.getSubject(), hold.getMessage()))
-                        .toList());
+                        .toList(),
+                PlanWarnings.entries(mirror.getFindingsList()));
     }
 
     private static @Nullable Long known(long value) {

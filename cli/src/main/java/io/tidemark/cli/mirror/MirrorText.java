@@ -65,6 +65,7 @@ final class MirrorText {
         field(terminal, "Waiting for", link.waitingFor());
         field(terminal, "Error", link.error());
         link.problems().forEach(problem -> field(terminal, "Problem", problem.subject() + ": " + problem.message()));
+        link.findings().forEach(finding -> field(terminal, "Warning", finding.message()));
         link.omissions()
                 .forEach(omission -> field(terminal, "Left out", omission.subject() + ": " + omission.message()));
         partitions(terminal, link.partitions());

@@ -47,6 +47,24 @@ class MirrorClaimsTest {
     }
 
     @Test
+    void describeWarnsOfANameThatIsWritableOnBothClustersAfterASwitch() {
+        try (EmbeddedCluster east = EmbeddedCluster.of(1, SETTINGS);
+                EmbeddedCluster west = EmbeddedCluster.of(1, SETTINGS)) {
+            run(east, "topic create orders --partitions 1");
+            run(east, "topic create audit --partitions 1");
+            run(west, "topic create audit --partitions 1");
+            run(west, "mirror create dr --topic orders --source " + east.bootstrapServers());
+            Polling.await().until(() -> run(west, "mirror describe dr").out().contains("orders-0"));
+            assertThat(run(west, "mirror describe dr").out()).doesNotContain("Warning:");
+
+            run(west, "mirror failover dr --yes");
+
+            assertThat(run(west, "mirror describe dr").out()).contains("Warning:", "both take writes to audit");
+            assertThat(run(west, "mirror describe dr -o json").out()).contains("TOPICS_WRITABLE_TWICE");
+        }
+    }
+
+    @Test
     void aFailoverWithoutASafeCutFailsAndSoDoesItsRepetition() {
         try (EmbeddedCluster east = EmbeddedCluster.of(1, SETTINGS);
                 EmbeddedCluster west = EmbeddedCluster.of(1, SETTINGS);

@@ -42,13 +42,13 @@ final class NameClaims {
         return cluster.done();
     }
 
-    /** Why a topic may not be created; null if it may. */
+    /** Why a writable topic may not take its name; null if it may. */
     static @Nullable String refusal(ClusterDraft cluster, TopicImage topic) {
         MirrorNameClaim claim = cluster.before().rows(StayingNames.CLAIMS).get(topic.name());
-        return claim == null || topic.state() != TOPIC_STATE_WRITABLE || !holds(cluster, claim)
+        return claim == null || !holds(cluster, claim)
                 ? null
                 : "topic " + topic.name() + " was just created on cluster " + claim.getClusterId()
-                        + ", which shares this cluster's clients since a switch; write to that cluster, or choose"
+                        + ", which shares this cluster's names since a switch; write to that cluster, or choose"
                         + " another name";
     }
 

@@ -42,8 +42,7 @@ final class NameOwnership {
                 continue;
             }
             String refusal = OwnedNames.refusal(cluster.before(), topic);
-            // A change of state is an operator's decision for this cluster.
-            if (refusal == null && !(command instanceof TopicStateCommands.Alter)) {
+            if (refusal == null && StayingNames.addsWriter(cluster.before(), topic)) {
                 refusal = NameClaims.refusal(cluster, topic);
             }
             if (refusal != null) {

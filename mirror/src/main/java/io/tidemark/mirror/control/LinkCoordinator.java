@@ -8,9 +8,11 @@ import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.LinkStep;
 import io.tidemark.mirror.sync.Links;
+import io.tidemark.mirror.sync.StayingTopics;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorReport;
+import io.tidemark.v1.PlanWarning;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -36,6 +38,7 @@ final class LinkCoordinator implements Runnable {
     private volatile boolean stopped;
     private @Nullable LinkSession session;
     private long seenVersion;
+    private List<PlanWarning> conflicts = List.of();
 
     /** Whether the session's servers led to the source at the last search, and no step has failed since. */
     private boolean located;
@@ -116,7 +119,18 @@ final class LinkCoordinator implements Runnable {
             report.setWaitingFor("partitions that lack a leader or min.insync.replicas");
         }
         publish(link, report);
+        if (SETTLED.contains(step)) {
+            logConflicts(link);
+        }
         return report.getError().isEmpty();
+    }
+
+    private void logConflicts(MirrorLink link) {
+        List<PlanWarning> found = StayingTopics.conflicts(target.image(), link);
+        if (!found.equals(conflicts)) {
+            found.forEach(warning -> LOG.warn("Mirror {}: {}", name, warning.getMessage()));
+            conflicts = found;
+        }
     }
 
     private void publish(MirrorLink link, MirrorReport.Builder report) {

@@ -24,6 +24,7 @@ import io.tidemark.mirror.sync.LinkEdit;
 import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.Reversal;
+import io.tidemark.mirror.sync.StayingTopics;
 import io.tidemark.mirror.sync.SwitchDecision;
 import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.mirror.sync.internal.switches.SwitchRequest.CheckSource;
@@ -143,7 +144,7 @@ final class LinkOperations {
     List<MirrorDescription> list() {
         ClusterImage image = target.image();
         return image.rows(MirrorLinks.TABLE).values().stream()
-                .map(link -> LinkDescriptions.summary(image, link))
+                .map(link -> withFindings(LinkDescriptions.summary(image, link)))
                 .toList();
     }
 
@@ -156,7 +157,13 @@ final class LinkOperations {
                         || !link.getAborted()
                         || target.broker().clock().wallMs() - link.getAbortedMs() >= ABORT_NOTICE_MS,
                 "the switchover was aborted, and writes stay on the source; for five minutes, only a client of release 0.3.0 or later can describe the mirror");
-        return mirror;
+        return withFindings(mirror);
+    }
+
+    private MirrorDescription withFindings(MirrorDescription mirror) {
+        return mirror.toBuilder()
+                .addAllFindings(StayingTopics.conflicts(target.image(), mirror.getLink()))
+                .build();
     }
 
     private MirrorDescription describe(String name) {

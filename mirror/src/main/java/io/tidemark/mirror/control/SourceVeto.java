@@ -8,15 +8,17 @@ import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.control.ClusterController;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.OwnedNames;
 import io.tidemark.metadata.image.internal.StayingNames;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceTopic;
+import io.tidemark.mirror.sync.Links;
 import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.MirrorReport;
-import io.tidemark.v1.TopicState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Refuses a name that a link selects and its source has. The quorum knows only the names of the link's last synchronization,
- * and the source may have created more since. A source that does not respond has no say in that. A link that redirects clients also
+ * and the source may have created more since. A source that does not respond has no say in that. After a switch, a link also
  * refuses its {@link StayingNames}, for which the stored ones stand in. Thread-safe; nothing but {@link #close} blocks.
  */
 final class SourceVeto implements AutoCloseable {
@@ -75,18 +77,33 @@ final class SourceVeto implements AutoCloseable {
                                     : earlier);
                 }
             }
-            // A restore or a change of state is an operator's decision for this cluster.
-            boolean isCreated =
-                    topic.state() == TopicState.TOPIC_STATE_WRITABLE && !(command instanceof TopicStateCommands.Alter);
             for (MirrorLink link : StayingNames.guarding(image, name)) {
-                if (isCreated && link.getSpec().getRedirectClients()) {
+                if (StayingNames.addsWriter(image, topic) && asksSource(image, link)) {
+                    boolean isStored = trustsStoredNames(link, command) && StayingNames.isStored(image, link, name);
                     veto = veto.thenCombine(
-                            isWritableOnSource(image, link, name),
+                            isWritableOnSource(image, link, name, isStored),
                             (earlier, isWritable) -> isWritable ? StayingNames.refusal(link, name) : earlier);
                 }
             }
         }
         return veto;
+    }
+
+    /** Without redirection, release 0.4.0 allowed the second topic, so that changes only with the feature level. */
+    private static boolean asksSource(ClusterImage image, MirrorLink link) {
+        return Links.controlsSource(link)
+                && (link.getSpec().getRedirectClients() || image.featureLevel() >= FeatureLevel.STAYING_NAMES);
+    }
+
+    /**
+     * A lost site's other topics must be able to come back here: by a restore or a rename, and after a failover by their creation,
+     * unless that site may still send their clients here.
+     */
+    private static boolean trustsStoredNames(MirrorLink link, ClusterCommand command) {
+        boolean isFailover = link.getPhase() == MirrorPhase.MIRROR_PHASE_FAILING_OVER
+                || link.getPhase() == MirrorPhase.MIRROR_PHASE_FAILED_OVER;
+        return !(command instanceof TopicStateCommands.Alter)
+                && (!isFailover || link.getSpec().getRedirectClients());
     }
 
     private boolean keeps(MirrorLink link, List<SourceTopic> listed, String name) {
@@ -95,8 +112,8 @@ final class SourceVeto implements AutoCloseable {
                 && isFollowing(link);
     }
 
-    private CompletableFuture<Boolean> isWritableOnSource(ClusterImage image, MirrorLink link, String name) {
-        boolean isStored = StayingNames.isStored(image, link, name);
+    private CompletableFuture<Boolean> isWritableOnSource(
+            ClusterImage image, MirrorLink link, String name, boolean isStored) {
         long nowMs = target.broker().clock().monotonicMs();
         silentUntilMs.values().removeIf(untilMs -> untilMs <= nowMs);
         if (isDown(image, link) || silentUntilMs.containsKey(link.getSpec().getName())) {

@@ -73,7 +73,8 @@ public final class MirrorWarnings {
                 : sentences.stream().map(UncodedMessages::warning).toList();
     }
 
-    private static PlanWarning limited(PlanWarning warning) {
+    /** The warning with only its first subjects. */
+    public static PlanWarning limited(PlanWarning warning) {
         return warning.toBuilder()
                 .clearSubjects()
                 .addAllSubjects(

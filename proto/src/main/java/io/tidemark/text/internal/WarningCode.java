@@ -140,7 +140,7 @@ public enum WarningCode {
     LEFT_OUT_UNKNOWN(WARNING_SEVERITY_INFO),
     /** The writes to these topics stay on the source. Do not move a bootstrap name that their clients use. */
     TOPICS_STAY(WARNING_SEVERITY_WARNING),
-    /** Both clusters take writes to topics with these names. */
+    /** Both clusters take writes to topics with these names. After a switch, {@code mirror describe} shows it too. Unless it is intended, make one copy read-only. */
     TOPICS_WRITABLE_TWICE(WARNING_SEVERITY_WARNING),
     /** A failover before a resync has caught up promotes incomplete topics. */
     RESYNC_INCOMPLETE(WARNING_SEVERITY_WARNING),

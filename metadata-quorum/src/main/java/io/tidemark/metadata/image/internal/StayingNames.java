@@ -4,6 +4,7 @@ package io.tidemark.metadata.image.internal;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.Table;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorName;
 import io.tidemark.v1.MirrorNameClaim;
@@ -36,6 +37,18 @@ public final class StayingNames {
     public static boolean isWritable(TopicStatus status) {
         return status.getState() == TopicState.TOPIC_STATE_WRITABLE
                 || status.getState() == TopicState.TOPIC_STATE_UNSPECIFIED;
+    }
+
+    /**
+     * Whether a topic, as a command leaves it, is writable under a name that took no writes here. Reopening a topic under its own name
+     * does not count, because that is how an operator overrules the other cluster.
+     */
+    public static boolean addsWriter(ClusterImage before, TopicImage after) {
+        TopicImage holder = before.topic(after.name());
+        return after.state() == TopicState.TOPIC_STATE_WRITABLE
+                && (holder == null
+                        || (!holder.topicId().equals(after.topicId())
+                                && holder.state() != TopicState.TOPIC_STATE_WRITABLE));
     }
 
     /** The stored names of one link, in order. */
@@ -87,12 +100,9 @@ public final class StayingNames {
 
     /** The refusal of a name that the link's source has. */
     public static String refusal(MirrorLink link, String name) {
-        String mirror = link.getSpec().getName();
-        return "topic " + name + " takes its writes on cluster " + link.getSourceClusterId() + ", and mirror " + mirror
-                + " has not moved it; write to that cluster, or choose another name. For a second topic of this name, "
-                + (link.getSpec().getRedirectClients()
-                        ? "run `tidemark mirror alter " + mirror + " --redirect-clients=false` here, and "
-                        : "")
-                + "create it explicitly";
+        return "topic " + name + " takes its writes on cluster " + link.getSourceClusterId() + ", and mirror "
+                + link.getSpec().getName() + " has not moved it; write to that cluster, choose another name, or make"
+                + " it read-only there with `tidemark topic set-state`. If that cluster is lost, restore the topic"
+                + " here, or create it under another name and rename it";
     }
 }
