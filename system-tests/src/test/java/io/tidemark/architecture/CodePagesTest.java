@@ -25,7 +25,7 @@ class CodePagesTest {
     private static final String WARNINGS_INTRODUCTION = """
             # Warning codes
 
-            Generated from `WarningCode` by `CodePagesTest`. Switches, changes of a link, restores and restore drills print their
+            Generated from `WarningCode` by `CodePagesTest`. Switches, changes of a link, backups, restores and restore drills print their
             warnings as sentences. With `--output json`, the key `findings` has each one's `code`, `severity`, `subjects` and `message`.
             Codes are stable, and later releases add more. Subjects are topics, groups, or partitions such as `orders-0`; a switch's
             plan gives at most 20 for a warning. `mirror describe` gives the code of a stopped partition as `stopCode`.
@@ -37,7 +37,9 @@ class CodePagesTest {
             | warning | A risk, or a difference from the source, that may need action | 0 |
             | info | Advice, or a fact about the operation | 0 |
 
-            A plan starts with its losses and errors, and exits with 0 if it could run.
+            A plan starts with its losses and errors, and exits with 0 if it could run. A restore that cannot run exits with 1, and
+            gives the reasons in the same form under `refusals`. These can also be `BACKUP_INCOMPLETE`, `OFFSETS_LOST`,
+            `PATTERN_MATCHES_NOTHING` and `TOPIC_NOT_IN_BACKUP`. `backup run` lists the first 50 findings of each code and severity.
             """;
 
     @Test

@@ -19,6 +19,9 @@ import io.tidemark.backup.format.RepositoryState;
 import io.tidemark.backup.source.TopicIds;
 import io.tidemark.client.admin.DrillTopics;
 import io.tidemark.text.internal.Names;
+import io.tidemark.text.internal.WarningCode;
+import io.tidemark.text.internal.Warnings;
+import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.TopicDescription;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -63,10 +66,19 @@ public final class Capture {
         /** Consecutive batches that must be in a pack of the next commit. */
         void store(int timelineId, List<ArrivedBatch> batches);
 
-        /** Records were lost to the backup. */
-        void onGap(String message);
+        /** An error if records were lost to the backup. By default, its message goes to one of the two methods below. */
+        default void onFinding(PlanWarning finding) {
+            if (Warnings.isError(finding)) {
+                onGap(finding.getMessage());
+            } else {
+                warn(finding.getMessage());
+            }
+        }
 
-        void warn(String message);
+        /** Records were lost to the backup. */
+        default void onGap(String message) {}
+
+        default void warn(String message) {}
     }
 
     public Capture(RepositoryState state, Predicate<String> filter, Output output) {
@@ -233,9 +245,12 @@ public final class Capture {
 
     public void onCommitted(RepositoryState state) {
         catalog = state.toCatalog();
-        pending.possibleLosses.forEach((cause, partitions) -> output.onGap("In " + cause.text()
-                + ", the cluster may have lost records of " + Names.brief(partitions)
-                + " before the backup read them. 'tidemark backup list' shows the affected times."));
+        pending.possibleLosses.forEach(
+                (cause, partitions) -> output.onFinding(WarningCode.CLUSTER_MAY_HAVE_LOST_RECORDS.of(
+                        partitions,
+                        "In " + cause.text()
+                                + ", the cluster may have lost records of " + Names.brief(partitions)
+                                + " before the backup read them. 'tidemark backup list' shows the affected times.")));
         pending.clear();
         long committedMs =
                 state.author(Author.Role.BACKUP).map(Author::committedMs).orElse(0L);

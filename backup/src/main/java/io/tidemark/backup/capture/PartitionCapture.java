@@ -20,6 +20,7 @@ import io.tidemark.client.transfer.internal.Tombstones;
 import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.text.Durations;
+import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.TopicDescription;
 import java.nio.ByteBuffer;
@@ -201,11 +202,9 @@ public final class PartitionCapture {
     private void startNewHistory(String cause, long nowMs) {
         String message = name() + cause + " Copying it again; earlier points in time remain restorable.";
         truncation = new Window(truncation == null ? timeline.completeUntilMs() + 1 : truncation.firstMs(), nowMs);
-        if (isFailback(truncation)) {
-            output.warn(message);
-        } else {
-            output.onGap(message);
-        }
+        WarningCode code =
+                isFailback(truncation) ? WarningCode.COPIED_AGAIN_AFTER_FAILBACK : WarningCode.CLUSTER_LOST_RECORDS;
+        output.onFinding(code.of(name(), message));
         BatchMark last = follower.last();
         // A timeline that has not caught up yet is complete only until a time that its predecessor serves.
         long servedMs = Math.max(timeline.completeUntilMs(), timeline.fromMs() - 1);
@@ -384,8 +383,11 @@ public final class PartitionCapture {
         pending.onEvent(seenMs);
         if (expected != FirstOffsets.ANY && logStart > expected) {
             expectedStartOffset = logStart;
-            output.onGap("Offsets " + expected + " to " + (logStart - 1) + " of " + name()
-                    + " were deleted before the backup read them. Back up more often, or raise the topic's retention.");
+            output.onFinding(
+                    WarningCode.RECORDS_DELETED_UNREAD.of(
+                            name(),
+                            "Offsets " + expected + " to " + (logStart - 1) + " of " + name()
+                                    + " were deleted before the backup read them. Back up more often, or raise the topic's retention."));
         }
     }
 
@@ -404,9 +406,11 @@ public final class PartitionCapture {
         expiredEndOffset = Math.max(scanOffset < 0 ? 0 : expiredEndOffset, expiredEnd(records));
         scanOffset = endOffset;
         if (lag() == 0) {
-            output.warn(
-                    "Tombstones of " + name()
-                            + " may have expired before the backup read them. Copying it again. To avoid this, back up more often than delete.retention.ms.");
+            output.onFinding(
+                    WarningCode.COPIED_AGAIN_FOR_TOMBSTONES.of(
+                            name(),
+                            "Tombstones of " + name()
+                                    + " may have expired before the backup read them. Copying it again. To avoid this, back up more often than delete.retention.ms."));
             startTimeline(0, logStartOffset(), nowMs, expiredEndOffset);
         }
     }
@@ -457,7 +461,8 @@ public final class PartitionCapture {
         return scanOffset < 0 ? timeline.endOffset() : scanOffset;
     }
 
-    private String name() {
+    /** Such as {@code orders-0}. */
+    public String name() {
         return topic.name() + "-" + timeline.partition();
     }
 }

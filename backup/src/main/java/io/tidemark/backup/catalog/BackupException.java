@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.catalog;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A backup, restore or repository operation failed. The message is written for the operator. */
@@ -30,14 +31,25 @@ public final class BackupException extends RuntimeException {
     }
 
     private final Kind kind;
+    private final String[] subjects;
 
     public BackupException(Kind kind, String message) {
         this(kind, message, null);
     }
 
     public BackupException(Kind kind, String message, @Nullable Throwable cause) {
+        this(kind, message, cause, List.of());
+    }
+
+    public BackupException(Kind kind, String message, @Nullable Throwable cause, List<String> subjects) {
         super(message, cause);
         this.kind = kind;
+        this.subjects = subjects.toArray(String[]::new);
+    }
+
+    /** The partitions on which a backup has stalled, such as {@code orders-0}, or the filter that matches nothing. Otherwise empty. */
+    public List<String> subjects() {
+        return List.of(subjects);
     }
 
     public Kind kind() {

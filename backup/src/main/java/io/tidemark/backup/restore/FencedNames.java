@@ -3,8 +3,10 @@ package io.tidemark.backup.restore;
 
 import io.tidemark.backup.restore.plan.TopicPlan;
 import io.tidemark.client.TidemarkException;
+import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.TopicStatus;
 import java.util.List;
 
@@ -12,8 +14,8 @@ import java.util.List;
 final class FencedNames {
     private FencedNames() {}
 
-    /** The problem with the first such name, if there is one. */
-    static List<String> problems(List<TopicPlan> pending, ClusterTarget target) {
+    /** The refusal of the first such name, if there is one. */
+    static List<PlanWarning> refusals(List<TopicPlan> pending, ClusterTarget target) {
         for (TopicPlan topic : pending) {
             try {
                 if (!topic.readOnly()) {
@@ -21,10 +23,12 @@ final class FencedNames {
                 }
             } catch (TidemarkException refused) {
                 if (refused.code() == ErrorCode.ERROR_CODE_TOPIC_NOT_WRITABLE) {
-                    return List.of("A mirror link reserves the name "
-                            + topic.destination().name()
-                            + ". Restore on the active site, or pass --rename with a name that the link does not"
-                            + " select. The cluster refuses to " + refused.getMessage());
+                    return List.of(WarningCode.NAME_RESERVED_BY_LINK.of(
+                            topic.destination().name(),
+                            "A mirror link reserves the name "
+                                    + topic.destination().name()
+                                    + ". Restore on the active site, or pass --rename with a name that the link does not"
+                                    + " select. The cluster refuses to " + refused.getMessage()));
                 } else if (refused.code() != ErrorCode.ERROR_CODE_TOPIC_ALREADY_EXISTS) {
                     // The real creation reports it, before the import.
                     break;

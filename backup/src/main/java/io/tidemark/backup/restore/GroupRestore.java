@@ -70,7 +70,7 @@ final class GroupRestore {
         saved.getGroupsList().forEach(row -> authors.put(row.getGroupId(), authorsOf(row)));
         SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups = new TreeMap<>(plan.groups());
         SortedMap<String, SortedMap<TopicPartition, ShareState>> states = new TreeMap<>(plan.shareStates());
-        List<String> problems = new ArrayList<>(plan.problems());
+        List<PlanWarning> refusals = new ArrayList<>(plan.refusals());
         List<PlanWarning> warnings = new ArrayList<>(plan.findings());
         ListGroupConfigsResponse present = admin == null || (groups.isEmpty() && configs.isEmpty())
                 ? ListGroupConfigsResponse.getDefaultInstance()
@@ -79,7 +79,7 @@ final class GroupRestore {
             Map<String, Map<String, String>> inForce = new TreeMap<>();
             Map<String, GroupListing> existing = new HashMap<>();
             Objects.requireNonNull(admin).listGroups().forEach(group -> existing.put(group.getGroupId(), group));
-            checkTypes(groups.keySet(), states.keySet(), existing, problems);
+            checkTypes(groups.keySet(), states.keySet(), existing, refusals);
             mention(
                     warnings,
                     WarningCode.GROUP_CONFIGS_KEPT,
@@ -111,7 +111,7 @@ final class GroupRestore {
                 plan.timeMs(),
                 plan.topics(),
                 Collections.unmodifiableSortedMap(groups),
-                List.copyOf(problems),
+                refusals,
                 warnings,
                 Collections.unmodifiableSortedMap(states),
                 Collections.unmodifiableSortedMap(configs));
@@ -204,14 +204,20 @@ final class GroupRestore {
     }
 
     private static void checkTypes(
-            Set<String> groups, Set<String> shareGroups, Map<String, GroupListing> existing, List<String> problems) {
+            Set<String> groups,
+            Set<String> shareGroups,
+            Map<String, GroupListing> existing,
+            List<PlanWarning> refusals) {
         List<String> retyped = groups.stream()
                 .filter(group -> hasOtherType(existing.get(group), shareGroups.contains(group)))
                 .toList();
         if (!retyped.isEmpty()) {
-            problems.add(sentence(
-                    retyped,
-                    "have another type in this cluster than in the backup. Delete them, or pass --skip-groups."));
+            refusals.add(
+                    WarningCode.GROUP_TYPE_DIFFERS.of(
+                            retyped,
+                            sentence(
+                                    retyped,
+                                    "have another type in this cluster than in the backup. Delete them, or pass --skip-groups.")));
         }
     }
 

@@ -98,21 +98,21 @@ public final class Restore {
                             : Optional.empty());
         }
         planned = tier.complete(planned);
-        List<String> problems = planned.problems();
-        if (problems.isEmpty() && options.scratchPrefix().isEmpty() && target instanceof ClusterTarget cluster) {
-            problems = FencedNames.problems(planned.pending(), cluster);
+        List<PlanWarning> refusals = planned.refusals();
+        if (refusals.isEmpty() && options.scratchPrefix().isEmpty() && target instanceof ClusterTarget cluster) {
+            refusals = FencedNames.refusals(planned.pending(), cluster);
         }
         this.backup = contents.lastSelected();
         this.missing = new MissingOffsets(planned, options);
-        if (problems.isEmpty()) {
+        if (refusals.isEmpty()) {
             missing.find(backup, target);
         }
-        this.nextSteps = problems.isEmpty() ? Standbys.steps(planned.pending(), state, target) : List.of();
+        this.nextSteps = refusals.isEmpty() ? Standbys.steps(planned.pending(), state, target) : List.of();
         this.plan = new RestorePlan(
                 planned.timeMs(),
                 planned.topics(),
                 planned.groups(),
-                problems,
+                refusals,
                 Stream.of(planned.findings(), missing.warnings(), nextSteps)
                         .flatMap(List::stream)
                         .toList(),
@@ -180,7 +180,7 @@ public final class Restore {
                 plan.timeMs(),
                 plan.topics(),
                 plan.groups(),
-                plan.problems(),
+                plan.refusals(),
                 Stream.concat(plan.findings().stream(), findings.stream()).toList(),
                 plan.shareStates(),
                 plan.groupConfigs());

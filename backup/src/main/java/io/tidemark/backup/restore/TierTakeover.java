@@ -180,7 +180,7 @@ final class TierTakeover {
                 plan.timeMs(),
                 plan.topics(),
                 groups,
-                plan.problems(),
+                plan.refusals(),
                 Stream.of(plan.findings(), warnings, laterStarts.warnings())
                         .flatMap(List::stream)
                         .toList(),

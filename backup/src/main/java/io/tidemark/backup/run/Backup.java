@@ -16,6 +16,9 @@ import io.tidemark.client.admin.DrillTopics;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.text.internal.Names;
+import io.tidemark.text.internal.WarningCode;
+import io.tidemark.text.internal.Warnings;
+import io.tidemark.v1.PlanWarning;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -143,18 +146,17 @@ public final class Backup implements AutoCloseable {
         List<String> names = topics.stream().map(TopicSettings::name).toList();
         boolean selectsAny = names.stream().anyMatch(options::selectsRecords);
         for (Pattern pattern : selectsAny ? unmatched(names) : options.topics) {
-            String message = noMatch(pattern);
-            if (continuously) {
-                options.listener.onWarning(message);
-            } else if (selectsAny) {
-                options.listener.onOmission(message);
-            } else {
-                throw new BackupException(BackupException.Kind.REFUSED, message);
+            PlanWarning error = noMatch(pattern);
+            if (!continuously && !selectsAny) {
+                throw new BackupException(
+                        BackupException.Kind.REFUSED, error.getMessage(), null, error.getSubjectsList());
             }
+            options.listener.onFinding(Warnings.errorIf(!continuously, error));
         }
         if (!options.acceptsHiddenGroups && hidesGroups) {
-            options.listener.onOmission("Group offsets are not backed up: that needs Read on the topic "
-                    + TopicSettings.GROUP_OFFSETS + ". Grant it, or pass --allow-hidden-groups.");
+            options.listener.onFinding(
+                    WarningCode.GROUP_OFFSETS_HIDDEN.of("Group offsets are not backed up: that needs Read on the topic "
+                            + TopicSettings.GROUP_OFFSETS + ". Grant it, or pass --allow-hidden-groups."));
         }
     }
 
@@ -164,7 +166,7 @@ public final class Backup implements AutoCloseable {
                 .flatMap(topic -> topic.versions().stream())
                 .map(version -> version.settings().name())
                 .toList();
-        unmatched(names).forEach(pattern -> options.listener.onOmission(noMatch(pattern)));
+        unmatched(names).forEach(pattern -> options.listener.onFinding(noMatch(pattern)));
     }
 
     private List<Pattern> unmatched(List<String> names) {
@@ -173,9 +175,11 @@ public final class Backup implements AutoCloseable {
                 .toList();
     }
 
-    private static String noMatch(Pattern pattern) {
-        return "No topic matches '" + pattern
-                + "'. The filter is a regular expression for the whole name, such as 'orders.*'.";
+    private static PlanWarning noMatch(Pattern pattern) {
+        return WarningCode.FILTER_MATCHES_NOTHING.of(
+                pattern.pattern(),
+                "No topic matches '" + pattern
+                        + "'. The filter is a regular expression for the whole name, such as 'orders.*'.");
     }
 
     private void reportExclusions(Collection<TopicSettings> topics) {
@@ -186,12 +190,13 @@ public final class Backup implements AutoCloseable {
                         && !DrillTopics.isDrillTopic(name))
                 .toList();
         if (!unselected.isEmpty()) {
-            options.listener.onExclusion(
-                    "Topics that the filter does not select are not backed up: " + Names.brief(unselected) + ".");
+            options.listener.onFinding(WarningCode.TOPICS_NOT_SELECTED.of(
+                    unselected,
+                    "Topics that the filter does not select are not backed up: " + Names.brief(unselected) + "."));
         }
-        source.exclusions().stream()
-                .filter(line -> !UserCapture.covers(options, line))
-                .forEach(options.listener::onExclusion);
+        source.leftOut().stream()
+                .filter(exclusion -> !UserCapture.covers(options, exclusion))
+                .forEach(options.listener::onFinding);
     }
 
     private Repository open(Outages outages, String clusterId, ClusterReport report, boolean continuously) {
@@ -225,9 +230,10 @@ public final class Backup implements AutoCloseable {
         }
         RepositoryWriter writer = RepositoryWriter.begin(repository, Author.Role.BACKUP, options.intervalMs);
         if (!options.singleWriter && store.refusesConditionalWrites()) {
-            options.listener.onWarning(
-                    "The store at " + store.location()
-                            + " does not support conditional writes. Run only one backup or prune at a time, and pass --single-writer.");
+            options.listener.onFinding(
+                    WarningCode.NO_CONDITIONAL_WRITES.of(
+                            "The store at " + store.location()
+                                    + " does not support conditional writes. Run only one backup or prune at a time, and pass --single-writer."));
         }
         return writer;
     }
@@ -239,8 +245,9 @@ public final class Backup implements AutoCloseable {
         if (waitMs <= 0) {
             return;
         }
-        options.listener.onWarning("The previous backup has not finished. Waiting up to " + (waitMs + 999) / 1000
-                + " s to see whether it is still running.");
+        options.listener.onFinding(
+                WarningCode.PREVIOUS_BACKUP_UNFINISHED.of("The previous backup has not finished. Waiting up to "
+                        + (waitMs + 999) / 1000 + " s to see whether it is still running."));
         long deadlineMs = MonotonicClock.nowMs() + waitMs;
         for (long pauseMs = 0; MonotonicClock.nowMs() < deadlineMs; pauseMs = POLL_MS) {
             if (!stop.pauseUntil(Math.min(deadlineMs, MonotonicClock.nowMs() + pauseMs))) {

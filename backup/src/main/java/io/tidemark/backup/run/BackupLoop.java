@@ -18,6 +18,7 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.client.metadata.CallFault;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.client.transfer.ReadThrottle;
+import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.TopicState;
 import java.util.List;
@@ -125,8 +126,10 @@ final class BackupLoop implements AutoCloseable {
             cycle(source.nowMs(), deadlineMs);
             report(false);
             if (source.nowMs() - checkedMs >= options.timeoutMs) {
+                List<String> late = namesBehind(checkedMs - options.intervalMs);
                 problem(checkedMs - options.intervalMs)
-                        .ifPresent(problem -> recorder.warn("The backup is behind. " + problem + "."));
+                        .ifPresent(problem -> recorder.onFinding(
+                                WarningCode.BACKUP_BEHIND.of(late, "The backup is behind. " + problem + ".")));
                 checkedMs = source.nowMs();
             }
         } while (!queue.isComplete() ? !stop.isRaised() : readUntil(deadlineMs));
@@ -199,7 +202,9 @@ final class BackupLoop implements AutoCloseable {
                 throw new BackupException(
                         BackupException.Kind.UNAVAILABLE,
                         "The backup made no progress for " + options.timeoutMs + " ms. " + problem.get()
-                                + ". Everything read so far is saved. Check 'tidemark cluster health', then run the backup again.");
+                                + ". Everything read so far is saved. Check 'tidemark cluster health', then run the backup again.",
+                        null,
+                        namesBehind(targetMs));
             }
         }
         return true;
@@ -217,9 +222,10 @@ final class BackupLoop implements AutoCloseable {
             progressedMs = Math.max(progressedMs, nowMs);
             if (!hasReportedWait && waitedMs >= options.timeoutMs) {
                 hasReportedWait = true;
-                recorder.warn(
+                recorder.onFinding(WarningCode.BACKUP_AWAITS_TRANSACTION.of(
+                        namesBehind(targetMs),
                         "The backup waits for an open transaction; 'tidemark transaction list' shows them. Partition "
-                                + behind.get(0).describeProblem() + ".");
+                                + behind.get(0).describeProblem() + "."));
             }
         }
     }
@@ -236,6 +242,13 @@ final class BackupLoop implements AutoCloseable {
         return capture.partitions().stream()
                 .filter(partition -> !partition.isCompleteUntil(timeMs))
                 .toList();
+    }
+
+    /** None while the topics cannot be listed, which holds up every partition. */
+    private List<String> namesBehind(long timeMs) {
+        return listingProblem != null
+                ? List.of()
+                : behind(timeMs).stream().map(PartitionCapture::name).toList();
     }
 
     private void cycle(long targetMs, long deadlineMs) {

@@ -6,6 +6,7 @@ import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.source.BackupSource;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.text.internal.WarningCode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,15 +48,20 @@ final class ClusterReport {
                 .map(Map.Entry::getKey)
                 .toList();
         if (created && knowsLocation()) {
-            listener.onWarning("The cluster was backed up to " + location + " before, but the location was empty."
-                    + " If the earlier repository is not mounted, stop this backup and mount it.");
+            listener.onFinding(WarningCode.REPOSITORY_WAS_EMPTY.of(
+                    "The cluster was backed up to " + location + " before, but the location was empty."
+                            + " If the earlier repository is not mounted, stop this backup and mount it."));
         } else if (!behind.isEmpty()) {
-            listener.onWarning(
-                    "The repository " + location + " contains less of "
-                            + catalog.topic(behind.get(0))
-                                    .map(TopicHistory::name)
-                                    .orElse("a topic")
-                            + " than an earlier backup reported, so it may be an older copy. Copying again what the cluster still has.");
+            String name = catalog.topic(behind.get(0)).map(TopicHistory::name).orElse("a topic");
+            List<String> names = behind.stream()
+                    .flatMap(id -> catalog.topic(id).stream())
+                    .map(TopicHistory::name)
+                    .toList();
+            listener.onFinding(
+                    WarningCode.REPOSITORY_OUTDATED.of(
+                            names,
+                            "The repository " + location + " contains less of " + name
+                                    + " than an earlier backup reported, so it may be an older copy. Copying again what the cluster still has."));
         }
         if (!behind.isEmpty()) {
             send(held);
@@ -93,9 +99,9 @@ final class ClusterReport {
             recorded.keySet().retainAll(held.keySet());
             return true;
         } catch (TidemarkException e) {
-            listener.onWarning(
+            listener.onFinding(WarningCode.BACKUP_NOT_REPORTED.of(
                     "Failed to report the backup to the cluster, so 'tidemark doctor' may show an outdated one: "
-                            + e.getMessage());
+                            + e.getMessage()));
             return false;
         }
     }

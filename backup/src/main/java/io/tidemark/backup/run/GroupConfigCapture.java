@@ -3,6 +3,7 @@ package io.tidemark.backup.run;
 
 import io.tidemark.backup.repository.RepositoryWriter;
 import io.tidemark.backup.source.BackupSource;
+import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.ListGroupConfigsResponse;
 import org.jspecify.annotations.Nullable;
 
@@ -29,9 +30,9 @@ final class GroupConfigCapture {
                 && !options.acceptsHiddenGroups
                 && (current.getMayHideGroups() || current.getHiddenGroupIdsCount() > 0)) {
             hasWarned = true;
-            options.listener.onOmission(
+            options.listener.onFinding(WarningCode.GROUP_CONFIGS_HIDDEN.of(
                     "The configs of some groups are not backed up. Grant this user DescribeConfigs on all groups, or"
-                            + " pass --allow-hidden-groups.");
+                            + " pass --allow-hidden-groups."));
         }
         if (writer.saveGroupConfigs(nowMs, current)) {
             saved = current;

@@ -6,6 +6,8 @@ import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.restore.plan.TopicNames;
 import io.tidemark.backup.source.BackupSource;
+import io.tidemark.text.internal.WarningCode;
+import io.tidemark.text.internal.Warnings;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,8 +50,8 @@ final class HiddenTopics {
             boolean neverSawOne = listed.size() == groupLogs
                     && catalog.topics().stream().allMatch(topic -> topic.name().equals(TopicSettings.GROUP_OFFSETS));
             if (hidesNames && options.topics.isEmpty() && neverSawOne) {
-                options.listener.onOmission(
-                        "This user sees no topic, but ACLs may hide some. Grant Read on the topics to back up.");
+                options.listener.onFinding(WarningCode.NO_TOPIC_VISIBLE.of(
+                        "This user sees no topic, but ACLs may hide some. Grant Read on the topics to back up."));
             }
         }
         boolean othersHidden = hidesNames;
@@ -105,10 +107,9 @@ final class HiddenTopics {
                 "Topic " + topic.name() + " counts as deleted, but it may have been renamed to a name that this"
                         + " user cannot see. Its latest records may not be backed up, and a prune removes its backup. Grant Read"
                         + " on its new name; after a restore with --replace, that is " + replaced;
-        if (isOmission) {
-            options.listener.onOmission(message);
-        } else if (topic.isActive()) {
-            options.listener.onWarning(message);
+        if (isOmission || topic.isActive()) {
+            options.listener.onFinding(
+                    Warnings.errorIf(isOmission, WarningCode.TOPIC_MAY_BE_HIDDEN.of(topic.name(), message)));
         }
     }
 

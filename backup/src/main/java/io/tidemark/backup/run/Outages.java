@@ -6,6 +6,7 @@ import io.tidemark.backup.store.StoreException;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.metadata.CallFault;
 import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.text.internal.WarningCode;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
@@ -109,7 +110,7 @@ final class Outages {
     void deliver() {
         String message = Thread.currentThread().equals(owner) ? pending.getAndSet(null) : null;
         if (message != null) {
-            options.listener.onWarning(message);
+            options.listener.onFinding(WarningCode.BACKUP_RETRIES.of(message));
         }
     }
 

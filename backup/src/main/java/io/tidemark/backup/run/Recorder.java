@@ -14,6 +14,9 @@ import io.tidemark.backup.repository.RepositoryWriter;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.text.internal.Names;
+import io.tidemark.text.internal.WarningCode;
+import io.tidemark.text.internal.Warnings;
+import io.tidemark.v1.PlanWarning;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -40,7 +43,8 @@ final class Recorder implements Capture.Output, AutoCloseable {
     Recorder(RepositoryWriter writer, BackupOptions options, Outages outages) {
         this.writer = writer;
         this.pipeline = new PackPipeline(writer, options.compression, outages::deliver);
-        this.groups = new GroupSnapshotWriter(writer, options.listener::onWarning);
+        this.groups = new GroupSnapshotWriter(
+                writer, message -> options.listener.onFinding(WarningCode.GROUP_SNAPSHOT_FAILED.of(message)));
         this.options = options;
         this.outages = outages;
         this.lastRestorableMs = restorableMs(writer.state().toCatalog());
@@ -71,14 +75,11 @@ final class Recorder implements Capture.Output, AutoCloseable {
     }
 
     @Override
-    public void onGap(String message) {
-        gaps++;
-        warn(message);
-    }
-
-    @Override
-    public void warn(String message) {
-        options.listener.onWarning(message);
+    public void onFinding(PlanWarning finding) {
+        if (Warnings.isError(finding)) {
+            gaps++;
+        }
+        options.listener.onFinding(finding);
     }
 
     /** Whether a commit is needed to bound the index entries in memory. */
@@ -124,8 +125,10 @@ final class Recorder implements Capture.Output, AutoCloseable {
                 .distinct()
                 .toList();
         if (!names.isEmpty()) {
-            onGap("Topics were deleted before a backup had read them: " + Names.brief(names)
-                    + ". A restore to a time at which they existed lacks them.");
+            onFinding(WarningCode.TOPICS_DELETED_UNREAD.of(
+                    names,
+                    "Topics were deleted before a backup had read them: " + Names.brief(names)
+                            + ". A restore to a time at which they existed lacks them."));
         }
     }
 

@@ -8,6 +8,8 @@ import io.tidemark.backup.repository.AclHistory;
 import io.tidemark.backup.source.BackupSource;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.text.internal.Names;
+import io.tidemark.text.internal.WarningCode;
+import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.Quota;
 import io.tidemark.v1.UserRecord;
 import java.util.HashSet;
@@ -45,31 +47,37 @@ final class UserCapture {
     }
 
     /** Whether one of a source's exclusions is about something that these options include after all. */
-    static boolean covers(BackupOptions options, String exclusion) {
-        return (options.includesUsers && exclusion.startsWith("Passwords "))
-                || (options.includesQuotas && exclusion.startsWith("Quotas "));
+    static boolean covers(BackupOptions options, PlanWarning exclusion) {
+        return (options.includesUsers && WarningCode.PASSWORDS_NOT_INCLUDED.isCodeOf(exclusion))
+                || (options.includesQuotas && WarningCode.QUOTAS_NOT_INCLUDED.isCodeOf(exclusion));
     }
 
     void save(long nowMs) {
         List<UserRecord> users = options.includesUsers
-                ? read("Users", source::users, "Alter on the cluster or an entry in credential.export.users")
+                ? read(
+                        WarningCode.USERS_NOT_READ,
+                        "Users",
+                        source::users,
+                        "Alter on the cluster or an entry in credential.export.users")
                 : null;
-        List<Quota> quotas =
-                options.includesQuotas ? read("Quotas", source::quotas, "DescribeConfigs on the cluster") : null;
+        List<Quota> quotas = options.includesQuotas
+                ? read(WarningCode.QUOTAS_NOT_READ, "Quotas", source::quotas, "DescribeConfigs on the cluster")
+                : null;
         history.saveUsers(nowMs, users, quotas);
         List<String> withheld = Objects.requireNonNullElse(users, List.<UserRecord>of()).stream()
                 .filter(user -> user.getVerifiersCount() == 0)
                 .map(UserRecord::getName)
                 .toList();
         if (!withheld.isEmpty() && !withheld.equals(administrators)) {
-            options.listener.onExclusion(
-                    "The passwords of administrators are not backed up: " + Names.brief(withheld) + ".");
+            options.listener.onFinding(WarningCode.ADMINISTRATORS_NOT_INCLUDED.of(
+                    withheld, "The passwords of administrators are not backed up: " + Names.brief(withheld) + "."));
         }
         administrators = withheld;
     }
 
     /** A refusal must not stop the backup of records. */
-    private <T> @Nullable List<T> read(String subject, Supplier<Optional<List<T>>> request, String permission) {
+    private <T> @Nullable List<T> read(
+            WarningCode code, String subject, Supplier<Optional<List<T>>> request, String permission) {
         String reason = "the cluster cannot export them. Upgrade all its nodes.";
         try {
             Optional<List<T>> rows = request.get();
@@ -84,7 +92,7 @@ final class UserCapture {
             reason = e.getMessage() + ". That needs " + permission + ".";
         }
         if (reported.add(subject)) {
-            options.listener.onOmission(subject + " are not backed up: " + reason);
+            options.listener.onFinding(code.of(subject + " are not backed up: " + reason));
         }
         return null;
     }

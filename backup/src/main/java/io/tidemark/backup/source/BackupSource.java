@@ -4,10 +4,12 @@ package io.tidemark.backup.source;
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.client.transfer.ReadSession;
+import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.Acl;
 import io.tidemark.v1.ClusterHistory;
 import io.tidemark.v1.HistoryPosition;
 import io.tidemark.v1.ListGroupConfigsResponse;
+import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.Quota;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicLifetimes;
@@ -191,6 +193,11 @@ public interface BackupSource extends AutoCloseable {
     /** One sentence for each kind of thing that the cluster has and that no backup by this user holds, such as passwords. */
     default List<String> exclusions() {
         return List.of();
+    }
+
+    /** The same with their codes and subjects. */
+    default List<PlanWarning> leftOut() {
+        return exclusions().stream().map(WarningCode.OTHER_EXCLUSION::of).toList();
     }
 
     /** False while the cluster can still be rolled back to a release that refuses a repository with merged gaps. */

@@ -15,6 +15,7 @@ import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.client.transfer.ReadSession;
 import io.tidemark.client.transfer.TransferClient;
+import io.tidemark.text.internal.Warnings;
 import io.tidemark.v1.Acl;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.BrokerDescription;
@@ -26,6 +27,7 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ExportUsersResponse;
 import io.tidemark.v1.HistoryPosition;
 import io.tidemark.v1.ListGroupConfigsResponse;
+import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.Quota;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicLifetimes;
@@ -257,6 +259,11 @@ public final class ClusterSource implements BackupSource {
 
     @Override
     public List<String> exclusions() {
+        return Warnings.messages(leftOut());
+    }
+
+    @Override
+    public List<PlanWarning> leftOut() {
         return Exclusions.of(admin);
     }
 

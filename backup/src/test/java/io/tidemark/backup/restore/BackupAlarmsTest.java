@@ -9,6 +9,9 @@ import io.tidemark.backup.run.Backup;
 import io.tidemark.backup.run.BackupListener;
 import io.tidemark.backup.run.BackupOptions;
 import io.tidemark.backup.run.BackupProgress;
+import io.tidemark.text.internal.WarningCode;
+import io.tidemark.text.internal.Warnings;
+import io.tidemark.v1.PlanWarning;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +48,24 @@ class BackupAlarmsTest extends TransactionalSource {
     void aFilterThatMatchesOnlyTheGroupOffsetsSelectsNothing() {
         assertThatThrownBy(() -> source.backUp(BackupOptions.defaults().withTopics(Pattern.compile(".*offsets"))))
                 .hasMessageContaining("No topic matches");
+    }
+
+    @Test
+    void aListenerGetsTheCodeAndSubjectOfAnOmission() {
+        List<PlanWarning> findings = new ArrayList<>();
+        source.backUp(BackupOptions.defaults()
+                .withAnyTopicOf(List.of(Pattern.compile(".*"), Pattern.compile("debts")))
+                .withListener(new BackupListener() {
+                    @Override
+                    public void onFinding(PlanWarning finding) {
+                        findings.add(finding);
+                    }
+                }));
+
+        assertThat(Warnings.errors(findings))
+                .singleElement()
+                .matches(WarningCode.FILTER_MATCHES_NOTHING::isCodeOf)
+                .returns(List.of("debts"), error -> List.copyOf(error.getSubjectsList()));
     }
 
     @Test

@@ -9,13 +9,18 @@ import io.tidemark.backup.run.BackupProgress;
 import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.cli.terminal.ClusterOptions;
 import io.tidemark.cli.terminal.CommandException;
-import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.GracefulStop;
+import io.tidemark.cli.terminal.Json;
 import io.tidemark.cli.terminal.OutputOptions;
+import io.tidemark.cli.terminal.PlanWarnings;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Units;
 import io.tidemark.engine.observe.HttpEndpoint;
+import io.tidemark.text.internal.Warnings;
+import io.tidemark.v1.PlanWarning;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +40,13 @@ import picocli.CommandLine.Option;
             "  tidemark backup run --repo s3://bucket/prod --topic 'orders.*' --follow"
         })
 final class BackupRun implements Callable<Integer> {
+    /** For each code and severity, so that a continuous backup does not collect them without end. */
+    private static final int FINDINGS_MAX = 50;
+
+    record Report(@Json.Inline BackupProgress progress, List<PlanWarnings.Entry> findings) {}
+
     private final Session session;
-    private boolean omitted;
+    private final List<PlanWarning> findings = new ArrayList<>();
 
     @Mixin
     private RepositoryOptions repository = new RepositoryOptions();
@@ -132,7 +142,7 @@ final class BackupRun implements Callable<Integer> {
             BackupProgress result = follow ? backup.follow() : backup.runOnce();
             session.terminal().clearProgress();
             print(result);
-            return result.gaps() == 0 && !omitted ? ExitCode.OK : ExitCode.UNHEALTHY;
+            return PlanWarnings.exitCode(findings);
         }
     }
 
@@ -160,7 +170,7 @@ final class BackupRun implements Callable<Integer> {
 
     private void print(BackupProgress result) {
         if (output.isJson()) {
-            session.terminal().json(result);
+            session.terminal().json(new Report(result, PlanWarnings.entries(Warnings.sorted(findings))));
             return;
         }
         session.terminal()
@@ -207,14 +217,20 @@ final class BackupRun implements Callable<Integer> {
         }
 
         @Override
-        public void onExclusion(String message) {
-            session.terminal().news(message);
+        public void onFinding(PlanWarning finding) {
+            long alike = findings.stream()
+                    .filter(kept ->
+                            kept.getCode().equals(finding.getCode()) && kept.getSeverity() == finding.getSeverity())
+                    .count();
+            if (alike < FINDINGS_MAX) {
+                findings.add(finding);
+            }
+            BackupListener.super.onFinding(finding);
         }
 
         @Override
-        public void onOmission(String message) {
-            omitted = true;
-            onWarning(message);
+        public void onExclusion(String message) {
+            session.terminal().news(message);
         }
 
         @Override

@@ -32,7 +32,8 @@ record RestoreOutput(Terminal terminal, OutputOptions output, Restore restore) {
             List<String> warnings,
             List<String> omissions,
             @Nullable Totals result,
-            List<PlanWarnings.Entry> findings) {}
+            List<PlanWarnings.Entry> findings,
+            List<PlanWarnings.Entry> refusals) {}
 
     record Topic(
             String source,
@@ -196,7 +197,8 @@ record RestoreOutput(Terminal terminal, OutputOptions output, Restore restore) {
                 plan.warnings(),
                 plan.omissions(),
                 totals,
-                PlanWarnings.entries(plan.findings()));
+                PlanWarnings.entries(plan.findings()),
+                PlanWarnings.entries(plan.refusals()));
     }
 
     private static Topic topic(TopicPlan topic) {

@@ -58,6 +58,9 @@ class RestoreCommandsTest {
             assertThat(run(0, "doctor").out()).contains("topic orders: has no recorded backup");
             produce("bad");
             run(0, "consume orders --group billing --max 3");
+            assertThat(run(3, "backup run --repo %repo --topic orders --topic debts -o json")
+                            .out())
+                    .containsSubsequence("lastRestorableMs", "findings", "FILTER_MATCHES_NOTHING", "error", "debts");
             run(0, "backup run --repo %repo");
 
             assertThat(run(3, "drill restore --repo %repo --max-recovery-time 0")
@@ -67,6 +70,8 @@ class RestoreCommandsTest {
                     .contains("is backed up until", "passed a restore drill")
                     .doesNotContain("restore-drill.");
             assertThat(run(1, restore + " --yes").err()).contains("orders already exists");
+            assertThat(run(1, restore + " -o json").out())
+                    .containsSubsequence("refusals", "TOPIC_EXISTS", "error", "orders");
             assertThat(run(0, restore + " --replace -o json").out())
                     .contains("\"restored\": false", "orders.replaced-");
             assertThat(run(0, restore + " --replace --yes").out())

@@ -11,6 +11,9 @@ import io.tidemark.backup.run.Backup;
 import io.tidemark.backup.run.BackupListener;
 import io.tidemark.backup.run.BackupOptions;
 import io.tidemark.backup.run.BackupProgress;
+import io.tidemark.text.internal.WarningCode;
+import io.tidemark.text.internal.Warnings;
+import io.tidemark.v1.PlanWarning;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,7 +23,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Backs up and prunes either side, and sometimes kills the command. Each step returns its outcome. */
@@ -126,21 +128,33 @@ final class BackupSteps implements AutoCloseable {
                         .toList())) {
             assertThatThrownBy(() -> backUp(
                             archive, Fuse.never(), BackupOptions.defaults().withTopics(nothing)))
-                    .hasMessageContaining("No topic matches");
+                    .isInstanceOfSatisfying(
+                            BackupException.class, e -> assertThat(e.subjects()).containsExactly(nothing.pattern()));
             return "refused";
         }
         List<String> omissions = new ArrayList<>();
+        List<PlanWarning> findings = new ArrayList<>();
         archive.onPartial();
         String outcome = backUp(
                 archive,
                 Fuse.never(),
                 BackupOptions.defaults().withAnyTopicOf(List.of(part, nothing)).withListener(new BackupListener() {
                     @Override
+                    public void onFinding(PlanWarning finding) {
+                        findings.add(finding);
+                        BackupListener.super.onFinding(finding);
+                    }
+
+                    @Override
                     public void onOmission(String message) {
                         omissions.add(message);
                     }
                 }));
-        assertThat(omissions).singleElement().asString().contains(nothing.pattern());
+        assertThat(omissions).hasSize(1);
+        assertThat(Warnings.errors(findings))
+                .filteredOn(WarningCode.FILTER_MATCHES_NOTHING::isCodeOf)
+                .flatMap(PlanWarning::getSubjectsList)
+                .containsExactly(nothing.pattern());
         return outcome;
     }
 
@@ -166,8 +180,7 @@ final class BackupSteps implements AutoCloseable {
             promise(archive, backup.status());
             return "done";
         } catch (BackupException e) {
-            if (e.kind() != BackupException.Kind.UNAVAILABLE
-                    || !explainsStall(world, archive.side, String.valueOf(e.getMessage()))) {
+            if (e.kind() != BackupException.Kind.UNAVAILABLE || !explainsStall(world, archive.side, e.subjects())) {
                 throw e;
             }
             world.note(String.valueOf(e.getMessage()));
@@ -176,13 +189,12 @@ final class BackupSteps implements AutoCloseable {
     }
 
     /** A copy is complete only as far as its link has got, so a backup may wait for it, or for a topic that a switch is changing. */
-    static boolean explainsStall(World world, Side side, String message) {
-        Matcher partition =
-                Pattern.compile("(" + world.prefix + "\\w)\\S*-\\d+: ").matcher(message);
-        if (!partition.find()) {
+    static boolean explainsStall(World world, Side side, List<String> partitions) {
+        if (partitions.isEmpty() || !partitions.get(0).startsWith(world.prefix)) {
             return false;
         }
-        String name = partition.group(1);
+        // A renamed topic keeps the letter of its family.
+        String name = partitions.get(0).substring(0, world.prefix.length() + 1);
         Link link = world.linkOf(name);
         // The link may have created the copy since the model's last check.
         return link.pending != null

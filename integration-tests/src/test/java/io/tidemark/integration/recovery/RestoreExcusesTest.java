@@ -159,15 +159,15 @@ class RestoreExcusesTest extends InventedWorld {
 
     @Test
     void aBackupMayStallOnlyOnACopy() {
-        assertThat(BackupSteps.explainsStall(world, Side.WEST, "Partition h1-a-0: behind"))
+        assertThat(BackupSteps.explainsStall(world, Side.WEST, List.of("h1-a-0")))
                 .isTrue();
 
-        assertThat(BackupSteps.explainsStall(world, Side.EAST, "Partition h1-a-0: behind"))
+        assertThat(BackupSteps.explainsStall(world, Side.EAST, List.of("h1-a-0")))
                 .isFalse();
-        assertThat(BackupSteps.explainsStall(world, Side.WEST, "Partition __consumer_offsets-0: behind"))
+        assertThat(BackupSteps.explainsStall(world, Side.WEST, List.of("__consumer_offsets-0")))
                 .isFalse();
         put(Side.WEST, new Listing(new UUID(5, 5), "h1-b", 2), List.of(), List.of());
-        assertThat(BackupSteps.explainsStall(world, Side.WEST, "Partition h1-b-0: behind"))
+        assertThat(BackupSteps.explainsStall(world, Side.WEST, List.of("h1-b-0")))
                 .isFalse();
     }
 
@@ -203,6 +203,13 @@ class RestoreExcusesTest extends InventedWorld {
 
     private static RestorePlan plan(
             long atMs, List<TopicPlan> topics, List<String> problems, List<PlanWarning> findings) {
-        return new RestorePlan(atMs, topics, new TreeMap<>(), problems, findings, new TreeMap<>(), new TreeMap<>());
+        return new RestorePlan(
+                atMs,
+                topics,
+                new TreeMap<>(),
+                problems.stream().map(WarningCode.TOPIC_EXISTS::of).toList(),
+                findings,
+                new TreeMap<>(),
+                new TreeMap<>());
     }
 }

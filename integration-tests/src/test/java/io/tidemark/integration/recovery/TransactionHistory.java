@@ -153,9 +153,7 @@ final class TransactionHistory implements AutoCloseable {
         assertThat(warnings).noneMatch(WarningCode.TRANSACTION_COPY_BEHIND::isCodeOf);
         dropped = checkTarget("the failover", agesMs.contains(-1L) ? 0 : describedMs - Collections.max(agesMs));
         dropped.forEach(attempt -> attempt.lost = true);
-        boolean voided = target.admin().mirrors().describe(name).getPartitionsList().stream()
-                .anyMatch(partition -> partition.getMessage().contains("dropped"));
-        tally.add(voided ? "failover that voided records" : "failover without voids");
+        tally.add(dropped.isEmpty() ? "failover that kept every transaction" : "failover that dropped transactions");
     }
 
     /** The old source keeps and lists every committed record that the failover dropped. */

@@ -291,7 +291,101 @@ public enum WarningCode {
     /** With {@code --from-tier}, records are still copied from the backup, for the reason given. */
     TIER_NOT_USED(WARNING_SEVERITY_WARNING),
     /** How much the restore takes over from the tier. */
-    TIER_TAKEOVER(WARNING_SEVERITY_INFO);
+    TIER_TAKEOVER(WARNING_SEVERITY_INFO),
+
+    // ## Refusals of a restore
+    /** Pass {@code --rename} to restore beside the topic, or {@code --replace} to rename it aside. */
+    TOPIC_EXISTS(WARNING_SEVERITY_ERROR),
+    /** Two topics would have the same name, or names that differ only in '.' and '_'. Pass {@code --rename}. */
+    NAME_COLLISION(WARNING_SEVERITY_ERROR),
+    /** The topic belongs to an unfinished restore with other contents. Resume that one, or delete the topic. */
+    OTHER_RESTORE_HOLDS_NAME(WARNING_SEVERITY_ERROR),
+    /** Restore on the link's source and resync, fail over first, or pass {@code --rename}. */
+    TOPIC_IS_MIRROR(WARNING_SEVERITY_ERROR),
+    /** A link keeps this name read-only here. Restore on the active site, or under a name that it does not select. */
+    NAME_RESERVED_BY_LINK(WARNING_SEVERITY_ERROR),
+    /** {@code --replication-factor} exceeds the number of brokers. */
+    TOO_FEW_BROKERS(WARNING_SEVERITY_ERROR),
+    /** Add space, select fewer topics or lower {@code --replication-factor}. */
+    NOT_ENOUGH_SPACE(WARNING_SEVERITY_ERROR),
+    /** {@code --from-tier} needs tiered storage, and a drill cannot use it. */
+    TIER_UNAVAILABLE(WARNING_SEVERITY_ERROR),
+    /** Stop the group's consumers, or pass {@code --skip-groups}. */
+    GROUP_HAS_MEMBERS(WARNING_SEVERITY_ERROR),
+    /** These groups have another type here than in the backup. Delete them, or pass {@code --skip-groups}. */
+    GROUP_TYPE_DIFFERS(WARNING_SEVERITY_ERROR),
+    /** {@code --rename} or {@code --to-offset} names a topic or partition that is not restored. */
+    OPTION_NAMES_UNSELECTED(WARNING_SEVERITY_ERROR),
+    /** The partition did not have the offset of {@code --to-offset} at the restored time. */
+    END_OFFSET_OUT_OF_RANGE(WARNING_SEVERITY_ERROR),
+    /** {@code --by record-time} can lose or revive keys of a compacted topic. Restore by arrival time, or pass {@code --force}. */
+    COMPACTED_BY_RECORD_TIME(WARNING_SEVERITY_ERROR),
+    /** The indexes list an offset twice or out of order. Choose an earlier time, or use a copy of the repository. */
+    INDEXES_INCONSISTENT(WARNING_SEVERITY_ERROR),
+
+    // ## What a backup lacks
+    /** Records were deleted before the backup read them. Back up more often, or raise the topic's retention. */
+    RECORDS_DELETED_UNREAD(WARNING_SEVERITY_ERROR),
+    /** These topics were deleted before a backup had read them. */
+    TOPICS_DELETED_UNREAD(WARNING_SEVERITY_ERROR),
+    /** The partition no longer continues the copied log, as after a start from older data. It is copied again. */
+    CLUSTER_LOST_RECORDS(WARNING_SEVERITY_ERROR),
+    /** The cluster [may have lost records](backup-results.md#records-that-the-cluster-lost) before the backup read them. */
+    CLUSTER_MAY_HAVE_LOST_RECORDS(WARNING_SEVERITY_ERROR),
+    /** No topic matches the {@code --topic} pattern in the subject. A warning at the start of a continuous backup. */
+    FILTER_MATCHES_NOTHING(WARNING_SEVERITY_ERROR),
+    /** The user sees no topic, but ACLs may hide some. Grant Read on the topics to back up. */
+    NO_TOPIC_VISIBLE(WARNING_SEVERITY_ERROR),
+    /** The topic counts as deleted, but may have a new name that the user cannot see. Grant Read on that name. A warning if nothing shows that it still exists. */
+    TOPIC_MAY_BE_HIDDEN(WARNING_SEVERITY_ERROR),
+    /** Grant Read on {@code __consumer_offsets}, or pass {@code --allow-hidden-groups}. */
+    GROUP_OFFSETS_HIDDEN(WARNING_SEVERITY_ERROR),
+    /** Grant DescribeConfigs on all groups, or pass {@code --allow-hidden-groups}. */
+    GROUP_CONFIGS_HIDDEN(WARNING_SEVERITY_ERROR),
+    /** With {@code --include-users}, the cluster refused the export or is too old for it. */
+    USERS_NOT_READ(WARNING_SEVERITY_ERROR),
+    /** The same with {@code --include-quotas}. */
+    QUOTAS_NOT_READ(WARNING_SEVERITY_ERROR),
+    /** The filter leaves out these topics. */
+    TOPICS_NOT_SELECTED(WARNING_SEVERITY_INFO),
+    /** The cluster has topics that the user may not describe. */
+    TOPICS_HIDDEN(WARNING_SEVERITY_INFO),
+    /** These topics are backed up once their restore has finished. */
+    TOPICS_BEING_RESTORED(WARNING_SEVERITY_INFO),
+    /** The passwords of these users need {@code --include-users}. */
+    PASSWORDS_NOT_INCLUDED(WARNING_SEVERITY_INFO),
+    /** The passwords of administrators are never backed up. */
+    ADMINISTRATORS_NOT_INCLUDED(WARNING_SEVERITY_INFO),
+    /** These quotas need {@code --include-quotas}. */
+    QUOTAS_NOT_INCLUDED(WARNING_SEVERITY_INFO),
+    /** The backup could not find out what it leaves out. */
+    EXCLUSIONS_UNKNOWN(WARNING_SEVERITY_INFO),
+    /** A program's own {@code BackupSource} leaves something out. Read the message. */
+    OTHER_EXCLUSION(WARNING_SEVERITY_INFO),
+
+    // ## A running backup
+    /** A continuous backup has not caught up within {@code --timeout}. */
+    BACKUP_BEHIND(WARNING_SEVERITY_WARNING),
+    /** An open transaction holds up these partitions. {@code transaction list} shows it. */
+    BACKUP_AWAITS_TRANSACTION(WARNING_SEVERITY_WARNING),
+    /** The store or the cluster has failed a request, which the backup repeats. */
+    BACKUP_RETRIES(WARNING_SEVERITY_WARNING),
+    /** The backup waits to see whether the previous one is still running. */
+    PREVIOUS_BACKUP_UNFINISHED(WARNING_SEVERITY_WARNING),
+    /** The store cannot fence a second writer. Run one backup or prune at a time, and pass {@code --single-writer}. */
+    NO_CONDITIONAL_WRITES(WARNING_SEVERITY_WARNING),
+    /** The cluster was backed up to this location before. If that repository is not mounted, stop and mount it. */
+    REPOSITORY_WAS_EMPTY(WARNING_SEVERITY_WARNING),
+    /** The repository has less of these topics than an earlier backup reported, so it may be an older copy. */
+    REPOSITORY_OUTDATED(WARNING_SEVERITY_WARNING),
+    /** A failback truncated the partition. Earlier times remain restorable. */
+    COPIED_AGAIN_AFTER_FAILBACK(WARNING_SEVERITY_WARNING),
+    /** Tombstones may have expired unread. Back up more often than {@code delete.retention.ms}. */
+    COPIED_AGAIN_FOR_TOMBSTONES(WARNING_SEVERITY_WARNING),
+    /** A snapshot of the group offsets was not stored, so restores replay more of their log. */
+    GROUP_SNAPSHOT_FAILED(WARNING_SEVERITY_WARNING),
+    /** The cluster did not record the backup, so {@code doctor} may show an older one. */
+    BACKUP_NOT_REPORTED(WARNING_SEVERITY_WARNING);
 
     private final WarningSeverity severity;
 

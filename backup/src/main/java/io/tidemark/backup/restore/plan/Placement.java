@@ -46,8 +46,10 @@ final class Placement {
         String sourceName = source.settings().name();
         String rival = claimedBy.put(TopicNames.collisionKey(name), sourceName);
         if (rival != null) {
-            findings.problem("Topics " + rival + " and " + sourceName + " would both be restored as " + name
-                    + ". Change --rename or --topic.");
+            findings.refuse(WarningCode.NAME_COLLISION.of(
+                    name,
+                    "Topics " + rival + " and " + sourceName + " would both be restored as " + name
+                            + ". Change --rename or --topic."));
         }
         TopicDescription resumed = unfinished.remove(owner.content());
         Destination destination = destination(sourceName, name, owner, resumed);
@@ -94,15 +96,16 @@ final class Placement {
                                     + " applications run at its site, they do not see what is restored here.")));
         }
         if (options.replicationFactor() > target.brokerCount()) {
-            findings.problem("The replication factor " + options.replicationFactor()
-                    + " exceeds the number of brokers, " + target.brokerCount() + ". Choose a lower one.");
+            findings.refuse(WarningCode.TOO_FEW_BROKERS.of("The replication factor " + options.replicationFactor()
+                    + " exceeds the number of brokers, " + target.brokerCount() + ". Choose a lower one."));
         }
         if (options.has(RestoreOptions.Flag.FROM_TIER)
                 && !(target.hasTier() && options.scratchPrefix().isEmpty())) {
-            findings.problem(
-                    target.hasTier()
-                            ? "A drill cannot restore from the tier, because it would take the objects of the running cluster."
-                            : "--from-tier needs tiered storage. Give every broker the lost cluster's remote.log.storage.url.");
+            findings.refuse(
+                    WarningCode.TIER_UNAVAILABLE.of(
+                            target.hasTier()
+                                    ? "A drill cannot restore from the tier, because it would take the objects of the running cluster."
+                                    : "--from-tier needs tiered storage. Give every broker the lost cluster's remote.log.storage.url."));
         }
         long needed = topics.stream()
                 .filter(topic -> topic.destination().action() == Action.CREATE)
@@ -115,7 +118,8 @@ final class Placement {
             if (options.byRecordTime()) {
                 findings.add(WarningCode.SPACE_MAY_NOT_SUFFICE.of(text));
             } else {
-                findings.problem(text + " Add space, select fewer topics or lower --replication-factor.");
+                findings.refuse(WarningCode.NOT_ENOUGH_SPACE.of(
+                        text + " Add space, select fewer topics or lower --replication-factor."));
             }
         }
     }
@@ -155,24 +159,34 @@ final class Placement {
         TopicState state = holder.getStatus().getState();
         String rename = "--rename " + sourceName + "=NEW";
         if (!holder.getName().equals(name)) {
-            findings.problem("Topic " + name + " collides with " + holder.getName()
-                    + ": names must differ in more than '.' and '_'. Pass " + rename + ".");
+            findings.refuse(WarningCode.NAME_COLLISION.of(
+                    name,
+                    "Topic " + name + " collides with " + holder.getName()
+                            + ": names must differ in more than '.' and '_'. Pass " + rename + "."));
         } else if (state == TopicState.TOPIC_STATE_RESTORING) {
             RestoreOwner.of(holder).ifPresent(other -> unfinished.remove(other.content()));
-            findings.problem(
-                    "Topic " + name
-                            + " belongs to an unfinished restore with other contents. Repeat that command to resume it, or delete the topic.");
+            findings.refuse(
+                    WarningCode.OTHER_RESTORE_HOLDS_NAME.of(
+                            name,
+                            "Topic " + name
+                                    + " belongs to an unfinished restore with other contents. Repeat that command to resume it, or delete the topic."));
         } else if (state == TopicState.TOPIC_STATE_MIRROR || state == TopicState.TOPIC_STATE_PROMOTING) {
-            findings.problem("Topic " + name + " is a mirror. Restore it on the link's source and then run"
-                    + " 'tidemark mirror resync' here, or fail over first, or pass " + rename + ".");
+            findings.refuse(WarningCode.TOPIC_IS_MIRROR.of(
+                    name,
+                    "Topic " + name + " is a mirror. Restore it on the link's source and then run"
+                            + " 'tidemark mirror resync' here, or fail over first, or pass " + rename + "."));
         } else if (fenceOf(holder).isPresent()) {
-            findings.problem("Topic " + name + " was made read-only by link "
-                    + fenceOf(holder).orElseThrow()
-                    + ", and replacing it would make two sites writable. Restore it on the active site, or pass "
-                    + rename + " with a name that the link does not select.");
+            findings.refuse(WarningCode.NAME_RESERVED_BY_LINK.of(
+                    name,
+                    "Topic " + name + " was made read-only by link "
+                            + fenceOf(holder).orElseThrow()
+                            + ", and replacing it would make two sites writable. Restore it on the active site, or pass "
+                            + rename + " with a name that the link does not select."));
         } else if (!options.has(RestoreOptions.Flag.REPLACE)) {
-            findings.problem("Topic " + name + " already exists. Pass " + rename
-                    + " to restore beside it, or --replace to rename it aside.");
+            findings.refuse(WarningCode.TOPIC_EXISTS.of(
+                    name,
+                    "Topic " + name + " already exists. Pass " + rename
+                            + " to restore beside it, or --replace to rename it aside."));
         } else {
             UUID id = TopicIds.of(holder.getTopicId());
             return new Destination.Replaced(id, holder.getStatus().getOwner(), TopicNames.replaced(name, id));

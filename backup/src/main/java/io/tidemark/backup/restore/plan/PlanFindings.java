@@ -13,18 +13,44 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Collects the problems and warnings of a plan. It keeps the first of each severity, and counts the rest. */
+/** Collects the refusals and warnings of a plan. It keeps the first of each severity, and counts the rest. */
 final class PlanFindings {
     private static final int LINES_MAX = 50;
 
     private final RestoreOptions options;
-    private final List<String> problems = new ArrayList<>();
-    private long unlistedProblems;
-    private final List<PlanWarning> ofParts = new ArrayList<>();
+    private final Lines refusals = new Lines();
+    private final Lines ofParts = new Lines();
     private final Set<PlanWarning> ofWhole = new LinkedHashSet<>();
 
-    /** By a warning that has only a code and a severity. */
-    private final Map<PlanWarning, Unlisted> unlisted = new LinkedHashMap<>();
+    private static final class Lines {
+        private final List<PlanWarning> listed = new ArrayList<>();
+
+        /** By a warning that has only a code and a severity. */
+        private final Map<PlanWarning, Unlisted> unlisted = new LinkedHashMap<>();
+
+        void add(PlanWarning warning) {
+            if (listed.stream()
+                            .filter(kept -> kept.getSeverity() == warning.getSeverity())
+                            .count()
+                    < LINES_MAX) {
+                listed.add(warning);
+                return;
+            }
+            Unlisted rest = unlisted.computeIfAbsent(
+                    warning.toBuilder().clearSubjects().clearMessage().build(), kind -> new Unlisted());
+            rest.subjects.addAll(warning.getSubjectsList());
+            rest.count++;
+        }
+
+        List<PlanWarning> all() {
+            List<PlanWarning> all = new ArrayList<>(listed);
+            unlisted.forEach((kind, rest) -> all.add(kind.toBuilder()
+                    .addAllSubjects(rest.subjects)
+                    .setMessage(rest.count + " more are not shown. Their code is " + kind.getCode() + ".")
+                    .build()));
+            return all;
+        }
+    }
 
     private static final class Unlisted {
         private final Set<String> subjects = new LinkedHashSet<>();
@@ -35,27 +61,14 @@ final class PlanFindings {
         this.options = options;
     }
 
-    void problem(String text) {
-        if (problems.size() < LINES_MAX) {
-            problems.add(text);
-        } else {
-            unlistedProblems++;
-        }
+    /** A reason why the plan cannot run. */
+    void refuse(PlanWarning error) {
+        refusals.add(error);
     }
 
     /** A warning about a single topic or partition. */
     void add(PlanWarning warning) {
-        if (ofParts.stream()
-                        .filter(kept -> kept.getSeverity() == warning.getSeverity())
-                        .count()
-                < LINES_MAX) {
-            ofParts.add(warning);
-            return;
-        }
-        Unlisted rest = unlisted.computeIfAbsent(
-                warning.toBuilder().clearSubjects().clearMessage().build(), kind -> new Unlisted());
-        rest.subjects.addAll(warning.getSubjectsList());
-        rest.count++;
+        ofParts.add(warning);
     }
 
     /** A warning about the restore as a whole, which those about single topics must not displace. There are few. */
@@ -72,39 +85,26 @@ final class PlanFindings {
                         : extended(error, " Pass " + option + " to accept that."));
     }
 
-    /** Something that the backup lacks: a problem, unless the operator accepts it. The message has no full stop. */
+    /** Something that the backup lacks: a refusal, unless the operator accepts it. The message has no full stop. */
     void loss(PlanWarning error, String remedy) {
         if (options.has(Flag.ALLOW_GAPS)) {
             add(extended(error, "."));
         } else {
-            problem(error.getMessage() + ". " + remedy + ", or pass --allow-gaps to restore what the backup has.");
+            refuse(extended(error, ". " + remedy + ", or pass --allow-gaps to restore what the backup has."));
         }
     }
 
-    List<String> problems() {
-        return unlistedProblems == 0
-                ? List.copyOf(problems)
-                : Stream.concat(problems.stream(), Stream.of(notShown(unlistedProblems)))
-                        .toList();
+    List<PlanWarning> refusals() {
+        return refusals.all();
     }
 
     List<PlanWarning> warnings() {
-        List<PlanWarning> all = new ArrayList<>(ofParts);
-        unlisted.forEach((kind, rest) -> all.add(kind.toBuilder()
-                .addAllSubjects(rest.subjects)
-                .setMessage(notShown(rest.count) + " Their code is " + kind.getCode() + ".")
-                .build()));
-        all.addAll(ofWhole);
-        return all;
+        return Stream.concat(ofParts.all().stream(), ofWhole.stream()).toList();
     }
 
     /** Whether there is an error that is not about the restore as a whole. */
     boolean omitsParts() {
-        return ofParts.stream().anyMatch(Warnings::isError);
-    }
-
-    private static String notShown(long count) {
-        return count + " more are not shown.";
+        return ofParts.listed.stream().anyMatch(Warnings::isError);
     }
 
     private static PlanWarning extended(PlanWarning warning, String text) {

@@ -149,8 +149,10 @@ final class RangeScan {
 
         private void checkContinues(Chunk chunk) {
             if (chunk.startOffset() < indexedEnd) {
-                findings.problem("The indexes list offset " + chunk.startOffset() + " of " + partition
-                        + " twice or out of order. Choose an earlier time, or use a copy of the repository.");
+                findings.refuse(WarningCode.INDEXES_INCONSISTENT.of(
+                        partition.toString(),
+                        "The indexes list offset " + chunk.startOffset() + " of " + partition
+                                + " twice or out of order. Choose an earlier time, or use a copy of the repository."));
             }
             checkIndexedUpTo(chunk.startOffset());
             indexedEnd = Math.max(indexedEnd, chunk.endOffset());
@@ -238,9 +240,12 @@ final class RangeScan {
 
         private void applyLimit() {
             if (limitOffset < startOffset || limitOffset > endOffset) {
-                findings.problem("The end offset " + limitOffset + " is outside " + partition + ", which "
-                        + (limitOffset < startOffset ? "started at " + startOffset : "ended at " + endOffset) + " at "
-                        + Times.format(untilMs) + ". Choose another offset or time.");
+                findings.refuse(WarningCode.END_OFFSET_OUT_OF_RANGE.of(
+                        partition.toString(),
+                        "The end offset " + limitOffset + " is outside " + partition + ", which "
+                                + (limitOffset < startOffset ? "started at " + startOffset : "ended at " + endOffset)
+                                + " at "
+                                + Times.format(untilMs) + ". Choose another offset or time."));
                 return;
             }
             endOffset = limitOffset;

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
  * @param groupConfigs the configs to set, by group id
  * @param findings the warnings with their codes, the losses first. The omissions are its errors, and {@code warnings} lacks only
  *     the loss that a replacement intends.
+ * @param refusals the problems with their codes
  */
 public record RestorePlan(
         long timeMs,
@@ -35,13 +36,14 @@ public record RestorePlan(
         List<String> omissions,
         SortedMap<String, SortedMap<TopicPartition, ShareState>> shareStates,
         SortedMap<String, Map<String, String>> groupConfigs,
-        List<PlanWarning> findings) {
-    /** A plan whose warnings and omissions follow from its findings. */
+        List<PlanWarning> findings,
+        List<PlanWarning> refusals) {
+    /** A plan whose sentences follow from its refusals and findings. */
     public RestorePlan(
             long timeMs,
             List<TopicPlan> topics,
             SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> groups,
-            List<String> problems,
+            List<PlanWarning> refusals,
             List<PlanWarning> findings,
             SortedMap<String, SortedMap<TopicPartition, ShareState>> shareStates,
             SortedMap<String, Map<String, String>> groupConfigs) {
@@ -49,7 +51,7 @@ public record RestorePlan(
                 timeMs,
                 topics,
                 groups,
-                problems,
+                Warnings.messages(refusals),
                 Warnings.sorted(findings).stream()
                         .filter(warning -> !WarningCode.RECORDS_DISCARDED.isCodeOf(warning))
                         .map(PlanWarning::getMessage)
@@ -57,7 +59,8 @@ public record RestorePlan(
                 Warnings.messages(Warnings.errors(findings)),
                 shareStates,
                 groupConfigs,
-                Warnings.sorted(findings));
+                Warnings.sorted(findings),
+                List.copyOf(refusals));
     }
 
     /**
@@ -87,6 +90,9 @@ public record RestorePlan(
                 Stream.concat(omissions.stream(), warnings.stream())
                         .distinct()
                         .map(text -> Warnings.errorIf(omissions.contains(text), WarningCode.UNCLASSIFIED.of(text)))
+                        .toList(),
+                problems.stream()
+                        .map(text -> Warnings.errorIf(true, WarningCode.UNCLASSIFIED.of(text)))
                         .toList());
     }
 

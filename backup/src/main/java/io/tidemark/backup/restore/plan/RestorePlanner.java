@@ -64,7 +64,7 @@ public final class RestorePlanner {
         long timeMs = options.timeMs().orElseGet(latestPointMs::getAsLong);
         List<Source> sources = selection.topics(timeMs, latestPointMs.orElse(timeMs));
         Optional<Source> groupLog = sources.isEmpty() ? Optional.empty() : selection.groupOffsets(timeMs);
-        if (!sources.isEmpty() || findings.problems().isEmpty()) {
+        if (!sources.isEmpty() || findings.refusals().isEmpty()) {
             checkNamesInOptions(sources);
         }
         List<Source> all = Stream.concat(sources.stream(), groupLog.stream()).toList();
@@ -99,13 +99,17 @@ public final class RestorePlanner {
         checkTransactions(sources, groupLog, replay, timeMs);
         groups.keySet().stream()
                 .filter(target.activeGroups()::contains)
-                .forEach(group -> findings.problem("Group " + group
-                        + " has members, so its offsets cannot be set. Stop its consumers, or pass --skip-groups."));
+                .forEach(
+                        group -> findings.refuse(
+                                WarningCode.GROUP_HAS_MEMBERS.of(
+                                        group,
+                                        "Group " + group
+                                                + " has members, so its offsets cannot be set. Stop its consumers, or pass --skip-groups.")));
         return new RestorePlan(
                 timeMs,
                 List.copyOf(topics),
                 Collections.unmodifiableSortedMap(groups),
-                findings.problems(),
+                findings.refusals(),
                 findings.warnings(),
                 Collections.unmodifiableSortedMap(replay.shareStates()),
                 Collections.emptySortedMap());
@@ -177,13 +181,16 @@ public final class RestorePlanner {
                 partitionCounts.put(source.settings().name(), source.timelines().size()));
         for (String name : options.renames().keySet()) {
             if (!partitionCounts.containsKey(name)) {
-                findings.problem("--rename names " + name + ", which is not among the topics to restore.");
+                findings.refuse(WarningCode.OPTION_NAMES_UNSELECTED.of(
+                        name, "--rename names " + name + ", which is not among the topics to restore."));
             }
         }
         for (TopicPartition partition : options.endOffsets().keySet()) {
             if (partition.partition() < 0
                     || partition.partition() >= partitionCounts.getOrDefault(partition.topic(), 0)) {
-                findings.problem("--to-offset names " + partition + ", which is not among the partitions to restore.");
+                findings.refuse(WarningCode.OPTION_NAMES_UNSELECTED.of(
+                        partition.toString(),
+                        "--to-offset names " + partition + ", which is not among the partitions to restore."));
             }
         }
     }

@@ -162,9 +162,11 @@ final class SourceSelection {
                     Math.max(timeMs, lastUpTo(catalog.windows(topic), horizonMs).orElse(horizonMs));
             if (topic.versions().stream().anyMatch(version -> version.settings().isCompacted())
                     && !options.has(Flag.FILTER_COMPACTED)) {
-                findings.problem(
-                        "Topic " + settings.name()
-                                + " is compacted, so a filter by record time can lose keys or revive deleted ones. Restore by arrival time, or pass --force.");
+                findings.refuse(
+                        WarningCode.COMPACTED_BY_RECORD_TIME.of(
+                                settings.name(),
+                                "Topic " + settings.name()
+                                        + " is compacted, so a filter by record time can lose keys or revive deleted ones. Restore by arrival time, or pass --force."));
             }
         }
         if (options.timeMs().isEmpty()) {
@@ -249,10 +251,10 @@ final class SourceSelection {
     private void reportOmitted(Set<String> names, Set<UUID> ids, long timeMs) {
         List<TopicHistory> candidates = candidates();
         if (candidates.isEmpty()) {
-            findings.problem("The backup has no topic"
+            findings.refuse(WarningCode.PATTERN_MATCHES_NOTHING.of("The backup has no topic"
                     + options.topics()
                             .map(pattern -> " whose whole name matches " + pattern)
-                            .orElse("") + ". Run 'tidemark backup list' to see its contents.");
+                            .orElse("") + ". Run 'tidemark backup list' to see its contents."));
         }
         for (Pattern filter : candidates.isEmpty() ? List.<Pattern>of() : options.filters()) {
             if (candidates.stream().flatMap(topic -> topic.versions().stream()).noneMatch(version -> filter.matcher(
@@ -278,7 +280,7 @@ final class SourceSelection {
                             + coverage(topic, timeMs) + "."
                     : "A matching topic was named " + name + " at " + Times.format(timeMs) + " and is not selected.";
             if (ids.isEmpty()) {
-                findings.problem(text + " Choose another time.");
+                findings.refuse(WarningCode.TOPIC_NOT_IN_BACKUP.of(name, text + " Choose another time."));
             } else if (options.selects(name) && (catalog.mayHaveExisted(topic, timeMs) || isOnlyMatch(name, names))) {
                 findings.add(WarningCode.TOPIC_NOT_IN_BACKUP.of(name, text));
             } else {

@@ -40,8 +40,25 @@ class PlanFindingsTest {
         assertThat(plan().findings()).last().matches(WarningCode.LOST_IN_ROLLBACK::isCodeOf);
     }
 
+    @Test
+    void aRefusalKeepsItsCodeAndSubjectEvenIfItIsNotShown() {
+        IntStream.range(0, 60).forEach(i -> findings.refuse(WarningCode.TOPIC_EXISTS.of("t" + i, "exists")));
+        findings.loss(WarningCode.OFFSETS_LOST.of("u-0", "lost"), "Recover it");
+
+        assertThat(plan().problems()).hasSize(52).startsWith("exists");
+        assertThat(plan().refusals()).flatMap(PlanWarning::getSubjectsList).hasSize(61);
+        assertThat(plan().refusals()).last().matches(WarningCode.OFFSETS_LOST::isCodeOf);
+        assertThat(plan().findings()).isEmpty();
+    }
+
     private RestorePlan plan() {
         return new RestorePlan(
-                0, List.of(), new TreeMap<>(), List.of(), findings.warnings(), new TreeMap<>(), new TreeMap<>());
+                0,
+                List.of(),
+                new TreeMap<>(),
+                findings.refusals(),
+                findings.warnings(),
+                new TreeMap<>(),
+                new TreeMap<>());
     }
 }
