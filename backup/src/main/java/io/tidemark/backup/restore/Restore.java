@@ -171,7 +171,7 @@ public final class Restore {
         RestoreResult result = stage(progress);
         gaps.readReplacedEnds(plan.pending(), target);
         slices(plan.pending(), TOPICS_PER_REQUEST).forEach(this::publish);
-        List<PlanWarning> errors = gaps.check(plan.pending(), target);
+        List<PlanWarning> errors = gaps.check(plan.topics(), target);
         return errors.isEmpty() ? result : new RestoreResult(planWith(errors), result.topics());
     }
 

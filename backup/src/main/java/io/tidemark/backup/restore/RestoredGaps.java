@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.restore;
 
+import io.tidemark.backup.restore.plan.Destination;
 import io.tidemark.backup.restore.plan.TargetState;
+import io.tidemark.backup.restore.plan.TopicNames;
 import io.tidemark.backup.restore.plan.TopicPlan;
+import io.tidemark.backup.source.TopicIds;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.text.internal.StreamsState;
 import io.tidemark.v1.OffsetGap;
@@ -11,25 +14,37 @@ import io.tidemark.v1.TopicDescription;
 import io.tidemark.wire.internal.OffsetGaps;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Completes the planned offset gaps with what only the restore itself learns. */
 final class RestoredGaps {
-    private final Map<String, Integer> presentPartitions;
+    private final String defaultConfig;
+    private final List<TopicDescription> setAside;
+    private final Map<String, TopicDescription> byName = new HashMap<>();
     private final Map<UUID, List<PartitionCopy>> copies = new HashMap<>();
-    private Map<TopicPartition, Long> replacedEnds = Map.of();
+    private final Map<TopicPartition, Long> replacedEnds = new HashMap<>();
+
+    /** A partition that had the name of a restored one, and where it is now. */
+    private record Predecessor(TopicPlan topic, TopicPartition location) {
+        TopicPartition restored() {
+            return new TopicPartition(topic.destination().name(), location.partition());
+        }
+    }
 
     RestoredGaps(TargetState target) {
-        this.presentPartitions = target.topics().stream()
-                .collect(Collectors.toMap(TopicDescription::getName, TopicDescription::getPartitionsCount));
+        target.topics().forEach(topic -> byName.put(topic.getName(), topic));
+        this.defaultConfig = target.defaults().getOrDefault(OffsetGaps.CONFIG, OffsetGaps.AUTO);
+        this.setAside = target.topics().stream()
+                .filter(topic -> topic.getName().endsWith(asideName("", topic)))
+                .toList();
     }
 
     void onOpened(TopicPlan topic, List<PartitionCopy> partitions) {
@@ -38,24 +53,28 @@ final class RestoredGaps {
 
     /** The topics that are replaced take writes until the end, so this comes as late as possible. */
     void readReplacedEnds(List<TopicPlan> topics, RestoreTarget target) {
-        replacedEnds = readEnds(topics, target, topic -> topic.destination().name());
+        List<Predecessor> predecessors = predecessors(topics, false);
+        Map<TopicPartition, Long> ends = readEnds(predecessors, target);
+        predecessors.forEach(
+                each -> replacedEnds.merge(each.restored(), ends.getOrDefault(each.location(), 0L), Math::max));
     }
 
     /** The errors of gaps that may not reach beyond the replaced topics, whose ends are final once they are renamed. */
     List<PlanWarning> check(List<TopicPlan> topics, RestoreTarget target) {
-        Map<TopicPartition, Long> ends = readEnds(topics, target, RestoredGaps::renamed);
+        List<Predecessor> predecessors = predecessors(topics, true);
+        Map<TopicPartition, Long> ends = readEnds(predecessors, target);
+        Map<UUID, List<OffsetGap>> recorded = new HashMap<>();
         Set<String> unread = new TreeSet<>();
-        List<String> overrun = new ArrayList<>();
-        for (TopicPlan topic : topics) {
-            String name = topic.destination().name();
-            List<OffsetGap> gaps = of(topic);
-            for (int number = 0; number < replacedCount(topic); number++) {
-                Long end = ends.get(new TopicPartition(renamed(topic), number));
-                if (end == null) {
-                    unread.add(name);
-                } else if (end >= OffsetGaps.resumeOffset(gaps, number)) {
-                    overrun.add(name + "-" + number);
-                }
+        Set<String> overrun = new LinkedHashSet<>();
+        for (Predecessor each : predecessors) {
+            TopicPartition restored = each.restored();
+            List<OffsetGap> gaps = recorded.computeIfAbsent(each.topic().sourceId(), id -> recorded(each.topic()));
+            long resumeOffset = OffsetGaps.resumeOffset(gaps, restored.partition());
+            Long end = ends.get(each.location());
+            if (end == null) {
+                unread.add(restored.topic());
+            } else if (end >= resumeOffset) {
+                overrun.add(restored.topic() + "-" + restored.partition());
             }
         }
         List<PlanWarning> errors = new ArrayList<>();
@@ -68,26 +87,56 @@ final class RestoredGaps {
         return errors;
     }
 
-    private Map<TopicPartition, Long> readEnds(
-            List<TopicPlan> topics, RestoreTarget target, Function<TopicPlan, String> name) {
-        List<TopicPartition> partitions = topics.stream()
-                .flatMap(topic -> IntStream.range(0, replacedCount(topic))
-                        .mapToObj(number -> new TopicPartition(name.apply(topic), number)))
-                .toList();
-        return partitions.isEmpty() ? Map.of() : target.logEnds(partitions);
+    private static Map<TopicPartition, Long> readEnds(List<Predecessor> partitions, RestoreTarget target) {
+        return partitions.isEmpty()
+                ? Map.of()
+                : target.logEnds(partitions.stream().map(Predecessor::location).toList());
     }
 
-    /** How many partitions get a gap and replace another. */
-    private int replacedCount(TopicPlan topic) {
-        return topic.gapSize() == 0 || topic.destination().replaced() == null
-                ? 0
-                : Math.min(
-                        topic.partitions().size(),
-                        presentPartitions.getOrDefault(topic.destination().name(), 0));
+    /** Includes the topics that earlier restores replaced, since those may have been interrupted before their check. */
+    private List<Predecessor> predecessors(List<TopicPlan> topics, boolean isPublished) {
+        List<Predecessor> all = new ArrayList<>();
+        for (TopicPlan topic : topics) {
+            if (!hasGap(topic)) {
+                continue;
+            }
+            String name = topic.destination().name();
+            Map<String, TopicDescription> located = new TreeMap<>();
+            setAside.stream()
+                    .filter(old -> old.getName().equals(asideName(name, old)))
+                    .forEach(old -> located.put(old.getName(), old));
+            Destination.Replaced replaced = topic.destination().replaced();
+            if (replaced != null) {
+                located.put(isPublished ? replaced.newName() : name, Objects.requireNonNull(byName.get(name)));
+            }
+            located.forEach((location, old) -> IntStream.range(
+                            0, Math.min(topic.partitions().size(), old.getPartitionsCount()))
+                    .forEach(number -> all.add(new Predecessor(topic, new TopicPartition(location, number)))));
+        }
+        return all;
     }
 
-    private static String renamed(TopicPlan topic) {
-        return Objects.requireNonNull(topic.destination().replaced()).newName();
+    /** An earlier attempt may have taken the config from the topic that it replaced. */
+    private boolean hasGap(TopicPlan topic) {
+        if (topic.destination().action() != Destination.Action.DONE) {
+            return topic.gapSize() > 0;
+        }
+        String name = topic.destination().name();
+        String config = Objects.requireNonNull(byName.get(name)).getConfigsOrDefault(OffsetGaps.CONFIG, defaultConfig);
+        return OffsetGaps.size(name, config) > 0 && !recorded(topic).isEmpty();
+    }
+
+    private static String asideName(String name, TopicDescription topic) {
+        return TopicNames.replaced(name, TopicIds.of(topic.getTopicId()));
+    }
+
+    /** The gaps that this restore or an earlier attempt has given a topic. */
+    private List<OffsetGap> recorded(TopicPlan topic) {
+        return topic.destination().action() == Destination.Action.DONE
+                ? Objects.requireNonNull(byName.get(topic.destination().name()))
+                        .getStatus()
+                        .getGapsList()
+                : of(topic);
     }
 
     /** The gaps of a topic whose records have been verified. */

@@ -119,6 +119,33 @@ class RestoreGapsTest extends TransactionalSource {
         assertThat(done.omissions()).hasSize(error.isEmpty() ? 0 : 1);
     }
 
+    /** The first run's result stands for the check that an interruption would have prevented. */
+    @ParameterizedTest
+    @CsvSource({
+        "false, 5999, 6000, ''",
+        "false, 6000, 6000, OFFSET_GAP_TOO_SMALL [debits-0]",
+        "false,   -1, 6000, OFFSET_GAP_UNVERIFIED [debits]",
+        " true, 9000, 10000, ''",
+        " true,   -1, 7000, OFFSET_GAP_UNVERIFIED [debits]"
+    })
+    void aRepeatedRestoreMindsTheTopicThatTheFirstReplaced(boolean replaces, long end, long resume, String error) {
+        debits.write(0, 1, 2);
+        source.backUp();
+        target.add("debits", TopicState.TOPIC_STATE_WRITABLE);
+        TargetModel.Topic original = target.topic("debits");
+        original.description().putConfigs(OffsetGaps.CONFIG, "1000");
+        target.reportedEnd = (name, real) -> 5_000;
+        gapsAfter(LATEST.with(Flag.REPLACE), "debits");
+        target.reportedEnd = (name, real) -> name.equals(original.description().getName()) ? end : real;
+
+        RestorePlan done = Restore.prepare(source.repository(), target, replaces ? LATEST.with(Flag.REPLACE) : LATEST)
+                .run()
+                .plan();
+
+        assertThat(gaps("debits")).containsExactly("2.." + resume);
+        assertThat(String.join(", ", codes(Warnings.errors(done.findings())))).isEqualTo(error);
+    }
+
     @Test
     void aCopyUnderAnotherNameHasNoGap() {
         assertThat(gapsAfter(LATEST.withRename("debits", "copy"), "copy")).isEmpty();
