@@ -95,6 +95,7 @@ public final class Mutants {
                 "lease-not-needed-before-unclean-elections",
                 "lease",
                 engine("internal.replica.Assignments", "mayElectOutsideIsr", no()));
+        add("gap-not-filled-by-a-new-leader", "gap", core("PartitionLeader", "begin", calls("fillGap")));
         add("lease-ends-with-a-message", "lease", engine("PartitionHost", "accept", calls("queueLeaseChange")));
         add("r60-end-told-beside-a-predecessor", "R60", core("Leadership", "isPredecessorSilent", yes()));
         add(
