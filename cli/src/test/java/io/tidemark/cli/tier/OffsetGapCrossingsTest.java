@@ -4,9 +4,11 @@ package io.tidemark.cli.tier;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.Acknowledgement;
 import io.tidemark.client.consumer.ShareConsumer;
 import io.tidemark.client.consumer.ShareRecord;
+import io.tidemark.wire.internal.OffsetGaps;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,17 +26,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every kind of reader crosses the offset gaps of a failover, a failback and a restore. The gap of orders needs two placeholders. */
+/** Every kind of reader crosses the offset gaps of a failover, a failback and a restore. The gap of orders needs several placeholders. */
 @Tag("ci")
 @Timeout(180)
 class OffsetGapCrossingsTest {
     private static final long GAP = 3_000_000_000L;
-    private static final long RESUME = 10 + GAP;
-    private static final long CHANGELOG_RESUME = 1_000_000_010;
     private static final String STORE = "app-StateUpdater-1-restore-consumer";
     private static final List<String> TOPICS = List.of("orders", "app-changelog", "sized");
-    private static final List<Long> NEW_ORDERS =
-            LongStream.range(RESUME, RESUME + 20).boxed().toList();
+
+    /** How many times the config a failover of west skips. */
+    private long lane;
 
     @Test
     void readersGetEveryNewRecord(@TempDir Path directory) {
@@ -42,17 +43,21 @@ class OffsetGapCrossingsTest {
         try (Site east = new Site(directory.resolve("store"));
                 Site west = new Site(directory.resolve("store"))) {
             mirror(east, west);
+            try (Admin admin = Admin.create(west.cluster.clientConfig())) {
+                lane = OffsetGaps.failoverSpan(admin.describeCluster().getClusterId(), 1);
+            }
             west.run(0, "backup run" + repo);
 
             assertThat(west.run(0, "mirror failover dr --yes --no-fence"))
                     .containsPattern("orders +" + GAP)
                     .contains("one of the groups app uses");
             long earlyMs = System.currentTimeMillis();
-            TOPICS.forEach(topic -> east.write(topic, "lost", 5));
+            TOPICS.forEach(topic -> east.write(topic, "lost", topic.equals("sized") ? (int) lane : 5));
             west.write("app-changelog", "new", 1);
             west.write("orders", "new", 20);
-            west.awaitRemote("orders", 0, RESUME + 1);
-            assertThat(west.run(0, "mirror describe dr")).contains("RESUMES", " " + RESUME, " " + CHANGELOG_RESUME);
+            west.awaitRemote("orders", 0, resume(GAP) + 1);
+            assertThat(west.run(0, "mirror describe dr"))
+                    .contains("RESUMES", " " + resume(GAP), " " + resume(OffsetGaps.CHANGELOG_SIZE));
 
             kafkaClientsContinueOrRebuild(west);
             groupsCrossWithoutLag(west);
@@ -73,6 +78,14 @@ class OffsetGapCrossingsTest {
         }
     }
 
+    private long resume(long gap) {
+        return 10 + lane * gap;
+    }
+
+    private List<Long> newOrders() {
+        return LongStream.range(resume(GAP), resume(GAP) + 20).boxed().toList();
+    }
+
     private static void mirror(Site east, Site west) {
         String small = " --partitions 1 --config segment.bytes=65536 --config ";
         east.run(0, "topic create orders --partitions 1 --config fork.offset.gap=" + GAP + Site.TIERED);
@@ -80,7 +93,7 @@ class OffsetGapCrossingsTest {
                 0,
                 "topic create app-changelog" + small
                         + "cleanup.policy=compact --config min.cleanable.dirty.ratio=0.01");
-        east.run(0, "topic create sized" + small + "fork.offset.gap=3");
+        east.run(0, "topic create sized" + small + "fork.offset.gap=1");
         TOPICS.forEach(topic -> east.write(topic, "old", 10));
         east.run(0, "group reset app --topic orders --to 4 --yes");
         west.run(0, "mirror create dr --sync-interval 50ms --source " + east.cluster.bootstrapServers());
@@ -89,19 +102,20 @@ class OffsetGapCrossingsTest {
         Site.eventually(() -> assertThat(west.run(0, "group list")).contains("app"));
     }
 
-    private static void kafkaClientsContinueOrRebuild(Site site) {
-        for (long position : List.of(10L, 13L, RESUME - 1)) {
-            assertThat(readWithKafka(site, "flink-0", "orders", position)).isEqualTo(NEW_ORDERS);
+    private void kafkaClientsContinueOrRebuild(Site site) {
+        for (long position : List.of(10L, 13L, resume(GAP) - 1)) {
+            assertThat(readWithKafka(site, "flink-0", "orders", position)).isEqualTo(newOrders());
         }
         assertThatThrownBy(() -> readWithKafka(site, STORE, "orders", 11))
                 .isInstanceOf(OffsetOutOfRangeException.class);
-        assertThat(readWithKafka(site, STORE, "orders", 10)).isEqualTo(NEW_ORDERS);
+        assertThat(readWithKafka(site, STORE, "orders", 10)).isEqualTo(newOrders());
         assertThat(readWithKafka(site, STORE, "orders", -1)).hasSize(30);
     }
 
-    private static void groupsCrossWithoutLag(Site site) {
+    private void groupsCrossWithoutLag(Site site) {
         site.run(0, "group reset billing --topic orders --to 4 --yes");
-        assertThat(site.run(0, "group describe billing")).containsPattern("orders-0 +4 +" + (RESUME + 20) + " +26 ");
+        assertThat(site.run(0, "group describe billing"))
+                .containsPattern("orders-0 +4 +" + (resume(GAP) + 20) + " +26 ");
 
         site.run(0, "group alter workers --set share.auto.offset.reset=earliest");
         Set<Long> done = new TreeSet<>();
@@ -113,12 +127,12 @@ class OffsetGapCrossingsTest {
                     done.add(job.record().offset());
                     worker.acknowledge(job, Acknowledgement.ACCEPT);
                 }
-                assertThat(done).hasSize(30).containsAll(NEW_ORDERS);
+                assertThat(done).hasSize(30).containsAll(newOrders());
             });
         }
     }
 
-    private static void retentionAndCompactionCross(Site site) {
+    private void retentionAndCompactionCross(Site site) {
         site.write("app-changelog", "old", 10);
         site.write("app-changelog", "again", 8);
         site.run(0, "topic alter sized --set retention.bytes=65536");
@@ -128,21 +142,21 @@ class OffsetGapCrossingsTest {
                 .hasSizeBetween(1, 19)
                 .last()
                 .asString()
-                .startsWith("0@32 "));
+                .startsWith("0@" + (resume(1) + 19) + " "));
         Site.eventually(() -> assertThat(readWithKafka(site, STORE, "app-changelog", -1))
                 .hasSize(19)
-                .startsWith(CHANGELOG_RESUME));
+                .startsWith(resume(OffsetGaps.CHANGELOG_SIZE)));
     }
 
-    private static void aRestorePassesTheTopicThatItReplaces(Site site, String repo) {
+    private void aRestorePassesTheTopicThatItReplaces(Site site, String repo) {
         site.write("orders", "bad", 3);
         assertThat(site.run(0, "backup restore --topic orders --skip-groups --replace --yes" + repo))
                 .contains("offset gap of " + GAP);
         site.write("orders", "after", 1);
 
-        long resume = RESUME + 23 + GAP;
-        assertThat(readWithKafka(site, "flink-0", "orders", RESUME + 23)).containsExactly(resume);
-        for (long stale : List.of(11L, RESUME + 21)) {
+        long resume = resume(GAP) + 23 + GAP;
+        assertThat(readWithKafka(site, "flink-0", "orders", resume(GAP) + 23)).containsExactly(resume);
+        for (long stale : List.of(11L, resume(GAP) + 21)) {
             assertThatThrownBy(() -> readWithKafka(site, STORE, "orders", stale))
                     .isInstanceOf(OffsetOutOfRangeException.class);
         }

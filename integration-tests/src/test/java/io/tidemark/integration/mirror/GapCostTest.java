@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.integration.Polling;
+import io.tidemark.wire.internal.OffsetGaps;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +79,10 @@ class GapCostTest {
             List<Long> offsets = writeToAll(producer);
             long writtenMs = Duration.ofNanos(System.nanoTime() - startNs).toMillis();
 
-            assertThat(offsets).containsOnly(1 + gap);
+            assertThat(offsets)
+                    .containsOnly(1
+                            + OffsetGaps.failoverSpan(
+                                    west.admin.describeCluster().getClusterId(), gap));
             return new Times(completeMs, writtenMs);
         }
     }

@@ -73,6 +73,7 @@ final class GapHistory {
         }
         List<OffsetGap> gaps = topic.status().getGapsList();
         OffsetGap.Builder gap = status.getGapsBuilder(gaps.lastIndexOf(announced));
+        long span = OffsetGaps.failoverSpan(cluster.before().clusterId(), gap.getSize());
         for (PartitionFork fork : forks) {
             int number = fork.getPartition();
             if (number < gap.getResumeOffsetsCount()) {
@@ -81,7 +82,7 @@ final class GapHistory {
                 long oldEnd = Math.max(fork.getOffset(), copier == null ? 0 : copier.getSourceEndOffset());
                 gap.setCommonEnds(number, fork.hasVoidOffset() ? fork.getVoidOffset() : fork.getOffset())
                         .setStartOffsets(number, fork.getOffset())
-                        .setResumeOffsets(number, OffsetGaps.nextResumeOffset(gaps, number, oldEnd, gap.getSize()));
+                        .setResumeOffsets(number, OffsetGaps.nextResumeOffset(gaps, number, oldEnd, span));
             }
         }
     }

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** The cluster has the lowest lane: a failover skips four times the config. */
 class GapHistoryTest {
     private static final UUID COPY = new UUID(8, 8);
     private static final int LEVEL = FeatureLevel.OFFSET_GAPS;
@@ -43,12 +44,12 @@ class GapHistoryTest {
 
     @ParameterizedTest
     @CsvSource({
-        "a-changelog, compact, auto, 1000000007",
-        "a-changelog, 'compact,delete', auto, 1000000007",
+        "a-changelog, compact, auto, 4000000007",
+        "a-changelog, 'compact,delete', auto, 4000000007",
         "a-changelog, compact, 0, 0",
-        "a-changelog, delete, auto, 1000000007",
+        "a-changelog, delete, auto, 4000000007",
         "events, compact, auto, 0",
-        "events, delete, 50, 57"
+        "events, delete, 50, 207"
     })
     void aFailoverSkipsTheConfiguredOffsets(String name, String policy, String gap, long resumeOffset) {
         mirror(LEVEL, name, TestCluster.configs("cleanup.policy", policy, OffsetGaps.CONFIG, gap));
@@ -69,13 +70,13 @@ class GapHistoryTest {
 
         failOver(fork(7).setVoidOffset(4));
 
-        assertThat(LongStream.rangeClosed(0, 2_000).filter(position -> OffsetGaps.isStale(gaps(), 0, position)))
-                .isEqualTo(LongStream.range(5, 1_300).boxed().toList());
-        assertThat(OffsetGaps.count(copy().status(), 0, 0, 2_000))
+        assertThat(LongStream.rangeClosed(0, 5_000).filter(position -> OffsetGaps.isStale(gaps(), 0, position)))
+                .isEqualTo(LongStream.range(5, 4_300).boxed().toList());
+        assertThat(OffsetGaps.count(copy().status(), 0, 0, 5_000))
                 .as("records may lie among the void batches")
-                .isEqualTo(1_293);
+                .isEqualTo(4_293);
         assertThat(OffsetGaps.count(copy().status(), 0, 1_000, 1_200)).isEqualTo(200);
-        assertThat(OffsetGaps.count(copy().status(), 0, 1_300, 2_000)).isZero();
+        assertThat(OffsetGaps.count(copy().status(), 0, 4_300, 5_000)).isZero();
     }
 
     @Test
@@ -84,10 +85,19 @@ class GapHistoryTest {
 
         failOver(fork(7));
 
-        assertThat(gaps()).extracting(gap -> gap.getResumeOffsets(0)).containsExactly(1_007L, 2_007L);
-        assertThat(OffsetGaps.count(copy().status(), 0, 5, 2_010))
+        assertThat(gaps()).extracting(gap -> gap.getResumeOffsets(0)).containsExactly(1_007L, 5_007L);
+        assertThat(OffsetGaps.count(copy().status(), 0, 5, 5_010))
                 .as("counts each offset once")
-                .isEqualTo(2_000);
+                .isEqualTo(5_000);
+    }
+
+    @Test
+    void aGapEndsAtTheHighestResumeOffsetAtTheLatest() {
+        mirror(LEVEL, "copy", THOUSAND, gap(1, 7, OffsetGaps.RESUME_MAX - 2_000));
+
+        failOver(fork(7));
+
+        assertThat(OffsetGaps.resumeOffset(gaps(), 0)).isEqualTo(OffsetGaps.RESUME_MAX);
     }
 
     @Test

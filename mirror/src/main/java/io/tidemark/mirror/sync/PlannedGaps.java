@@ -45,7 +45,7 @@ final class PlannedGaps {
                             .toList())
                     + ", so that no new record takes the offset of a lost one.");
         }
-        // A restore on the source has left a gap of its own, after which it may have used the offsets that follow ours.
+        // Our gap passes only a few restores on the source, and their number and sizes are unknown.
         Set<String> replaced = mirror.getReport().getProblemsList().stream()
                 .filter(problem -> problem.getKind() == MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_RECREATED)
                 .map(MirrorProblem::getSubject)
@@ -70,8 +70,9 @@ final class PlannedGaps {
         MirrorPartitionRecord row =
                 image.rows(MirrorLinks.PARTITIONS).get(new PartitionKey(topic.topicId(), copy.getPartition()));
         long knownEnd = Math.max(copy.getEndOffset(), row == null ? 0 : row.getSourceEndOffset());
+        long span = OffsetGaps.failoverSpan(image.clusterId(), size);
         return copy.getSourceEndOffset()
-                >= OffsetGaps.nextResumeOffset(topic.status().getGapsList(), copy.getPartition(), knownEnd, size);
+                >= OffsetGaps.nextResumeOffset(topic.status().getGapsList(), copy.getPartition(), knownEnd, span);
     }
 
     /** A broker cannot tell a lost position from the same offset of a new record, once it has served that record to the client. */

@@ -19,6 +19,7 @@ import io.tidemark.v1.MirrorPlan;
 import io.tidemark.v1.MirrorProblemKind;
 import io.tidemark.v1.MirrorReport;
 import io.tidemark.v1.MirrorSwitch;
+import io.tidemark.v1.OffsetGap;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.PlannedOffsetGap;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The changelog skips 1,000 offsets, and fails over at offset 7. */
+/** The changelog has a gap of 1,000 offsets, which west skips 34 times and east 62 times. It fails over at offset 7. */
 class FailoverGapsTest {
     private static final String LOG = "bank-totals-changelog";
 
@@ -106,7 +107,7 @@ class FailoverGapsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 1006, false", "0, 1007, true", "5000, 5999, false", "5000, 6000, true", "0, -1, false"})
+    @CsvSource({"0, 34006, false", "0, 34007, true", "5000, 38999, false", "5000, 39000, true", "0, -1, false"})
     void aFailoverReportsASourceThatIsKnownToHaveReachedTheResumeOffset(
             long storedEnd, long reportedEnd, boolean isTooSmall) {
         west.apply(new TopicStateCommands.PutPartitions(List.of(MirrorPartitionRecord.newBuilder()
@@ -126,7 +127,7 @@ class FailoverGapsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1006, false", "1007, true"})
+    @CsvSource({"34006, false", "34007, true"})
     void bothKindsOfFailbackReportAnOldSourceThatReachedTheResumeOffset(long oldEnd, boolean isTooSmall) {
         beginFailback();
         Reversal full = new Reversal(west.image, west.link(), List.of(LOG));
@@ -150,7 +151,36 @@ class FailoverGapsTest {
         east.fork(LOG, 7);
 
         assertThat(OffsetGaps.resumeOffset(east.topic(LOG).status().getGapsList(), 0))
-                .isEqualTo(2_007);
+                .isEqualTo(7 + 34_000 + 62_000);
+    }
+
+    /** Each restore adds a gap, and the source may write almost another gap's worth of records. */
+    @Test
+    void aFailoverResumesAboveThreeRestoresThatItMissed() {
+        long sourceEnd = 7 + 999;
+        for (int restores = 0; restores < 3; restores++) {
+            sourceEnd = OffsetGaps.nextResumeOffset(List.of(), 0, sourceEnd, 1_000);
+        }
+
+        assertThat(OffsetGaps.isStale(failOver(west, 7), 0, sourceEnd)).isTrue();
+    }
+
+    @Test
+    void twoStandbysOfOneSourceResumeMoreThanAGapApart() {
+        MetadataSite north = new MetadataSite("north");
+        north.linkTo(east, "");
+        north.follow(east);
+        setGap(north);
+
+        assertThat(Math.abs(OffsetGaps.resumeOffset(failOver(west, 7), 0)
+                        - OffsetGaps.resumeOffset(failOver(north, 900), 0)))
+                .isGreaterThan(1_000);
+    }
+
+    private static List<OffsetGap> failOver(MetadataSite site, long fork) {
+        site.start(MIRROR_SWITCH_FAILOVER);
+        site.fork(LOG, fork);
+        return site.topic(LOG).status().getGapsList();
     }
 
     private static void setGap(MetadataSite site) {

@@ -80,7 +80,9 @@ public final class StreamsState {
                 "Kafka Streams with exactly_once_v2 rebuilds the affected stores of " + Names.brief(changelogs)
                         + " by itself. If "
                         + (applications.isEmpty() ? "an application" : "one of the groups " + Names.brief(applications))
-                        + " uses at_least_once, delete the state.dir of its instances, or keys that only lost records wrote remain.");
+                        + " uses at_least_once, delete the state.dir of its instances, or keys that only lost records wrote remain."
+                        + " Do the same if it has run against a history that this cluster does not know, such as that of another"
+                        + " standby after its own failover.");
     }
 
     private static List<String> names(List<Topic> topics, Predicate<Topic> condition) {

@@ -151,7 +151,8 @@ public enum WarningCode {
     STREAMS_STATE_STALE(WARNING_SEVERITY_WARNING),
     /**
      * These changelogs get an offset gap, so Kafka Streams with {@code exactly_once_v2} rebuilds its stores by itself. With
-     * {@code at_least_once}, delete every {@code state.dir}. The subjects start with the applications' groups.
+     * {@code at_least_once}, or after a run against a history that this cluster does not know, delete every {@code state.dir}. The
+     * subjects start with the applications' groups.
      */
     STREAMS_STATE_REBUILT(WARNING_SEVERITY_INFO),
     /**

@@ -26,6 +26,10 @@ public final class OffsetGaps {
     /** Limits the placeholders that a leader appends at once to 32,769. */
     public static final long RESUME_MAX = 1L << 46;
 
+    /** Leaves room for three restores that a standby has missed, and for what its source wrote. */
+    private static final int FIRST_LANE = 4;
+
+    private static final int LANES = 32;
     private static final int COUNT_MAX = 8;
     private static final int BYTES_MAX = 128 << 10;
 
@@ -39,10 +43,18 @@ public final class OffsetGaps {
         return topic.endsWith("-changelog") ? CHANGELOG_SIZE : 0;
     }
 
+    /**
+     * The offsets that a failover in this cluster skips. A restore skips the size once, and other clusters most likely skip at least two
+     * sizes more or less, so histories that do not know of each other get different offsets. The quorum replays this: it must not change.
+     */
+    public static long failoverSpan(String clusterId, long size) {
+        return size * (FIRST_LANE + 2L * Math.floorMod(clusterId.hashCode(), LANES));
+    }
+
     /** Where a new gap of a partition ends, given the highest end that its old history is known to have reached. */
-    public static long nextResumeOffset(List<OffsetGap> earlier, int partition, long oldEnd, long size) {
+    public static long nextResumeOffset(List<OffsetGap> earlier, int partition, long oldEnd, long span) {
         long known = Math.max(oldEnd, resumeOffset(earlier, partition));
-        return Math.min(RESUME_MAX - size, known) + size;
+        return Math.min(RESUME_MAX - span, known) + span;
     }
 
     /** The sequence of the gap that follows these. */
