@@ -13,7 +13,7 @@ import java.util.UUID;
  * copies, and a rollback to one partition of it.
  */
 final class Causes {
-    private record Partition(UUID lineage, int number) {}
+    record Partition(UUID lineage, int number) {}
 
     private final Map<UUID, UUID> lineages = new HashMap<>();
 

@@ -138,8 +138,8 @@ final class ContentCheck {
     }
 
     /**
-     * If a rollback replaces only records that the mirror has deleted or skipped, it continues. {@link MirrorCheck} requires its
-     * report. The mirror may have skipped them after the last check, so they can be in any log that existed.
+     * A copy that holds no records continues after a rollback, whatever the source's terms say. {@link MirrorCheck} requires its
+     * report. It may have skipped the replaced records after the last check, so they can be in any log that existed.
      */
     private static List<Entry> spliced(List<Entry> deleted, long start, List<Entry> log) {
         return IntStream.range(0, log.size())

@@ -16,6 +16,7 @@ import io.tidemark.v1.MirrorProblemKind;
 import io.tidemark.v1.MirrorSpec;
 import io.tidemark.v1.MirrorSwitch;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -42,6 +43,9 @@ final class Link {
     MirrorDescription plan = MirrorDescription.getDefaultInstance();
 
     long plannedMs;
+
+    /** The source's partitions whose copies have stopped because it lost their records. */
+    final Set<Causes.Partition> truncated = new HashSet<>();
 
     /** The link exists on its present target from before this time. */
     long sinceMs;
@@ -90,11 +94,10 @@ final class Link {
                 && spec.getExcludeGroupsList().stream().noneMatch(group::matches);
     }
 
-    /** Whether a line of its omissions has this subject and name. */
-    boolean omits(String subject, String name) {
+    /** Whether it reports an omission of this kind. */
+    boolean omits(String subject) {
         return description.getReport().getOmissionsList().stream()
-                .anyMatch(line ->
-                        line.getSubject().equals(subject) && line.getMessage().contains(name));
+                .anyMatch(line -> line.getSubject().equals(subject));
     }
 
     /** The status of a partition that has stopped; empty if it has not. */

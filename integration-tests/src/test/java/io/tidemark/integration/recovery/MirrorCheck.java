@@ -81,6 +81,9 @@ final class MirrorCheck {
             NotYet.unless(
                     isTrue(WarningCode.valueOf(reason.get().getStopCode()), link, source, copy, partition),
                     "partition " + partition + " of " + copy + " has stopped without a cause: " + reason.get());
+            if (reason.get().getStopCode().equals(WarningCode.SOURCE_TRUNCATED.name())) {
+                link.truncated.add(new Causes.Partition(source.id(), partition));
+            }
         } else if (!link.isPaused(copy) && partition < source.logs().size()) {
             Log wanted = source.log(partition);
             Log found = copy.log(partition);
@@ -111,16 +114,20 @@ final class MirrorCheck {
                         .anyMatch(entry -> entry.content.value() == null || world.isKafka(link.source()));
     }
 
-    /** The link names each filter that matches nothing, and exactly the deleted topics that it never copied. */
+    /** The link reports a filter that matches nothing, and lists exactly the deleted topics that it never copied. */
     private void requireOmissions(Link link) {
         MirrorSpec spec = link.row().getSpec();
-        String nothing = world.prefix + LinkSteps.NOTHING;
-        NotYet.unless(
-                spec.getTopicsList().contains(nothing) == link.omits("Topic filters", nothing),
-                "the topic filter of " + link + " is misreported");
-        NotYet.unless(
-                spec.getGroupsList().contains(nothing) == link.omits("Group filters", nothing),
-                "the group filter of " + link + " is misreported");
+        List<Topic> writable = world.model(link.source()).topics.values().stream()
+                .filter(topic -> topic.listing().isWritable())
+                .toList();
+        boolean hasGroup =
+                writable.stream().flatMap(topic -> topic.logs().stream()).anyMatch(log -> log.committed() >= 0);
+        requireUnmatched(
+                link,
+                "Topic filters",
+                spec.getTopicsList(),
+                writable.stream().map(Topic::name).toList());
+        requireUnmatched(link, "Group filters", spec.getGroupsList(), hasGroup ? List.of(world.group) : List.of());
         SiteModel target = world.model(link.target);
         List<UUID> copied = Stream.concat(
                         target.topics.values().stream(), target.deleted.stream().map(SiteModel.Deletion::topic))
@@ -138,11 +145,20 @@ final class MirrorCheck {
                     && link.selects(topic.name())
                     && !copied.contains(topic.id())) {
                 NotYet.unless(
-                        named.contains(topic.id()) && link.omits("Deleted topics", topic.name()),
+                        named.contains(topic.id()) && link.omits("Deleted topics"),
                         topic + " came and went, and " + link + " does not name it");
                 world.tally.add("uncopied deleted topic named");
             }
         }
+    }
+
+    /** The source has at least these names, and never one that matches {@link LinkSteps#NOTHING}. */
+    private void requireUnmatched(Link link, String subject, List<String> filters, List<String> names) {
+        NotYet.unless(
+                link.omits(subject)
+                        ? filters.stream().anyMatch(filter -> names.stream().noneMatch(name -> name.matches(filter)))
+                        : !filters.contains(world.prefix + LinkSteps.NOTHING),
+                subject + " of " + link + " are misreported");
     }
 
     private boolean hasCommit(Link link, Log wanted, Log found) {
@@ -221,6 +237,7 @@ final class MirrorCheck {
                 .as("topics that keep offset %d of partition %d of %s", offset, partition, old)
                 .isNotEmpty();
         if (isHiddenDivergence(link, old, partition, offset)) {
+            world.tally.add("rollback hidden from a failback");
             return;
         }
         assertThat(link.row().getTailsList())
@@ -232,13 +249,17 @@ final class MirrorCheck {
         world.tally.add("unmirrored record kept");
     }
 
-    /** Only the last batch before the fork can show a rollback that the link did not see, and cleanup may have removed it. */
+    /**
+     * Only a copier checks the source's terms. If it has not stopped, a failback has just the last batch before the fork to show a
+     * rollback, and cleanup may have removed that.
+     */
     private boolean isHiddenDivergence(Link link, Topic old, int partition, int offset) {
         Log promoted = world.model(link.target)
                 .named(old.name())
                 .map(topic -> topic.log(partition))
                 .orElse(Log.EMPTY);
-        return offset >= world.causes.lostFrom(old.listing(), partition)
+        return !link.truncated.contains(new Causes.Partition(old.id(), partition))
+                && offset >= world.causes.lostFrom(old.listing(), partition)
                 && offset < promoted.end()
                 && (world.causes.isCompacted(old.listing())
                         || promoted.entries().get(offset).isRemovable());

@@ -163,6 +163,26 @@ class MirrorExcusesTest extends InventedWorld {
     }
 
     @Test
+    void aFailbackMustListWhatARollbackReplacedIfTheCopyHadStopped() {
+        rollBackPartitionZero();
+        world.causes.onCompacted(original, false);
+        stop(0, WarningCode.SOURCE_TRUNCATED);
+
+        assertReported(() -> failBack(replacedFromOne(0), logs.get(1)));
+    }
+
+    @Test
+    void aFilterIsReportedOnlyIfItMatchesNothing() {
+        describe(mirror -> mirror.getReportBuilder().addOmissionsBuilder().setSubject("Topic filters"));
+        assertReported(() -> check.requireCaughtUp(link));
+
+        describe(mirror -> mirror.getLinkBuilder().getSpecBuilder().addTopics(world.prefix + LinkSteps.NOTHING));
+        check.requireCaughtUp(link);
+        describe(mirror -> mirror.clearReport());
+        assertReported(() -> check.requireCaughtUp(link));
+    }
+
+    @Test
     void aTopicThatCameAndWentMustBeNamedAndACopiedOneMustNot() {
         Listing gone = new Listing(new UUID(4, 4), "h1-d", 2);
         put(Side.EAST, gone, logs.get(0), logs.get(1));
@@ -187,10 +207,7 @@ class MirrorExcusesTest extends InventedWorld {
     private void nameAsUnseen(Listing topic) {
         describe(mirror -> {
             mirror.getReportBuilder().getUnseenBuilder().addTopicsBuilder().setTopicId(Uuids.toBytes(topic.id()));
-            mirror.getReportBuilder()
-                    .addOmissionsBuilder()
-                    .setSubject("Deleted topics")
-                    .setMessage(topic.name());
+            mirror.getReportBuilder().addOmissionsBuilder().setSubject("Deleted topics");
         });
     }
 
