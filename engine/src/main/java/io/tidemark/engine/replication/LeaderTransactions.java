@@ -230,7 +230,7 @@ final class LeaderTransactions {
             leadership.reject(input.replyToken(), fenced, false, out);
         } else if (!isAboveLastMarker(marker.producerId(), marker.number())) {
             acknowledge(writeOf(input), known.markerOffset(), true, out);
-        } else if (!log.transactions().isOpen(known) && !(leadership.isWritable() && input.hasRoom())) {
+        } else if (!mayBeOpen(known) && !(leadership.isWritable() && input.hasRoom())) {
             refuseOvertaken(marker, nowMs, out);
             skip(input, nowMs, out);
         } else if (leadership.assignment().access().mode().followsSource()) {
@@ -250,6 +250,13 @@ final class LeaderTransactions {
             acknowledge(write, log.nextOffset() - 1, false, out);
             refuseOvertaken(marker, nowMs, out);
         }
+    }
+
+    /** An unreadable batch may have opened it, unless a link has taken the log over. */
+    private boolean mayBeOpen(ProducerTransaction known) {
+        return log.transactions().isOpen(known)
+                || (log.transactions().mayHaveGaps()
+                        && !leadership.assignment().access().mode().followsSource());
     }
 
     /**

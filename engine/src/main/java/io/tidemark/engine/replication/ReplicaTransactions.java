@@ -17,6 +17,7 @@ public final class ReplicaTransactions {
     private final Map<Long, Long> granted = new HashMap<>();
 
     private long forkOffset;
+    private boolean mayHaveGaps;
 
     /** A transaction whose marker is not committed yet. */
     private record Closing(long firstOffset, long markerOffset) {}
@@ -86,6 +87,15 @@ public final class ReplicaTransactions {
     /** Replaces the producer state with a replay of the whole log, after a repair has brought back batches that it lacked. */
     public void onReplayed(ProducerStates producers) {
         log.replaceProducers(producers);
+    }
+
+    /** States whether the log has unreadable batches, which may have opened transactions that the producer state lacks. */
+    public void onGaps(boolean mayHaveGaps) {
+        this.mayHaveGaps = mayHaveGaps;
+    }
+
+    boolean mayHaveGaps() {
+        return mayHaveGaps;
     }
 
     boolean isOpen(ProducerTransaction transaction) {

@@ -159,13 +159,15 @@ final class HostLog {
         });
     }
 
-    /**
-     * Whether a marker is written even if it seems to close nothing. It is skipped if memory or disk space is short, unless an
-     * unreadable batch may have opened its transaction.
-     */
-    boolean takesAnyMarker(boolean hasMemory) {
+    /** Whether the last append was refused. */
+    boolean wasRefused() {
+        return wasRefused;
+    }
+
+    /** Whether the producer state may lack a batch that is unreadable. */
+    boolean mayHaveGaps() {
         LogRepair repair = LogRepair.of(log);
-        return (hasMemory && !wasRefused) || (repair != null && repair.mayHaveGaps());
+        return repair != null && repair.mayHaveGaps();
     }
 
     /**

@@ -107,13 +107,15 @@ public final class PartitionHost extends HostEffects {
     public void writeMarker(ProduceReply reply, LongFunction<MarkerInput> input, long nowMs) {
         if (isTaken(reply)) {
             MarkerInput asked = input.apply(replies.open(reply));
+            // On a full disk, a marker that closes nothing is skipped as it is when memory is short.
             MarkerInput marker = new MarkerInput(
                     asked.replyToken(),
                     asked.marker(),
                     asked.leaderEpoch(),
                     asked.deadlineMs(),
-                    log.takesAnyMarker(asked.hasRoom()),
+                    asked.hasRoom() && !log.wasRefused(),
                     asked.floorOffset());
+            accept((r, now, out) -> r.transactions().onGaps(log.mayHaveGaps()), nowMs);
             accept((r, now, out) -> r.onMarker(marker, now, out), nowMs);
         }
     }

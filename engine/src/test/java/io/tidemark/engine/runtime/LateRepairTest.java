@@ -32,6 +32,8 @@ import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.TransactionMarker;
+import io.tidemark.v1.TopicState;
+import io.tidemark.v1.TopicStatus;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -62,6 +64,7 @@ class LateRepairTest {
     private final Path root;
     private final List<Stamped> intact = new ArrayList<>();
     private volatile List<Stamped> offered = List.of();
+    private TopicState state = TopicState.TOPIC_STATE_UNSPECIFIED;
     private @Nullable PartitionEngine engine;
 
     LateRepairTest(@TempDir Path root) {
@@ -101,6 +104,19 @@ class LateRepairTest {
         assertThat(host().replica().transactions().lastStableOffset()).isEqualTo(3);
         stop();
         start();
+        assertThat(readFirst()).isEqualTo(isCommit ? "committed" : "aborted");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aReadOnlyTopicTakesTheMarkerOfItsUnreadableBatch(boolean isCommit) throws IOException {
+        state = TopicState.TOPIC_STATE_READ_ONLY;
+        startWithoutFirstBatch(1, false);
+        end(isCommit);
+
+        repair();
+
+        assertThat(host().replica().transactions().open()).isEmpty();
         assertThat(readFirst()).isEqualTo(isCommit ? "committed" : "aborted");
     }
 
@@ -156,7 +172,10 @@ class LateRepairTest {
             file.seek(new String(head, StandardCharsets.ISO_8859_1).indexOf("record-0"));
             file.write('X');
         }
-        metadata.image = TestCluster.image(20, TestCluster.topic(TestCluster.partition(leader, 1, 1, List.of(leader))));
+        metadata.image = TestCluster.image(
+                20,
+                TestCluster.topic(TestCluster.partition(leader, 1, 1, List.of(leader)))
+                        .withStatus(TopicStatus.newBuilder().setState(state).build()));
         start();
     }
 
