@@ -4,6 +4,7 @@ package io.tidemark.architecture;
 import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -32,6 +33,7 @@ import io.tidemark.record.internal.StoredTimes;
 import io.tidemark.wire.ReservedNames;
 import io.tidemark.wire.internal.LogForks;
 import io.tidemark.wire.internal.OffsetGaps;
+import io.tidemark.wire.internal.ShareStates;
 import java.util.Map;
 import java.util.Set;
 
@@ -41,26 +43,26 @@ import java.util.Set;
 class ArchitectureTest {
     private static final String GENERATED = "io.tidemark.v1..";
     private static final DescribedPredicate<JavaClass> PURE = resideInAnyPackage(
-            "io.tidemark.config..",
-            "io.tidemark.rate..",
-            "io.tidemark.client.transfer.internal..",
-            "io.tidemark.backup.capture..",
-            "io.tidemark.backup.catalog..",
-            "io.tidemark.backup.restore.plan..",
-            "io.tidemark.record..",
-            "io.tidemark.share..",
-            "io.tidemark.engine.replication..",
-            "io.tidemark.engine.group..",
-            "io.tidemark.engine.transaction..",
-            "io.tidemark.engine.security.acl..",
-            "io.tidemark.engine.quota..",
-            "io.tidemark.engine.drill..",
-            "io.tidemark.mirror.copy..",
-            "io.tidemark.metadata.image..",
-            "io.tidemark.metadata.command..",
-            "io.tidemark.metadata.recovery..",
-            "io.tidemark.mirror.sync..",
-            "io.tidemark.metadata.control..");
+                    "io.tidemark.config..",
+                    "io.tidemark.rate..",
+                    "io.tidemark.client.transfer.internal..",
+                    "io.tidemark.backup.capture..",
+                    "io.tidemark.backup.catalog..",
+                    "io.tidemark.backup.restore.plan..",
+                    "io.tidemark.record..",
+                    "io.tidemark.engine.replication..",
+                    "io.tidemark.engine.group..",
+                    "io.tidemark.engine.transaction..",
+                    "io.tidemark.engine.security.acl..",
+                    "io.tidemark.engine.quota..",
+                    "io.tidemark.engine.drill..",
+                    "io.tidemark.mirror.copy..",
+                    "io.tidemark.metadata.image..",
+                    "io.tidemark.metadata.command..",
+                    "io.tidemark.metadata.recovery..",
+                    "io.tidemark.mirror.sync..",
+                    "io.tidemark.metadata.control..")
+            .or(belongToAnyOf(ShareStates.class));
 
     @ArchTest
     static final ArchRule theRecordFormatSeesOnlyPlainJavaAndTheCodecs = classes()
@@ -97,7 +99,6 @@ class ArchitectureTest {
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage(
                             "io.tidemark.engine.group..",
-                            "io.tidemark.share..",
                             "io.tidemark.metadata.image..",
                             GENERATED,
                             "com.google.protobuf..",
@@ -110,7 +111,8 @@ class ArchitectureTest {
                             "org.jspecify..")
                     .or(equivalentTo(Account.class))
                     .or(equivalentTo(Budget.class))
-                    .or(equivalentTo(LogForks.class)));
+                    .or(equivalentTo(LogForks.class))
+                    .or(belongToAnyOf(ShareStates.class)));
 
     @ArchTest
     static final ArchRule pureCodeNeverSeesTheLedgerOfTheProcess =

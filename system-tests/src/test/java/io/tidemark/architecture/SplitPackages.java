@@ -18,7 +18,6 @@ final class SplitPackages implements SliceAssignment {
             "io.tidemark.client.consumer.internal.share",
             "io.tidemark.engine.broker.internal.config",
             "io.tidemark.engine.replication.internal",
-            "io.tidemark.engine.request.internal.commit",
             "io.tidemark.engine.runtime.internal.coordinator",
             "io.tidemark.engine.runtime.internal.tier",
             "io.tidemark.metadata.command.internal",

@@ -2,9 +2,9 @@
 package io.tidemark.engine.group;
 
 import io.tidemark.metadata.image.PartitionKey;
-import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.ShareState;
 import io.tidemark.v1.ShareStateCall;
+import io.tidemark.wire.internal.ShareStates;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;

@@ -8,9 +8,9 @@ import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.FetchInput;
 import io.tidemark.engine.replication.MarkerIndex;
 import io.tidemark.engine.replication.MarkerRuns;
-import io.tidemark.engine.request.internal.commit.ReaderIds;
 import io.tidemark.engine.runtime.Outcomes;
 import io.tidemark.engine.runtime.Rejection;
+import io.tidemark.engine.runtime.internal.read.ReaderIds;
 import io.tidemark.engine.runtime.internal.read.ServedOffsets;
 import io.tidemark.engine.runtime.internal.tier.TierRead;
 import io.tidemark.metadata.image.MirrorCuts;
@@ -365,7 +365,13 @@ final class PartitionRead {
     void recordPosition(DataPath path, RequestContext context) {
         if (failover != null && !isFinal() && highWatermark >= 0) {
             ServedOffsets served = path.directory().part(ServedOffsets.class);
-            for (long reader : new ReaderIds(context, key(), failover.fork().getLeaderEpoch()).ofFetch()) {
+            ReaderIds ids = new ReaderIds(
+                    context.principal().toString(),
+                    context.host(),
+                    context.clientId(),
+                    key(),
+                    failover.fork().getLeaderEpoch());
+            for (long reader : ids.ofFetch()) {
                 served.add(reader, hasBatches() ? endOffset : fetchOffset());
             }
         }

@@ -8,10 +8,10 @@ import static io.tidemark.v1.ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_RELEASE
 import static io.tidemark.v1.ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_RENEW;
 import static io.tidemark.v1.ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_UNSPECIFIED;
 
-import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.ShareAcknowledgeType;
 import io.tidemark.v1.ShareAcknowledgement;
 import io.tidemark.v1.SharePartitionRequest;
+import io.tidemark.wire.internal.ShareStates;
 import java.util.List;
 
 /** Converts Kafka's acknowledgement batches, which have one type or one for each offset, to ranges of one type. */

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.group.internal.share;
 
-import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.ShareEpochStart;
 import io.tidemark.v1.ShareState;
 import io.tidemark.v1.SkippedOffsets;
+import io.tidemark.wire.internal.ShareStates;
 import java.util.List;
 import java.util.OptionalInt;
 

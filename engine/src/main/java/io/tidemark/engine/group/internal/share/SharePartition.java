@@ -13,7 +13,6 @@ import static io.tidemark.v1.ShareRecordState.SHARE_RECORD_STATE_UNSPECIFIED;
 
 import io.tidemark.engine.group.internal.share.ShareTotals.Kind;
 import io.tidemark.engine.group.internal.share.Window.State;
-import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.AcquiredRecords;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ShareAcknowledgeType;
@@ -22,6 +21,7 @@ import io.tidemark.v1.ShareRange;
 import io.tidemark.v1.ShareRecordState;
 import io.tidemark.v1.ShareState;
 import io.tidemark.v1.SkippedOffsets;
+import io.tidemark.wire.internal.ShareStates;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.group.internal.share;
 
-import io.tidemark.share.internal.ShareStates;
+import io.tidemark.wire.internal.ShareStates;
 import org.jspecify.annotations.Nullable;
 
 /** The state of each offset from a start offset on, in a ring of at most {@link ShareStates#WINDOW_MAX} offsets. */

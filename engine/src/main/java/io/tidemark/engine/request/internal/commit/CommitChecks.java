@@ -12,6 +12,7 @@ import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.GroupHost;
 import io.tidemark.engine.runtime.TransactionPeers;
+import io.tidemark.engine.runtime.internal.read.ReaderIds;
 import io.tidemark.engine.runtime.internal.read.ServedOffsets;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
@@ -102,8 +103,7 @@ public final class CommitChecks {
         offsets.forEach((key, sent) -> {
             Failovers.Failover failover = Failovers.of(image, image.topics().get(key.topicId()));
             if (failover != null) {
-                ReaderIds ids =
-                        new ReaderIds(sender.context(), key, failover.fork().getLeaderEpoch());
+                ReaderIds ids = sender.ids(key, failover.fork().getLeaderEpoch());
                 Position position = Position.of(sender, ids, sent, failover);
                 if (position != null && !history.isTrusted(sender.id(ids))) {
                     positions.add(position);

@@ -5,7 +5,9 @@ import io.tidemark.engine.group.ClassicMember;
 import io.tidemark.engine.group.Group;
 import io.tidemark.engine.group.Member;
 import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.runtime.internal.read.ReaderIds;
 import io.tidemark.metadata.image.BrokerListeners;
+import io.tidemark.metadata.image.PartitionKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -67,5 +69,9 @@ public record CommitSender(RequestContext context, String groupId, String member
     /** Stands for this sender in one partition. */
     long id(ReaderIds ids) {
         return ReaderIds.mix(ReaderIds.mix(ids.ofClient(context.clientId(), true), groupId), memberId);
+    }
+
+    ReaderIds ids(PartitionKey key, int forkEpoch) {
+        return new ReaderIds(context.principal().toString(), context.host(), context.clientId(), key, forkEpoch);
     }
 }

@@ -2,6 +2,7 @@
 package io.tidemark.engine.request.internal.commit;
 
 import io.tidemark.engine.group.CommittedOffset;
+import io.tidemark.engine.runtime.internal.read.ReaderIds;
 import io.tidemark.metadata.image.internal.Failovers.Failover;
 import io.tidemark.wire.internal.LogForks;
 import io.tidemark.wire.internal.OffsetGaps;

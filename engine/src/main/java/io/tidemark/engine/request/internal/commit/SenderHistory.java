@@ -2,6 +2,7 @@
 package io.tidemark.engine.request.internal.commit;
 
 import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.runtime.internal.read.ReaderIds;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -18,12 +18,12 @@ import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
-import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.OpenedShareState;
 import io.tidemark.v1.ShareStartCheck;
 import io.tidemark.v1.ShareStateCall;
 import io.tidemark.v1.TransactionCall;
 import io.tidemark.v1.TransactionResult;
+import io.tidemark.wire.internal.ShareStates;
 import java.util.function.Consumer;
 
 /** Sends the calls of share groups to the brokers that serve them, which may be this one, and serves those of other brokers. */

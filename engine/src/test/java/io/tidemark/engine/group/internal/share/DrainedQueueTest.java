@@ -4,7 +4,7 @@ package io.tidemark.engine.group.internal.share;
 import static io.tidemark.engine.group.internal.share.SharePartitionTest.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.share.internal.ShareStates;
+import io.tidemark.wire.internal.ShareStates;
 import org.junit.jupiter.api.Test;
 
 /** A group has finished a partition at offset 200, and retention has emptied the log. */

@@ -4,8 +4,8 @@ package io.tidemark.engine.group.internal.share;
 import static io.tidemark.engine.group.internal.share.SharePartitionTest.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.ShareState;
+import io.tidemark.wire.internal.ShareStates;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -11,12 +11,12 @@ import static io.tidemark.v1.ShareRecordState.SHARE_RECORD_STATE_REJECTED;
 import static io.tidemark.v1.ShareRecordState.SHARE_RECORD_STATE_UNSPECIFIED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.AcquiredRecords;
 import io.tidemark.v1.ShareAcknowledgeType;
 import io.tidemark.v1.ShareRange;
 import io.tidemark.v1.ShareRecordState;
 import io.tidemark.v1.ShareState;
+import io.tidemark.wire.internal.ShareStates;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

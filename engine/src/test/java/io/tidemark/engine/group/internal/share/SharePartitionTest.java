@@ -12,13 +12,13 @@ import static io.tidemark.v1.ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_UNSEEN;
 import static io.tidemark.v1.ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_UNSPECIFIED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.share.internal.ShareStates;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ShareAcknowledgeType;
 import io.tidemark.v1.ShareAcknowledgement;
 import io.tidemark.v1.ShareEpochStart;
 import io.tidemark.v1.ShareState;
 import io.tidemark.v1.SkippedOffsets;
+import io.tidemark.wire.internal.ShareStates;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.engine.group.CommittedOffset;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.request.RequestContext;
+import io.tidemark.engine.runtime.internal.read.ReaderIds;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.internal.Failovers.Failover;
 import io.tidemark.v1.LogFork;
@@ -21,13 +22,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PositionTest {
     private static final Failover FAILOVER = new Failover(
             LogFork.newBuilder().setLeaderEpoch(1_000).addOffsets(20).build(), 0, OffsetGap.getDefaultInstance());
-    private static final ReaderIds IDS = ids("kafka", "a", "app");
+    private static final RequestContext CONTEXT = context("kafka", "a", "app");
+    private static final ReaderIds IDS = ids(CONTEXT);
 
-    private static ReaderIds ids(String listener, String host, String clientId) {
-        return new ReaderIds(
-                new RequestContext(Principal.ANONYMOUS, listener, host + ":1", clientId),
-                new PartitionKey(new UUID(1, 1), 0),
-                1_000);
+    private static RequestContext context(String listener, String host, String clientId) {
+        return new RequestContext(Principal.ANONYMOUS, listener, host + ":1", clientId);
+    }
+
+    private static ReaderIds ids(RequestContext context) {
+        return new CommitSender(context, "g", "", false).ids(new PartitionKey(new UUID(1, 1), 0), 1_000);
     }
 
     @ParameterizedTest
@@ -41,7 +44,7 @@ class PositionTest {
     })
     void onlyAnOffsetBeyondTheForkWithoutADecidingEpochIsChecked(
             long offset, int leaderEpoch, boolean isInTransaction, boolean isChecked) {
-        CommitSender sender = new CommitSender(IDS.context(), "g", "", isInTransaction);
+        CommitSender sender = new CommitSender(CONTEXT, "g", "", isInTransaction);
         assertThat(Position.of(sender, IDS, new CommittedOffset(offset, leaderEpoch, "", 0), FAILOVER) != null)
                 .isEqualTo(isChecked);
     }
@@ -53,7 +56,7 @@ class PositionTest {
                 FAILOVER.fork(),
                 0,
                 OffsetGap.newBuilder().addCommonEnds(20).addResumeOffsets(500).build());
-        CommitSender sender = new CommitSender(IDS.context(), "g", "", isInTransaction);
+        CommitSender sender = new CommitSender(CONTEXT, "g", "", isInTransaction);
         assertThat(Position.of(sender, IDS, new CommittedOffset(offset, -1, "", 0), withGap) != null)
                 .isEqualTo(isChecked);
     }
@@ -70,7 +73,7 @@ class PositionTest {
     void aGroupThatIsBehindTheForkStaysInDoubt(long stored, String memberId, int days, boolean isInDoubt) {
         assertThat(new Position(IDS, 30, 20, 0)
                         .isInDoubt(
-                                new CommitSender(IDS.context(), "g", memberId, false),
+                                new CommitSender(CONTEXT, "g", memberId, false),
                                 stored < 0 ? null : new CommittedOffset(stored, -1, "", 0),
                                 TimeUnit.DAYS.toMillis(days)))
                 .isEqualTo(isInDoubt);
@@ -90,10 +93,9 @@ class PositionTest {
     })
     void onlyTheSendersOwnFetchesCount(
             String listener, boolean isInTransaction, boolean hasReadOffsets, String host, String id, boolean counts) {
-        ReaderIds own = ids(listener, "a", "app");
-        var readers =
-                new CommitSender(own.context(), "g", "", isInTransaction).readers(own, null, false, hasReadOffsets);
-        assertThat(Arrays.stream(ids(listener, host, id).ofFetch()).anyMatch(readers::contains))
+        RequestContext own = context(listener, "a", "app");
+        var readers = new CommitSender(own, "g", "", isInTransaction).readers(ids(own), null, false, hasReadOffsets);
+        assertThat(Arrays.stream(ids(context(listener, host, id)).ofFetch()).anyMatch(readers::contains))
                 .isEqualTo(counts);
     }
 
@@ -111,8 +113,8 @@ class PositionTest {
     @Test
     void aRefusedTransactionPassesAfterAPollIntervalWithoutAdvancingEvenAsAnotherMember() {
         SenderHistory history = new SenderHistory();
-        CommitSender first = new CommitSender(IDS.context(), "g", "first", true);
-        CommitSender second = new CommitSender(IDS.context(), "g", "second", true);
+        CommitSender first = new CommitSender(CONTEXT, "g", "first", true);
+        CommitSender second = new CommitSender(CONTEXT, "g", "second", true);
         assertThat(history.keepsReading(first.waitingId(IDS), 30, first.goesBack(false), 0))
                 .isFalse();
         assertThat(history.keepsReading(second.waitingId(IDS), 30, second.goesBack(false), 1))
@@ -120,9 +122,8 @@ class PositionTest {
         assertThat(history.keepsReading(
                         second.waitingId(IDS), 30, second.goesBack(false), SenderHistory.POLL_INTERVAL_MS))
                 .isTrue();
-        assertThat(new CommitSender(IDS.context(), "g", "", true).goesBack(false))
-                .isFalse();
-        assertThat(new CommitSender(IDS.context(), "g", "first", false).goesBack(true))
+        assertThat(new CommitSender(CONTEXT, "g", "", true).goesBack(false)).isFalse();
+        assertThat(new CommitSender(CONTEXT, "g", "first", false).goesBack(true))
                 .isFalse();
     }
 }

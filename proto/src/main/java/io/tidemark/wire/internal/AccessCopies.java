@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.security.internal;
+package io.tidemark.wire.internal;
 
 import static io.tidemark.v1.ScramMechanism.SCRAM_MECHANISM_SHA_256;
 import static io.tidemark.v1.ScramMechanism.SCRAM_MECHANISM_SHA_512;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.share.internal;
+package io.tidemark.wire.internal;
 
 import static io.tidemark.v1.ShareRecordState.SHARE_RECORD_STATE_FINISHED;
 
@@ -8,7 +8,6 @@ import io.tidemark.v1.ShareRange;
 import io.tidemark.v1.ShareRecordState;
 import io.tidemark.v1.ShareState;
 import io.tidemark.v1.SkippedOffsets;
-import io.tidemark.wire.internal.OffsetGaps;
 import java.util.List;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.share.internal;
+package io.tidemark.wire.internal;
 
 import static io.tidemark.v1.ShareRecordState.SHARE_RECORD_STATE_FINISHED;
 import static io.tidemark.v1.ShareRecordState.SHARE_RECORD_STATE_REJECTED;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.security.internal;
+package io.tidemark.wire.internal;
 
 import static io.tidemark.v1.AclOperation.ACL_OPERATION_ALL;
 import static io.tidemark.v1.AclOperation.ACL_OPERATION_ALTER;
