@@ -54,7 +54,12 @@ public record TopicSettings(
         offsetGaps = offsetGaps == null || offsetGaps.isEmpty() ? null : List.copyOf(offsetGaps);
     }
 
-    /** A topic without offset gaps. */
+    /**
+     * A topic without offset gaps.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
     public TopicSettings(
             String name,
             int partitionCount,
@@ -147,7 +152,12 @@ public record TopicSettings(
         this(name, partitionCount, replicationFactor, configs, inheritedConfigs, readOnly, null);
     }
 
-    /** A topic that is not read-only. */
+    /**
+     * A topic that is not read-only.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
     public TopicSettings(
             String name,
             int partitionCount,

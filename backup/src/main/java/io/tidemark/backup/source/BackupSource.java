@@ -83,7 +83,12 @@ public interface BackupSource extends AutoCloseable {
                     false);
         }
 
-        /** Without a session. */
+        /**
+         * Without a session.
+         *
+         * @deprecated use {@link #Records(List, long, long, long, long, long, long, ReadSession)}
+         */
+        @Deprecated(since = "0.5.0")
         public Records(
                 List<ArrivedBatch> batches,
                 long logStartOffset,

@@ -165,7 +165,7 @@ public final class ModelLog {
             return new BackupSource.Diverged();
         }
         if (position.offset() < startOffset) {
-            return new BackupSource.Records(List.of(), startOffset, endOffset, 0, 0, 0, 0);
+            return new BackupSource.Records(List.of(), startOffset, endOffset, 0, 0, 0, 0, null);
         }
         List<ArrivedBatch> rest = batches.stream()
                 .filter(each -> RecordBatch.endOffset(each.batch()) > position.offset())

@@ -56,7 +56,10 @@ public final class ModelSource implements BackupSource {
     public ModelLog define(String name, int partitions, Map<String, String> configs) {
         advance(1);
         UUID id = find(name).orElse(new UUID(1, nowMs));
-        topics.put(id, new TopicSettings(name, partitions, 3, configs, Map.of()));
+        topics.put(
+                id,
+                new TopicSettings(
+                        name, partitions, 3, configs, Map.of(), null, null, null, null, null, null, null, null));
         List<ModelLog> all = logs.computeIfAbsent(id, unused -> new ArrayList<>());
         while (all.size() < partitions) {
             all.add(new ModelLog(this));

@@ -95,7 +95,19 @@ class CatalogLimitTest {
         for (int i = 0; i < (Capture.ROWS_MAX - PARTITIONS - 1) / 3; i++) {
             UUID id = new UUID(2, i);
             TopicSettings settings = new TopicSettings(
-                    "deleted-" + i, 1, 3, Map.of("retention.ms", "1000", "min.insync.replicas", "2"), Map.of());
+                    "deleted-" + i,
+                    1,
+                    3,
+                    Map.of("retention.ms", "1000", "min.insync.replicas", "2"),
+                    Map.of(),
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null);
             long ms = 10L * i;
             topics.add(new TopicHistory(
                     id,

@@ -318,7 +318,7 @@ final class SourceModel implements BackupSource {
             return new Diverged();
         }
         if (from.offset() < log.start) {
-            return new Records(List.of(), log.start, log.end, 0, 0, 0, 0);
+            return new Records(List.of(), log.start, log.end, 0, 0, 0, 0, null);
         }
         List<ArrivedBatch> batches = log.batches.stream()
                 .filter(each -> RecordBatch.endOffset(each.batch()) > from.offset())
@@ -330,6 +330,7 @@ final class SourceModel implements BackupSource {
                 from.offset() < log.cleanedEnd ? log.cleanedEnd : 0,
                 from.offset() < log.approximateEnd ? log.approximateEnd : 0,
                 nowMs(),
-                log.cleanedEnd);
+                log.cleanedEnd,
+                null);
     }
 }

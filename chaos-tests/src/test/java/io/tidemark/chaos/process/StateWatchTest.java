@@ -78,7 +78,8 @@ class StateWatchTest {
                 List.of(-1L, 12L),
                 0,
                 0);
-        return new PartitionSnapshot(topic, new UUID(1, 2), 5, state, 100, PartitionSnapshot.NEVER, null);
+        return new PartitionSnapshot(
+                topic, new UUID(1, 2), 5, state, 100, PartitionSnapshot.NEVER, null, state.highWatermark(), null, null);
     }
 
     private List<NodeSample> watched() throws IOException, InterruptedException {

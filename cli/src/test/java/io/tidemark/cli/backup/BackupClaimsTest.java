@@ -75,14 +75,17 @@ class BackupClaimsTest {
 
         @Override
         public Map<UUID, TopicSettings> topics() {
-            return Map.of(new UUID(1, 1), new TopicSettings("orders", 1, 1, Map.of(), Map.of()));
+            return Map.of(
+                    new UUID(1, 1),
+                    new TopicSettings(
+                            "orders", 1, 1, Map.of(), Map.of(), null, null, null, null, null, null, null, null));
         }
 
         @Override
         public Map<Position, Read> read(List<Position> positions, int maxBytes) {
             return positions.stream()
                     .collect(Collectors.toMap(
-                            Function.identity(), position -> new Records(List.of(), 0, 0, 0, 0, nowMs(), 0)));
+                            Function.identity(), position -> new Records(List.of(), 0, 0, 0, 0, nowMs(), 0, null)));
         }
     }
 }

@@ -62,7 +62,8 @@ public final class GroupCoordinator {
     private boolean hasDeferredAssignments;
     private long nextExpiryMs = Long.MIN_VALUE;
 
-    /** A coordinator without a memory limit. It must be loaded first. */
+    /** @deprecated use {@link #GroupCoordinator(int, GroupSettings, GroupTopics, GroupBudget)} */
+    @Deprecated(since = "0.5.0")
     public GroupCoordinator(int leaderEpoch, GroupSettings settings, GroupTopics topics) {
         this(leaderEpoch, settings, topics, new GroupBudget(Long.MAX_VALUE, 1));
     }

@@ -97,7 +97,12 @@ public sealed interface GroupRequest
                     Collections.emptySortedMap());
         }
 
-        /** A client's commit. */
+        /**
+         * A client's commit.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
         public Commit(
                 String groupId,
                 String memberId,

@@ -26,7 +26,12 @@ public record GroupSettings(
         }
     }
 
-    /** With the default settings of the classic protocol. */
+    /**
+     * With the default settings of the classic protocol.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
     public GroupSettings(
             int sessionTimeoutMs, int heartbeatIntervalMs, long offsetsRetentionMs, int maxMembers, int maxBatchBytes) {
         this(

@@ -84,7 +84,12 @@ public record CompactionPolicy(
         this(deleteRetentionMs, minDirtyShare, memoryBytes, bytesPerSecond, keepTombstonesFrom, 0, Long.MAX_VALUE);
     }
 
-    /** A policy under which tombstones expire by age alone. */
+    /**
+     * A policy under which tombstones expire by age alone.
+     *
+     * @deprecated use {@link #CompactionPolicy(long, double, int, long, long, long, long, long)}
+     */
+    @Deprecated(since = "0.5.0")
     public CompactionPolicy(long deleteRetentionMs, double minDirtyShare, int memoryBytes, long bytesPerSecond) {
         this(deleteRetentionMs, minDirtyShare, memoryBytes, bytesPerSecond, Long.MAX_VALUE);
     }

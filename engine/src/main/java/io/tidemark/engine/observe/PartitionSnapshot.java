@@ -67,7 +67,12 @@ public record PartitionSnapshot(
         this(topic, topicId, partition, state, sizeBytes, sinceWeakWriteMs, offline, lastStableOffset, null);
     }
 
-    /** Of a partition without an open transaction. */
+    /**
+     * Of a partition without an open transaction.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
     public PartitionSnapshot(
             String topic,
             UUID topicId,

@@ -27,7 +27,12 @@ public final class DelayQueues<T> {
         long bytes;
     }
 
-    /** With a limit on the memory that waiting work keeps alive. */
+    /**
+     * With a limit on the memory that waiting work keeps alive.
+     *
+     * @deprecated use {@link #DelayQueues(long, LongFunction)}
+     */
+    @Deprecated(since = "0.5.0")
     public DelayQueues(long capacityBytes) {
         this(capacityBytes, Account.ALONE);
     }

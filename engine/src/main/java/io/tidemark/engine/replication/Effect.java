@@ -27,7 +27,12 @@ public sealed interface Effect {
      */
     record AppendBatch(long baseOffset, long endOffset, long previousEndOffset, ByteBuffer batch, long stamp)
             implements Effect {
-        /** An append without an arrival time. */
+        /**
+         * An append without an arrival time.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
         public AppendBatch(long baseOffset, long endOffset, long previousEndOffset, ByteBuffer batch) {
             this(baseOffset, endOffset, previousEndOffset, batch, ArrivalStamp.NONE);
         }
@@ -183,7 +188,12 @@ public sealed interface Effect {
                     highWatermark);
         }
 
-        /** A read that promises nothing about later batches. */
+        /**
+         * A read that promises nothing about later batches.
+         *
+         * @deprecated use {@link #ServeFetch(long, long, int, long, int, long, long, long, long, long, boolean, long)}
+         */
+        @Deprecated(since = "0.5.0")
         public ServeFetch(
                 long replyToken,
                 long fetchOffset,
@@ -336,7 +346,12 @@ public sealed interface Effect {
             boolean hasReaders,
             long arrivalFloorMs)
             implements Effect {
-        /** A fetch without an arrival floor. */
+        /**
+         * A fetch without an arrival floor.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
         public SendFetch(
                 long fetchId,
                 int leader,

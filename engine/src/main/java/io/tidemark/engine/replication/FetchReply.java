@@ -62,7 +62,12 @@ public record FetchReply(
                 ByteBuffer.allocate(0));
     }
 
-    /** A response without arrival times. */
+    /**
+     * A response without arrival times.
+     *
+     * @deprecated use {@link #FetchReply(long, ReplicaError, int, long, long, long, Diverging, List, ByteBuffer, List, long)}
+     */
+    @Deprecated(since = "0.5.0")
     public FetchReply(
             long fetchId,
             @Nullable ReplicaError error,

@@ -79,7 +79,8 @@ public final class PartitionReplica {
         });
     }
 
-    /** A coordinator granted the transaction's number, or refused it with a negative one. */
+    /** @deprecated use the overload with 5 parameters */
+    @Deprecated(since = "0.5.0")
     public void onGrant(Effect.RequestGrant request, long number, long nowMs, Effects out) {
         onGrant(request, number, 0, nowMs, out);
     }

@@ -60,7 +60,12 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     private final UnaryOperator<DescribeTopicsResponse> described;
     private final @Nullable GroupConfigRequests groupConfigs;
 
-    /** Serves the given operations, which do not include the configs of groups. */
+    /**
+     * Serves the given operations, which do not include the configs of groups.
+     *
+     * @deprecated use {@link #AdminService(AdminBackend, PartitionDirectory)}
+     */
+    @Deprecated(since = "0.5.0")
     public AdminService(AdminRequests requests) {
         this.requests = requests;
         this.described = UnaryOperator.identity();

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.security.FairShare;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.SortedMap;
@@ -172,7 +173,16 @@ class GroupBudgetTest {
         IntStream.range(first, first + count)
                 .forEach(
                         partition -> offsets.put(TestTopics.key("wide", partition), new CommittedOffset(1, -1, "", 0)));
-        return new GroupRequest.Commit(groupId, "", "", 0, 0, OptionalInt.empty(), offsets);
+        return new GroupRequest.Commit(
+                groupId,
+                "",
+                "",
+                0,
+                0,
+                OptionalInt.empty(),
+                offsets,
+                Collections.emptySortedMap(),
+                Collections.emptySortedMap());
     }
 
     private static GroupRequest join(String memberId, String topic, int protocolBytes) {

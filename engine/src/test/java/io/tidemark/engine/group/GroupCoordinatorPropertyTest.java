@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.engine.group.GroupEffect.Answer;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * must settle.
  */
 class GroupCoordinatorPropertyTest {
-    private static final GroupSettings SETTINGS = new GroupSettings(3_000, 500, 1_000_000, 100, 1 << 20);
+    private static final GroupSettings SETTINGS =
+            new GroupSettings(3_000, 500, 1_000_000, 100, 1 << 20, ClassicSettings.DEFAULTS);
     private static final int STEPS = 250;
     private static final int ROUNDS_MAX = 25;
 
@@ -53,7 +55,8 @@ class GroupCoordinatorPropertyTest {
         private final SortedMap<PartitionKey, Long> acknowledged = new TreeMap<>();
         private final Map<Long, Consumer<GroupReply>> replies = new HashMap<>();
         private int leaderEpoch = 1;
-        private GroupCoordinator coordinator = new GroupCoordinator(leaderEpoch, SETTINGS, topics);
+        private GroupCoordinator coordinator =
+                new GroupCoordinator(leaderEpoch, SETTINGS, topics, new GroupBudget(Long.MAX_VALUE, 1));
         private @Nullable List<GroupRecord> underWay;
         private boolean isLoading = true;
         private boolean isHealed;
@@ -123,7 +126,15 @@ class GroupCoordinatorPropertyTest {
                 offsets.put(key, new CommittedOffset(nextOffset++, -1, "", nowMs));
             }
             GroupRequest.Commit request = new GroupRequest.Commit(
-                    "g", member.memberId(), "", member.memberEpoch(), nextOffset, OptionalInt.of(leaderEpoch), offsets);
+                    "g",
+                    member.memberId(),
+                    "",
+                    member.memberEpoch(),
+                    nextOffset,
+                    OptionalInt.of(leaderEpoch),
+                    offsets,
+                    Collections.emptySortedMap(),
+                    Collections.emptySortedMap());
             old.add(request);
             ask(request, reply -> {
                 if (reply instanceof GroupReply.PerPartition done) {
@@ -203,7 +214,7 @@ class GroupCoordinatorPropertyTest {
             underWay = null;
             carryOut(out);
             assertThat(replies).as("nothing is left unanswered").isEmpty();
-            coordinator = new GroupCoordinator(++leaderEpoch, SETTINGS, topics);
+            coordinator = new GroupCoordinator(++leaderEpoch, SETTINGS, topics, new GroupBudget(Long.MAX_VALUE, 1));
             isLoading = true;
         }
 

@@ -4,6 +4,7 @@ package io.tidemark.engine.group;
 import com.google.protobuf.ByteString;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -15,13 +16,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Carries out the lines of a story and says what the coordinator wants done. */
 final class GroupStory {
-    private static final GroupSettings SETTINGS = new GroupSettings(10_000, 3_000, 60_000, 10, 1 << 20);
+    private static final GroupSettings SETTINGS =
+            new GroupSettings(10_000, 3_000, 60_000, 10, 1 << 20, ClassicSettings.DEFAULTS);
 
     private final List<GroupRecord> log = new ArrayList<>();
     private final List<String> said = new ArrayList<>();
     private GroupTopics topics = new TestTopics().with("t", 4).build();
     private int leaderEpoch = 1;
-    private GroupCoordinator coordinator = new GroupCoordinator(leaderEpoch, SETTINGS, topics);
+    private GroupCoordinator coordinator =
+            new GroupCoordinator(leaderEpoch, SETTINGS, topics, new GroupBudget(Long.MAX_VALUE, 1));
     private List<GroupRecord> underWay = List.of();
     private long token;
     private long nowMs = 1_000;
@@ -49,7 +52,7 @@ final class GroupStory {
             case "epoch" -> coordinator.onLeaderEpoch(++leaderEpoch);
             case "resign" -> {
                 coordinator.onResigned(this::take);
-                coordinator = new GroupCoordinator(++leaderEpoch, SETTINGS, topics);
+                coordinator = new GroupCoordinator(++leaderEpoch, SETTINGS, topics, new GroupBudget(Long.MAX_VALUE, 1));
             }
             case "tick" -> {
                 nowMs += Long.parseLong(words.get(1));
@@ -101,7 +104,9 @@ final class GroupStory {
                         options.containsKey("coordinator")
                                 ? OptionalInt.of(number(options, "coordinator"))
                                 : OptionalInt.empty(),
-                        offsets);
+                        offsets,
+                        Collections.emptySortedMap(),
+                        Collections.emptySortedMap());
             }
             case "delete" -> new GroupRequest.Delete("g");
             case "describe" -> new GroupRequest.Describe("g");

@@ -7,6 +7,7 @@ import io.tidemark.engine.memory.internal.Budget;
 import io.tidemark.engine.memory.internal.FullLedger;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.security.FairShare;
+import java.util.Collections;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -24,7 +25,16 @@ class GroupsInCommonPoolTest {
         IntStream.range(0, 20)
                 .forEach(
                         partition -> offsets.put(TestTopics.key("wide", partition), new CommittedOffset(1, -1, "", 0)));
-        return rig.error(new GroupRequest.Commit("g" + group, "", "", 0, 0, OptionalInt.empty(), offsets));
+        return rig.error(new GroupRequest.Commit(
+                "g" + group,
+                "",
+                "",
+                0,
+                0,
+                OptionalInt.empty(),
+                offsets,
+                Collections.emptySortedMap(),
+                Collections.emptySortedMap()));
     }
 
     @Test

@@ -39,8 +39,11 @@ class MirroredCommitTest {
             new TreeSet<>(),
             new TreeMap<>());
 
-    private final GroupCoordinator coordinator =
-            new GroupCoordinator(1, new GroupSettings(10_000, 3_000, 60_000, 10, 1 << 20), UNFORKED);
+    private final GroupCoordinator coordinator = new GroupCoordinator(
+            1,
+            new GroupSettings(10_000, 3_000, 60_000, 10, 1 << 20, ClassicSettings.DEFAULTS),
+            UNFORKED,
+            new GroupBudget(Long.MAX_VALUE, 1));
     private final List<GroupEffect> effects = new ArrayList<>();
     private final GroupDraft draft = new GroupDraft(Group.nothing("g"), any -> true);
 

@@ -11,6 +11,7 @@ import io.tidemark.v1.ShareRange;
 import io.tidemark.v1.ShareState;
 import io.tidemark.v1.ShareStateCall;
 import io.tidemark.wire.internal.ShareStates;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -85,7 +86,9 @@ class ShareGroupsTest {
                 0,
                 OptionalInt.empty(),
                 new TreeMap<>(Map.of(
-                        KEY, new CommittedOffset(offset, leaderEpoch, "", 1, CommittedOffset.NO_EXPIRY_TIME, share))));
+                        KEY, new CommittedOffset(offset, leaderEpoch, "", 1, CommittedOffset.NO_EXPIRY_TIME, share))),
+                Collections.emptySortedMap(),
+                Collections.emptySortedMap());
     }
 
     @Test

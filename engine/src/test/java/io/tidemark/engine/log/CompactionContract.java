@@ -27,8 +27,7 @@ public abstract class CompactionContract {
     private static final UUID TOPIC_ID = new UUID(1, 2);
     private static final LogConfig CONFIG = new LogConfig(1000, Long.MAX_VALUE, 1 << 20);
     private static final long DELETE_RETENTION_MS = 500;
-    private static final CompactionPolicy POLICY =
-            new CompactionPolicy(DELETE_RETENTION_MS, 0, 1 << 20, Long.MAX_VALUE);
+    private static final CompactionPolicy POLICY = Policies.plain(DELETE_RETENTION_MS, 0, 1 << 20, Long.MAX_VALUE);
 
     private LogHarness harness;
     private PartitionLog log;
@@ -190,7 +189,7 @@ public abstract class CompactionContract {
 
     @Test
     void compactsForDeletionsAloneOnceTheirTimeHasCome() throws IOException {
-        CompactionPolicy lazy = new CompactionPolicy(DELETE_RETENTION_MS, 0.9, 1 << 20, Long.MAX_VALUE);
+        CompactionPolicy lazy = Policies.plain(DELETE_RETENTION_MS, 0.9, 1 << 20, Long.MAX_VALUE);
         write("a=1", "b=1");
         write("a=");
         seal();
@@ -205,7 +204,7 @@ public abstract class CompactionContract {
 
     @Test
     void compactsForDeletionsAloneAlsoAfterAnotherOpen() throws IOException {
-        CompactionPolicy lazy = new CompactionPolicy(DELETE_RETENTION_MS, 0.9, 1 << 20, Long.MAX_VALUE);
+        CompactionPolicy lazy = Policies.plain(DELETE_RETENTION_MS, 0.9, 1 << 20, Long.MAX_VALUE);
         write("a=1", "b=1");
         write("a=");
         seal();
@@ -220,7 +219,7 @@ public abstract class CompactionContract {
 
     @Test
     void notesTheTimeOfADeletionThatKeepsItsSize() throws IOException {
-        CompactionPolicy atOnce = new CompactionPolicy(1, 0, 1 << 20, Long.MAX_VALUE);
+        CompactionPolicy atOnce = Policies.plain(1, 0, 1 << 20, Long.MAX_VALUE);
         write("a=");
         seal();
         compact(atOnce, 1000);
@@ -330,7 +329,7 @@ public abstract class CompactionContract {
             write("a=" + i, "k" + i % 30 + "=" + i);
         }
         seal();
-        CompactionPolicy small = new CompactionPolicy(DELETE_RETENTION_MS, 0, 24 * 16, Long.MAX_VALUE);
+        CompactionPolicy small = Policies.plain(DELETE_RETENTION_MS, 0, 24 * 16, Long.MAX_VALUE);
         long cleaned = 0;
         for (int round = 0; round < 100; round++) {
             long before = cleaned;
@@ -353,7 +352,7 @@ public abstract class CompactionContract {
         compact();
         write("k1=2");
         seal();
-        CompactionPolicy half = new CompactionPolicy(DELETE_RETENTION_MS, 0.9, 1 << 20, Long.MAX_VALUE);
+        CompactionPolicy half = Policies.plain(DELETE_RETENTION_MS, 0.9, 1 << 20, Long.MAX_VALUE);
         assertThat(compact(half, 10_000).bytesBefore()).isZero();
         assertThat(values("k1")).hasSize(2);
     }

@@ -22,7 +22,7 @@ class CompactorBudgetTest {
     @ParameterizedTest
     @CsvSource({"10, 90", "500, 500"})
     void aPassStopsAtTheBudgetButAlwaysTakesOneBatch(int keysPerBatch, long mappedKeys) throws IOException {
-        CompactionPolicy policy = new CompactionPolicy(0, 0, 1 << 20, Long.MAX_VALUE);
+        CompactionPolicy policy = Policies.plain(0, 0, 1 << 20, Long.MAX_VALUE);
         Compactor compactor = new Compactor(policy, 0, 10_000, 2000, null, KeyOffsets.bytesFor(100));
 
         for (long offset = 0; offset < 2_000 && compactor.map(batch(offset, keysPerBatch)); ) {

@@ -18,8 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class CompactorTest {
     private static final int ROOM_FOR_KEYS = 100;
-    private static final CompactionPolicy POLICY =
-            new CompactionPolicy(0, 0, ROOM_FOR_KEYS * 3 * Long.BYTES, Long.MAX_VALUE);
+    private static final CompactionPolicy POLICY = Policies.plain(0, 0, ROOM_FOR_KEYS * 3 * Long.BYTES, Long.MAX_VALUE);
 
     private static ByteBuffer batch(long offset, long producerId, String key) {
         BatchBuilder builder = new BatchBuilder(Compression.NONE);
@@ -75,8 +74,7 @@ class CompactorTest {
             log.add(builder.build(offset, 0));
             fold.onStamped(log.get(offset), ArrivalStamp.withProducerLimit(ArrivalStamp.of(1000, 0), 64));
         }
-        Compactor compactor =
-                new Compactor(new CompactionPolicy(0, 0, 1 << 20, Long.MAX_VALUE), 0, log.size(), 2000, fold);
+        Compactor compactor = new Compactor(Policies.plain(0, 0, 1 << 20, Long.MAX_VALUE), 0, log.size(), 2000, fold);
         for (ByteBuffer batch : log) {
             assertThat(compactor.map(batch)).isTrue();
         }

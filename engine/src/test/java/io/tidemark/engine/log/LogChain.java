@@ -20,7 +20,7 @@ public final class LogChain {
     private static final UUID TOPIC_ID = new UUID(7, 9);
     private static final LogConfig CONFIG = new LogConfig(2048, 40, 1 << 20);
 
-    private static final CompactionPolicy POLICY = new CompactionPolicy(Long.MAX_VALUE, 0, 1 << 20, Long.MAX_VALUE);
+    private static final CompactionPolicy POLICY = Policies.plain(Long.MAX_VALUE, 0, 1 << 20, Long.MAX_VALUE);
 
     private final LogHarness harness;
     private final LogModel model = new LogModel();

@@ -49,8 +49,10 @@ class ClusterSamplesTest {
     @Test
     void theLimitHidesNeitherTheOldestBackupNorAFailedDrill() throws IOException {
         var users = new TopicImage(new UUID(2, 2), "users", List.of(inSync(1)), new TreeMap<>());
-        var oldest = new BackupCommands.Result(Fixtures.TOPIC, 1_000, new BackupCommands.Drill(true, 1));
-        var failed = new BackupCommands.Result(users.topicId(), 2_000, new BackupCommands.Drill(false, 1));
+        var oldest = new BackupCommands.Result(
+                Fixtures.TOPIC, 1_000, new BackupCommands.Drill(true, 1), null, null, null, null, null);
+        var failed = new BackupCommands.Result(
+                users.topicId(), 2_000, new BackupCommands.Drill(false, 1), null, null, null, null, null);
         TableChanges rows =
                 TableChanges.NONE.put(BackupCommands.TABLE, oldest.toRow()).put(BackupCommands.TABLE, failed.toRow());
         ClusterImage base = image(inSync(1));

@@ -11,6 +11,7 @@ import io.tidemark.metadata.image.RecoveryState;
 import io.tidemark.metadata.image.TopicImage;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -58,7 +59,10 @@ final class Fixtures {
                 2,
                 RecoveryState.RECOVERED,
                 uncleanEpoch,
-                0);
+                0,
+                List.of(),
+                1,
+                Collections.emptySortedMap());
     }
 
     static TopicImage topic(PartitionImage... partitions) {

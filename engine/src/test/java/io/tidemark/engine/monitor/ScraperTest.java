@@ -89,7 +89,17 @@ class ScraperTest {
                 0,
                 0);
         return new ReplicaSamples.Replica(
-                new PartitionSnapshot("orders", TOPIC, partition, state, 1, PartitionSnapshot.NEVER, null),
+                new PartitionSnapshot(
+                        "orders",
+                        TOPIC,
+                        partition,
+                        state,
+                        1,
+                        PartitionSnapshot.NEVER,
+                        null,
+                        state.highWatermark(),
+                        null,
+                        null),
                 degraded ? List.of(12_500L, -1L) : List.of(0L, 0L));
     }
 }

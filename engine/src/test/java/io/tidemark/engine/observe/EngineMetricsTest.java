@@ -38,7 +38,17 @@ class EngineMetricsTest {
                 List.of(18L, -1L),
                 0,
                 0);
-        return new PartitionSnapshot("orders", new UUID(1, 1), 0, state, 1_000, PartitionSnapshot.NEVER, null);
+        return new PartitionSnapshot(
+                "orders",
+                new UUID(1, 1),
+                0,
+                state,
+                1_000,
+                PartitionSnapshot.NEVER,
+                null,
+                state.highWatermark(),
+                null,
+                null);
     }
 
     @Test

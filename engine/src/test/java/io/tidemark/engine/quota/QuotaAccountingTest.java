@@ -3,6 +3,7 @@ package io.tidemark.engine.quota;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.engine.memory.internal.Account;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -48,7 +49,7 @@ class QuotaAccountingTest {
 
     @Test
     void delayedWorkKeepsItsOrderAndItsMemoryLimit() {
-        DelayQueues<Integer> queues = new DelayQueues<>(16);
+        DelayQueues<Integer> queues = new DelayQueues<>(16, Account.ALONE);
         assertThat(IntStream.range(0, 9).filter(i -> queues.offer("a", i, 1, 100 - i, 0)))
                 .hasSize(4);
         assertThat(queues.offer("b", 9, 1, 0, 0)).isFalse();

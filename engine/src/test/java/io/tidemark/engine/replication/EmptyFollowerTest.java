@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** A follower's log is empty at offset 100, and has no epoch that shows whether it preceded an unclean election or a failback. */
 class EmptyFollowerTest {
     private static final ProducerStates.Snapshot PRODUCER =
-            new ProducerStates.Snapshot(7, (short) 1, List.of(new ProducerStates.Batch(0, 3, 20)));
+            new ProducerStates.Snapshot(7, (short) 1, List.of(new ProducerStates.Batch(0, 3, 20)), -1);
 
     private final ReplicaFixture follower = ReplicaFixture.over(ReplicaFixture.log(100, 100, 100));
 
@@ -94,7 +94,17 @@ class EmptyFollowerTest {
     @Test
     void anEligibleReplicaAboveTheLeadersEndIsResetOnlyAfterAFailback() {
         FetchReply outOfRange = new FetchReply(
-                1, ReplicaError.OFFSET_OUT_OF_RANGE, 5, 70, 60, 70, null, List.of(), ByteBuffer.allocate(0));
+                1,
+                ReplicaError.OFFSET_OUT_OF_RANGE,
+                5,
+                70,
+                60,
+                70,
+                null,
+                List.of(),
+                ByteBuffer.allocate(0),
+                List.of(),
+                0);
         ReplicaFixture other = ReplicaFixture.over(ReplicaFixture.log(100, 100, 100));
         follower.assign(afterFailback().elr(1));
         other.assign(assigned().leader(2).isr(2).elr(1).epochs(5, 5));
@@ -138,7 +148,17 @@ class EmptyFollowerTest {
     private static FetchReply producersAt100(long fetchId, long leaderLogStart) {
         FetchReply.Diverging reset = new FetchReply.Diverging(FetchReply.Diverging.UNKNOWN, 100);
         return new FetchReply(
-                fetchId, null, 5, 150, leaderLogStart, 150, reset, List.of(PRODUCER), ByteBuffer.allocate(0));
+                fetchId,
+                null,
+                5,
+                150,
+                leaderLogStart,
+                150,
+                reset,
+                List.of(PRODUCER),
+                ByteBuffer.allocate(0),
+                List.of(),
+                0);
     }
 
     private static boolean asksForProducers(List<Effect> effects) {

@@ -291,7 +291,9 @@ final class InteractionScript {
                 option("base", 0) + 1,
                 null,
                 List.of(),
-                batch);
+                batch,
+                List.of(),
+                0);
         node.run(() -> node.replica.onFetchReply(reply, cluster.nowMs, node.out()));
     }
 

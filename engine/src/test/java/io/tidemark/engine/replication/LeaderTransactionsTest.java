@@ -425,7 +425,7 @@ class LeaderTransactionsTest {
         ProducerStates producers = new ProducerStates();
         ByteBuffer data = Batches.at(Batches.ofProducer(1, PRODUCER, 0, 0), 0, 1);
         RecordBatch.setTransactional(data, true);
-        producers.replay(data);
+        producers.replay(data, -1);
         EpochHistory epochs = new EpochHistory();
         epochs.assign(1, 0);
         ReplicaFixture follower = ReplicaFixture.over(new RecoveredLog(0, 1, 1, 1, epochs, producers));

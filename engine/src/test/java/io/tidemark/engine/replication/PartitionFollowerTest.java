@@ -5,6 +5,7 @@ import static io.tidemark.engine.replication.ReplicaFixture.FETCH_RETRY_MS;
 import static io.tidemark.engine.replication.ReplicaFixture.assigned;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.BatchSubset;
 import io.tidemark.record.CompactedBatches;
 import java.nio.ByteBuffer;
@@ -15,12 +16,12 @@ import org.junit.jupiter.api.Test;
 
 class PartitionFollowerTest {
     private static final ProducerStates.Snapshot PRODUCER =
-            new ProducerStates.Snapshot(7, (short) 1, List.of(new ProducerStates.Batch(0, 3, 20)));
+            new ProducerStates.Snapshot(7, (short) 1, List.of(new ProducerStates.Batch(0, 3, 20)), -1);
 
     private final ReplicaFixture follower = ReplicaFixture.following();
 
     private static Effect.SendFetch fetch(long id, long offset, int lastEpoch, long highWatermark) {
-        return new Effect.SendFetch(id, 2, 1, offset, 0, OptionalInt.of(lastEpoch), 0, highWatermark, false, false);
+        return new Effect.SendFetch(id, 2, 1, offset, 0, OptionalInt.of(lastEpoch), 0, highWatermark, false, false, 0);
     }
 
     /** Follows broker 2 in epoch 5 over a log of epochs 1, 2 and 3; its first fetch is open. */
@@ -38,7 +39,9 @@ class PartitionFollowerTest {
             ByteBuffer second = Batches.stored(2, 3, 1);
 
             assertThat(follower.replyBatches(1, 1, 1, first, second))
-                    .containsExactly(new Effect.AppendBatch(0, 2, 0, first), new Effect.AppendBatch(2, 5, 2, second));
+                    .containsExactly(
+                            new Effect.AppendBatch(0, 2, 0, first, ArrivalStamp.NONE),
+                            new Effect.AppendBatch(2, 5, 2, second, ArrivalStamp.NONE));
             assertThat(follower.appended(2)).isEmpty();
             assertThat(follower.appended(5)).containsExactly(new Effect.PublishHighWatermark(1), fetch(2, 5, 1, 1));
         }
@@ -67,7 +70,7 @@ class PartitionFollowerTest {
             assertThat(follower.announced())
                     .containsExactly("rejects batches that do not continue at offset 0 in leader epoch 1");
             assertThat(follower.tick(FETCH_RETRY_MS))
-                    .containsExactly(new Effect.SendFetch(2, 2, 1, 0, 0, OptionalInt.empty(), 0, 0, false, false));
+                    .containsExactly(new Effect.SendFetch(2, 2, 1, 0, 0, OptionalInt.empty(), 0, 0, false, false, 0));
         }
 
         @Test
@@ -104,10 +107,11 @@ class PartitionFollowerTest {
             follower.replyBatches(1, 1, 2, Batches.stored(0, 2, 1));
             follower.appended(2);
 
-            assertThat(follower.reply(new FetchReply(2, null, 1, 2, 9, 9, null, List.of(), ByteBuffer.allocate(0))))
+            assertThat(follower.reply(
+                            new FetchReply(2, null, 1, 2, 9, 9, null, List.of(), ByteBuffer.allocate(0), List.of(), 0)))
                     .containsExactly(
                             new Effect.TrimLog(2),
-                            new Effect.SendFetch(3, 2, 1, 2, 0, OptionalInt.of(1), 2, 2, false, false));
+                            new Effect.SendFetch(3, 2, 1, 2, 0, OptionalInt.of(1), 2, 2, false, false, 0));
         }
     }
 
@@ -119,7 +123,7 @@ class PartitionFollowerTest {
                     .isEmpty();
             assertThat(follower.tick(FETCH_RETRY_MS - 1)).isEmpty();
             assertThat(follower.tick(1))
-                    .containsExactly(new Effect.SendFetch(2, 2, 1, 0, 0, OptionalInt.empty(), 0, 0, false, false));
+                    .containsExactly(new Effect.SendFetch(2, 2, 1, 0, 0, OptionalInt.empty(), 0, 0, false, false, 0));
         }
 
         @Test
@@ -149,7 +153,7 @@ class PartitionFollowerTest {
             assertThat(follower.truncated(30, 30))
                     .containsExactly(
                             new Effect.PublishHighWatermark(30),
-                            new Effect.SendFetch(2, 2, 1, 30, 0, OptionalInt.empty(), 30, 30, false, false));
+                            new Effect.SendFetch(2, 2, 1, 30, 0, OptionalInt.empty(), 30, 30, false, false, 0));
         }
 
         @Test
@@ -172,12 +176,12 @@ class PartitionFollowerTest {
             follower.replyOutOfRange(1, 30, 40);
             follower.truncated(30, 30);
             ByteBuffer received = Batches.stored(28, 4, 1);
-            follower.reply(new FetchReply(2, null, 1, 0, 0, 1_000, null, List.of(), received));
+            follower.reply(new FetchReply(2, null, 1, 0, 0, 1_000, null, List.of(), received, List.of(), 0));
 
             received.put(0, new byte[received.remaining()]);
 
             assertThat(follower.truncated(28, 28))
-                    .contains(new Effect.AppendBatch(28, 32, 28, Batches.stored(28, 4, 1)));
+                    .contains(new Effect.AppendBatch(28, 32, 28, Batches.stored(28, 4, 1), ArrivalStamp.NONE));
         }
 
         @Test
@@ -186,10 +190,10 @@ class PartitionFollowerTest {
             ReplicaFixture cut = ReplicaFixture.over(new RecoveredLog(30, 30, 30, 30, new EpochHistory(), lost));
 
             assertThat(cut.assign(assigned().leader(2)))
-                    .contains(new Effect.SendFetch(1, 2, 1, 30, 30, OptionalInt.empty(), 30, 30, true, false));
+                    .contains(new Effect.SendFetch(1, 2, 1, 30, 30, OptionalInt.empty(), 30, 30, true, false, 0));
             assertThat(cut.replyResetLog(1, 30, PRODUCER)).contains(new Effect.RestartLog(30, List.of(PRODUCER)));
             assertThat(cut.truncated(30, 30, ProducerStates.of(List.of(PRODUCER))))
-                    .contains(new Effect.SendFetch(2, 2, 1, 30, 0, OptionalInt.empty(), 30, 30, false, false));
+                    .contains(new Effect.SendFetch(2, 2, 1, 30, 0, OptionalInt.empty(), 30, 30, false, false, 0));
         }
 
         @Test
@@ -236,7 +240,7 @@ class PartitionFollowerTest {
 
             assertThat(fixture.replyDiverging(1, 5, 3, 9)).containsExactly(new Effect.TruncateLog(6, 5));
             assertThat(fixture.truncated(0, 6))
-                    .containsExactly(new Effect.SendFetch(2, 2, 5, 6, 6, OptionalInt.of(1), 0, 0, false, false));
+                    .containsExactly(new Effect.SendFetch(2, 2, 5, 6, 6, OptionalInt.of(1), 0, 0, false, false, 0));
         }
 
         @Test
@@ -323,7 +327,7 @@ class PartitionFollowerTest {
         }
 
         private Effect.SendFetch fetch(long id, long flushedOffset) {
-            return new Effect.SendFetch(id, 2, 1, 2, flushedOffset, OptionalInt.of(1), 0, 0, false, false);
+            return new Effect.SendFetch(id, 2, 1, 2, flushedOffset, OptionalInt.of(1), 0, 0, false, false, 0);
         }
 
         @Test
@@ -350,7 +354,8 @@ class PartitionFollowerTest {
             flushed.flushed(2);
             ByteBuffer batch = Batches.stored(2, 1, 1);
 
-            assertThat(flushed.replyBatches(2, 1, 0, batch)).containsExactly(new Effect.AppendBatch(2, 3, 2, batch));
+            assertThat(flushed.replyBatches(2, 1, 0, batch))
+                    .containsExactly(new Effect.AppendBatch(2, 3, 2, batch, ArrivalStamp.NONE));
             assertThat(flushed.replyBatches(3, 1, 0, batch)).isEmpty();
         }
 
@@ -369,7 +374,8 @@ class PartitionFollowerTest {
         @Test
         void appendsTheRestOfAPlaceholderThatSpansItsLogEnd() {
             assertThat(withHistory(12, -1).replyBatches(1, 5, 61, BatchSubset.placeholder(8, 61, 3)))
-                    .containsExactly(new Effect.AppendBatch(12, 61, 12, BatchSubset.placeholder(12, 61, 3)));
+                    .containsExactly(
+                            new Effect.AppendBatch(12, 61, 12, BatchSubset.placeholder(12, 61, 3), ArrivalStamp.NONE));
         }
 
         @Test
@@ -384,7 +390,8 @@ class PartitionFollowerTest {
             follower.truncated(30, 30);
 
             assertThat(follower.replyBatches(2, 1, 61, BatchSubset.placeholder(0, 61, 1)))
-                    .containsExactly(new Effect.AppendBatch(30, 61, 30, BatchSubset.placeholder(30, 61, 1)));
+                    .containsExactly(
+                            new Effect.AppendBatch(30, 61, 30, BatchSubset.placeholder(30, 61, 1), ArrivalStamp.NONE));
         }
 
         @Test
@@ -398,14 +405,24 @@ class PartitionFollowerTest {
             returning.replyBatches(2, 5, 61, Batches.stored(0, 8, 1));
             returning.appended(8);
             assertThat(returning.replyBatches(3, 5, 61, expired))
-                    .containsExactly(new Effect.AppendBatch(8, 61, 8, expired));
+                    .containsExactly(new Effect.AppendBatch(8, 61, 8, expired, ArrivalStamp.NONE));
         }
 
         @Test
         void survivesAnUncleanTruncationThatTakesAWholePlaceholder() {
             ReplicaFixture returning = withHistory(9, 4);
             returning.reply(new FetchReply(
-                    1, null, 5, 0, 0, 0, new FetchReply.Diverging(3, 10), List.of(), ByteBuffer.allocate(0)));
+                    1,
+                    null,
+                    5,
+                    0,
+                    0,
+                    0,
+                    new FetchReply.Diverging(3, 10),
+                    List.of(),
+                    ByteBuffer.allocate(0),
+                    List.of(),
+                    0));
 
             returning.truncated(0, 8);
 

@@ -6,6 +6,7 @@ import static io.tidemark.engine.replication.ReplicaFixture.life;
 import static io.tidemark.engine.replication.ReplicaFixture.rejected;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -18,7 +19,8 @@ class PartitionLeaderTest {
     private final ReplicaFixture leader = ReplicaFixture.leading();
 
     private static Effect.ServeFetch served(long token, long fetchOffset, long upper, long highWatermark, long end) {
-        return new Effect.ServeFetch(token, fetchOffset, 1_000, upper, 1, highWatermark, 0, end);
+        return new Effect.ServeFetch(
+                token, fetchOffset, 1_000, upper, 1, highWatermark, 0, end, 0, 0, false, highWatermark);
     }
 
     @Nested
@@ -27,7 +29,8 @@ class PartitionLeaderTest {
         void stampsOffsetAndEpochAndEmitsTheAppend() {
             ByteBuffer batch = Batches.ofRecords(3);
 
-            assertThat(leader.produce(7, batch, -1)).containsExactly(new Effect.AppendBatch(0, 3, 0, batch));
+            assertThat(leader.produce(7, batch, -1))
+                    .containsExactly(new Effect.AppendBatch(0, 3, 0, batch, ArrivalStamp.NONE));
             assertThat(RecordBatch.baseOffset(batch)).isZero();
             assertThat(RecordBatch.leaderEpoch(batch)).isEqualTo(1);
         }
@@ -37,7 +40,8 @@ class PartitionLeaderTest {
             leader.produce(7, Batches.ofRecords(3), -1);
             ByteBuffer second = Batches.ofRecords(2);
 
-            assertThat(leader.produce(8, second, -1)).containsExactly(new Effect.AppendBatch(3, 5, 3, second));
+            assertThat(leader.produce(8, second, -1))
+                    .containsExactly(new Effect.AppendBatch(3, 5, 3, second, ArrivalStamp.NONE));
             assertThat(leader.state().logEndOffset()).isZero();
         }
 
@@ -47,7 +51,7 @@ class PartitionLeaderTest {
 
             assertThat(leader.produce(7, batch, 0))
                     .containsExactly(
-                            new Effect.AppendBatch(0, 3, 0, batch),
+                            new Effect.AppendBatch(0, 3, 0, batch, ArrivalStamp.NONE),
                             new Effect.CompleteProduce(7, 0, 0, 0, false, false));
         }
 
@@ -124,7 +128,8 @@ class PartitionLeaderTest {
                             rejected(8, ReplicaError.DISK_FULL, false, 1, 1, 0, 0),
                             rejected(7, ReplicaError.DISK_FULL, false, 1, 1, 0, 0));
             ByteBuffer again = Batches.ofProducer(2, 5, 0, 0);
-            assertThat(leader.produce(9, again, -1)).containsExactly(new Effect.AppendBatch(0, 2, 0, again));
+            assertThat(leader.produce(9, again, -1))
+                    .containsExactly(new Effect.AppendBatch(0, 2, 0, again, ArrivalStamp.NONE));
         }
     }
 
@@ -423,7 +428,8 @@ class PartitionLeaderTest {
             leader.write(1);
             leader.fetch(leader.fetchOf(2, 1));
 
-            assertThat(leader.fetch(leader.fetchOf(3, 1))).contains(new Effect.ServeFetch(50, 0, 1_000, 1, 1, 1, 0, 1));
+            assertThat(leader.fetch(leader.fetchOf(3, 1)))
+                    .contains(new Effect.ServeFetch(50, 0, 1_000, 1, 1, 1, 0, 1, 0, 0, false, 1));
         }
 
         @Test
@@ -437,7 +443,8 @@ class PartitionLeaderTest {
             leader.write(1);
             leader.fetch(leader.fetchOf(2, 2));
 
-            assertThat(leader.fetch(leader.fetchOf(3, 2))).contains(new Effect.ServeFetch(50, 0, 1_000, 2, 1, 2, 0, 2));
+            assertThat(leader.fetch(leader.fetchOf(3, 2)))
+                    .contains(new Effect.ServeFetch(50, 0, 1_000, 2, 1, 2, 0, 2, 0, 0, false, 2));
         }
 
         @Test
@@ -487,7 +494,8 @@ class PartitionLeaderTest {
             leader.fetch(leader.fetchOf(2, 3).knows(2, 0).waiting());
 
             assertThat(leader.trim(5))
-                    .containsExactly(new Effect.TrimLog(2), new Effect.ServeFetch(200, 3, 1_000, 3, 1, 2, 2, 3));
+                    .containsExactly(
+                            new Effect.TrimLog(2), new Effect.ServeFetch(200, 3, 1_000, 3, 1, 2, 2, 3, 0, 0, false, 2));
             assertThat(leader.trim(1)).isEmpty();
         }
     }

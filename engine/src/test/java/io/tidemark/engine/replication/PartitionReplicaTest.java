@@ -28,7 +28,7 @@ class PartitionReplicaTest {
             ReplicaFixture replica = ReplicaFixture.over(ReplicaFixture.log(2, 7, 5, 1, 2, 3, 6));
 
             assertThat(replica.assign(assigned().leader(2).epochs(4, 9)))
-                    .containsExactly(new Effect.SendFetch(1, 2, 4, 7, 7, OptionalInt.of(3), 2, 5, false, false));
+                    .containsExactly(new Effect.SendFetch(1, 2, 4, 7, 7, OptionalInt.of(3), 2, 5, false, false, 0));
             assertThat(replica.announced())
                     .containsExactly("follows broker 2 in leader epoch 4 from offset 7, partition epoch 9");
         }
@@ -87,7 +87,7 @@ class PartitionReplicaTest {
             ReplicaFixture replica = ReplicaFixture.following();
 
             assertThat(replica.assign(assigned().leader(2).epochs(3, 3)))
-                    .containsExactly(new Effect.SendFetch(2, 2, 3, 0, 0, OptionalInt.empty(), 0, 0, false, false));
+                    .containsExactly(new Effect.SendFetch(2, 2, 3, 0, 0, OptionalInt.empty(), 0, 0, false, false, 0));
         }
 
         @Test
@@ -178,11 +178,11 @@ class PartitionReplicaTest {
         leader.appended(3);
 
         assertThat(leader.fetch(leader.fetchOf(2, 0)))
-                .containsExactly(new Effect.ServeFetch(200, 0, 1_000, 3, 1, 0, 0, 3));
+                .containsExactly(new Effect.ServeFetch(200, 0, 1_000, 3, 1, 0, 0, 3, 0, 0, false, 0));
         assertThat(leader.fetch(leader.fetchOf(2, 3)))
                 .containsExactly(
                         new Effect.PublishHighWatermark(3),
                         new Effect.CompleteProduce(7, 0, 0, 2, false, false),
-                        new Effect.ServeFetch(200, 3, 1_000, 3, 1, 3, 0, 3));
+                        new Effect.ServeFetch(200, 3, 1_000, 3, 1, 3, 0, 3, 0, 0, false, 3));
     }
 }

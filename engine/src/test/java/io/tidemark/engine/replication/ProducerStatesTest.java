@@ -128,7 +128,7 @@ class ProducerStatesTest {
     class AtTheLastSequence {
         @Test
         void batchRunsOverTheEnd() {
-            states.replay(Batches.at(batch(0, MAX - 1, 5), 100, 1));
+            states.replay(Batches.at(batch(0, MAX - 1, 5), 100, 1), -1);
 
             assertThat(check(0, MAX - 1, 5)).isEqualTo(SequenceCheck.duplicate(100, 105));
             assertThat(check(0, 3, 1)).isEqualTo(SequenceCheck.next());
@@ -137,7 +137,7 @@ class ProducerStatesTest {
 
         @Test
         void sequenceBeginsAgainAt0() {
-            states.replay(Batches.at(batch(0, MAX, 1), 100, 1));
+            states.replay(Batches.at(batch(0, MAX, 1), 100, 1), -1);
 
             assertThat(check(0, 0, 1)).isEqualTo(SequenceCheck.next());
         }
@@ -145,7 +145,7 @@ class ProducerStatesTest {
         @Test
         void batchesOfBeforeAreOlderThanTheWindow() {
             for (int i = 0; i < 6; i++) {
-                states.replay(Batches.at(batch(0, ProducerStates.sequenceAfter(MAX - 2, i), 1), 100 + i, 1));
+                states.replay(Batches.at(batch(0, ProducerStates.sequenceAfter(MAX - 2, i), 1), 100 + i, 1), -1);
             }
 
             assertThat(check(0, MAX - 2, 1)).isEqualTo(SequenceCheck.rejected(ReplicaError.OUT_OF_ORDER_SEQUENCE));
@@ -170,7 +170,7 @@ class ProducerStatesTest {
 
         @Test
         void stateWithoutAnArrivalTimeCountsFromTheFirstCheck() {
-            states.replay(Batches.at(batch(0, 0, 1), 0, 1));
+            states.replay(Batches.at(batch(0, 0, 1), 0, 1), -1);
 
             states.expire(9_000, 0, 5_000);
             states.expire(13_999, 0, 5_000);
@@ -310,7 +310,7 @@ class ProducerStatesTest {
 
     private static void assertThatReplayAndSnapshotGiveTheSame(ProducerStates judged, List<ByteBuffer> log) {
         ProducerStates replayed = new ProducerStates();
-        log.forEach(replayed::replay);
+        log.forEach(stored -> replayed.replay(stored, -1));
         assertThat(replayed.snapshots()).isEqualTo(judged.snapshots());
         assertThat(ProducerStates.of(judged.snapshots()).snapshots()).isEqualTo(judged.snapshots());
     }

@@ -103,7 +103,7 @@ final class ReplicaFixture {
     }
 
     List<Effect> grant(Effect.RequestGrant request, long number) {
-        return take(() -> replica.onGrant(request, number, nowMs, effects::add));
+        return take(() -> replica.onGrant(request, number, 0, nowMs, effects::add));
     }
 
     List<Effect> grant(Effect.RequestGrant request, long number, long floorOffset) {
@@ -177,19 +177,39 @@ final class ReplicaFixture {
 
     List<Effect> replyBatches(long fetchId, int leaderEpoch, long highWatermark, ByteBuffer... batches) {
         return reply(new FetchReply(
-                fetchId, null, leaderEpoch, highWatermark, 0, 1_000, null, List.of(), Batches.join(batches)));
+                fetchId,
+                null,
+                leaderEpoch,
+                highWatermark,
+                0,
+                1_000,
+                null,
+                List.of(),
+                Batches.join(batches),
+                List.of(),
+                0));
     }
 
     List<Effect> replyDiverging(long fetchId, int leaderEpoch, int divergingEpoch, long endOffset) {
         FetchReply.Diverging diverging = new FetchReply.Diverging(divergingEpoch, endOffset);
         return reply(new FetchReply(
-                fetchId, null, leaderEpoch, 999, 0, 1_000, diverging, List.of(), ByteBuffer.allocate(0)));
+                fetchId, null, leaderEpoch, 999, 0, 1_000, diverging, List.of(), ByteBuffer.allocate(0), List.of(), 0));
     }
 
     List<Effect> replyError(long fetchId, ReplicaError error, long logStart, long logEnd) {
         int leaderEpoch = replica.state().leaderEpoch();
         return reply(new FetchReply(
-                fetchId, error, leaderEpoch, -1, logStart, logEnd, null, List.of(), ByteBuffer.allocate(0)));
+                fetchId,
+                error,
+                leaderEpoch,
+                -1,
+                logStart,
+                logEnd,
+                null,
+                List.of(),
+                ByteBuffer.allocate(0),
+                List.of(),
+                0));
     }
 
     List<Effect> replyOutOfRange(long fetchId, long logStart, long logEnd, ProducerStates.Snapshot... producers) {
@@ -202,7 +222,9 @@ final class ReplicaFixture {
                 logEnd,
                 null,
                 List.of(producers),
-                ByteBuffer.allocate(0)));
+                ByteBuffer.allocate(0),
+                List.of(),
+                0));
     }
 
     List<Effect> replyResetLog(long fetchId, long offset, ProducerStates.Snapshot... producers) {
@@ -215,7 +237,9 @@ final class ReplicaFixture {
                 offset,
                 new FetchReply.Diverging(FetchReply.Diverging.UNKNOWN, offset),
                 List.of(producers),
-                ByteBuffer.allocate(0)));
+                ByteBuffer.allocate(0),
+                List.of(),
+                0));
     }
 
     List<Effect> fetchFailed(long fetchId) {

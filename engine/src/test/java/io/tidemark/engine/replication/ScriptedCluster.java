@@ -102,7 +102,9 @@ final class ScriptedCluster {
                             reply.logEndOffset(),
                             reply.diverging(),
                             reply.producers(),
-                            reply.batches())));
+                            reply.batches(),
+                            List.of(),
+                            0)));
         }
     }
 

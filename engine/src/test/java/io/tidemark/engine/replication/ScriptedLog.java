@@ -81,7 +81,9 @@ final class ScriptedLog {
     /** Of the batches that end at or below an offset, which is not below the log start. */
     ProducerStates producersBelow(long offset) {
         ProducerStates producers = below.copy();
-        batches.stream().filter(batch -> RecordBatch.endOffset(batch) <= offset).forEach(producers::replay);
+        batches.stream()
+                .filter(batch -> RecordBatch.endOffset(batch) <= offset)
+                .forEach(stored -> producers.replay(stored, -1));
         return producers;
     }
 

@@ -179,7 +179,9 @@ final class ScriptedNode implements EffectHandler {
                         effect.logEndOffset(),
                         null,
                         List.of(),
-                        batches));
+                        batches,
+                        List.of(),
+                        0));
     }
 
     @Override
@@ -199,7 +201,9 @@ final class ScriptedNode implements EffectHandler {
                         state.logEndOffset(),
                         diverging,
                         List.of(),
-                        ByteBuffer.allocate(0)));
+                        ByteBuffer.allocate(0),
+                        List.of(),
+                        0));
     }
 
     @Override
@@ -221,7 +225,9 @@ final class ScriptedNode implements EffectHandler {
                         effect.logEndOffset(),
                         effect.diverging(),
                         producers,
-                        ByteBuffer.allocate(0)));
+                        ByteBuffer.allocate(0),
+                        List.of(),
+                        0));
     }
 
     private static String knowing(@Nullable List<ProducerStates.Snapshot> producers) {
@@ -273,7 +279,9 @@ final class ScriptedNode implements EffectHandler {
                         effect.logEndOffset(),
                         null,
                         List.of(),
-                        ByteBuffer.allocate(0)));
+                        ByteBuffer.allocate(0),
+                        List.of(),
+                        0));
     }
 
     @Override

@@ -34,7 +34,8 @@ class TrimmedTransactionFailoverTest {
         RecordBatch.setTransactional(batch, true);
         successor.replyBatches(fetchId(successor.assign(assigned().leader(2))), 1, 4, batch);
         long fetchId = fetchId(successor.appended(4));
-        successor.reply(new FetchReply(fetchId, null, 1, 4, 2, 5, null, List.of(), ByteBuffer.allocate(0)));
+        successor.reply(
+                new FetchReply(fetchId, null, 1, 4, 2, 5, null, List.of(), ByteBuffer.allocate(0), List.of(), 0));
 
         successor.assign(assigned().epochs(2, 2).isr(1, 3));
         successor.tick(1);

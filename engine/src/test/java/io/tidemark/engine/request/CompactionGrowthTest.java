@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.Compactor;
+import io.tidemark.engine.log.Policies;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.runtime.SteppedBroker;
 import io.tidemark.record.BatchBuilder;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Batches of tombstones that were accepted just within a limit, and have outgrown it with the longest delete horizon. */
 class CompactionGrowthTest {
-    private static final CompactionPolicy POLICY = new CompactionPolicy(Long.MAX_VALUE, 0, 32 << 20, Long.MAX_VALUE);
+    private static final CompactionPolicy POLICY = Policies.plain(Long.MAX_VALUE, 0, 32 << 20, Long.MAX_VALUE);
 
     private static ByteBuffer compacted(Compression codec, int records, int keyBytes, int limitBytes)
             throws IOException {

@@ -61,7 +61,8 @@ class ReplicaWireTest {
                 logStartOffset,
                 highWatermark,
                 wantsProducers,
-                hasReaders);
+                hasReaders,
+                0);
         PartitionKey key = new PartitionKey(new UUID(1, 2), 7);
 
         ReplicaFetchPartition arrived = ReplicaFetchPartition.parseFrom(

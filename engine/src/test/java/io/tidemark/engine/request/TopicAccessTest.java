@@ -16,6 +16,7 @@ import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.metadata.recovery.RecoveredImage;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.TierIdentity;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -47,7 +48,10 @@ class TopicAccessTest {
                 1,
                 RecoveryState.RECOVERED,
                 -1,
-                PartitionImage.NO_THROTTLE);
+                PartitionImage.NO_THROTTLE,
+                List.of(),
+                1,
+                Collections.emptySortedMap());
         TopicImage topic = new TopicImage(PRESENT, name, List.of(partition), new TreeMap<>());
         return new ClusterImage(
                 1,

@@ -9,6 +9,7 @@ import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.LogStore;
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.Policies;
 import io.tidemark.engine.log.chronicle.ChronicleLogStore;
 import io.tidemark.engine.replication.MarkerRuns;
 import io.tidemark.engine.replication.ProducerStates;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A transaction begins in the sealed segment and ends at offset 2, in the active one. Another has offsets 3 and 4. */
 class AppliedMarkersTest {
-    private static final CompactionPolicy POLICY = new CompactionPolicy(1_000, 0, 1 << 20, Long.MAX_VALUE);
+    private static final CompactionPolicy POLICY = Policies.plain(1_000, 0, 1 << 20, Long.MAX_VALUE);
 
     private final long nowMs = System.currentTimeMillis();
     private final ProducerStates states = new ProducerStates();

@@ -3,6 +3,7 @@ package io.tidemark.engine.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.engine.group.ClassicSettings;
 import io.tidemark.engine.group.GroupReply;
 import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.group.GroupSettings;
@@ -44,7 +45,7 @@ class FreshTopicsTest {
             broker.apply(metadata.image);
             GroupHost host = new GroupHost(
                     new GroupHost.Settings(
-                            new GroupSettings(3_000, 500, 1_000_000, 100, 1 << 20),
+                            new GroupSettings(3_000, 500, 1_000_000, 100, 1 << 20, ClassicSettings.DEFAULTS),
                             1,
                             1,
                             OffsetsTopic.MIN_INSYNC_REPLICAS),

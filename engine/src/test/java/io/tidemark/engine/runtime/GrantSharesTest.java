@@ -3,6 +3,7 @@ package io.tidemark.engine.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.engine.group.ClassicSettings;
 import io.tidemark.engine.group.GroupReply;
 import io.tidemark.engine.group.GroupSettings;
 import io.tidemark.engine.group.KafkaGroupRequest.Identity;
@@ -44,7 +45,7 @@ class GrantSharesTest {
 
     @Test
     void offsetsThatWaitForAGrantCountTowardsTheirUsersShare() {
-        GroupSettings settings = new GroupSettings(3_000, 500, 1_000_000, 100, 1 << 20);
+        GroupSettings settings = new GroupSettings(3_000, 500, 1_000_000, 100, 1 << 20, ClassicSettings.DEFAULTS);
         GroupHost host = new GroupHost(
                 new GroupHost.Settings(settings, 1, 3, OffsetsTopic.MIN_INSYNC_REPLICAS),
                 1,

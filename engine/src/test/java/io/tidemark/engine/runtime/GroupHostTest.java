@@ -3,6 +3,7 @@ package io.tidemark.engine.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.engine.group.ClassicSettings;
 import io.tidemark.engine.group.GroupSettings;
 import org.junit.jupiter.api.Test;
 
@@ -11,7 +12,7 @@ class GroupHostTest {
     @SuppressWarnings("NullAway") // A host that is never started needs no partitions, thread or clock.
     void createsTheOffsetsTopicOnlyOnceItKnowsTheBrokers() {
         RecordingMetadata metadata = new RecordingMetadata();
-        GroupSettings groups = new GroupSettings(3_000, 500, 1_000_000, 100, 1 << 20);
+        GroupSettings groups = new GroupSettings(3_000, 500, 1_000_000, 100, 1 << 20, ClassicSettings.DEFAULTS);
         GroupHost host = new GroupHost(
                 new GroupHost.Settings(groups, 1, 3, OffsetsTopic.MIN_INSYNC_REPLICAS), 1, metadata, null, null, null);
 

@@ -3,6 +3,7 @@ package io.tidemark.engine.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.engine.group.ClassicSettings;
 import io.tidemark.engine.group.GroupReply;
 import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.group.GroupSettings;
@@ -18,7 +19,10 @@ class GroupMarkerAdmissionTest {
     void pendingRequestsOfClientsDoNotKeepOutTheMarkerOfATransaction() {
         GroupHost host = new GroupHost(
                 new GroupHost.Settings(
-                        new GroupSettings(3_000, 500, 1_000_000, 100, 1 << 20), 1, 3, OffsetsTopic.MIN_INSYNC_REPLICAS),
+                        new GroupSettings(3_000, 500, 1_000_000, 100, 1 << 20, ClassicSettings.DEFAULTS),
+                        1,
+                        3,
+                        OffsetsTopic.MIN_INSYNC_REPLICAS),
                 1,
                 new RecordingMetadata(),
                 null,

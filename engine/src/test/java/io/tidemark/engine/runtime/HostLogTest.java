@@ -187,7 +187,7 @@ class HostLogTest {
         megabyte.append(1, null, new byte[1_000_000], List.of());
         int count = 0;
         for (flushes.clear(); flushes.isEmpty(); count++) {
-            loaded.append(new Effect.AppendBatch(count, count + 1, count, megabyte.build(count, 0)));
+            loaded.append(new Effect.AppendBatch(count, count + 1, count, megabyte.build(count, 0), ArrivalStamp.NONE));
         }
         return count;
     }
@@ -290,7 +290,7 @@ class HostLogTest {
 
         BatchBuilder builder = new BatchBuilder(Compression.NONE);
         builder.append(1, null, new byte[1], List.of());
-        log().append(new Effect.AppendBatch(10, 11, 3, builder.build(10, 7)));
+        log().append(new Effect.AppendBatch(10, 11, 3, builder.build(10, 7), ArrivalStamp.NONE));
 
         assertThat(log().port().epochs()).containsExactly(new EpochStart(0, 0), new EpochStart(7, 3));
     }
@@ -343,7 +343,7 @@ class HostLogTest {
 
     @Test
     void aResetLogKeepsTheProducerStateItIsGiven() throws IOException {
-        Snapshot producer = new Snapshot(PRODUCER, (short) 0, List.of(new ProducerStates.Batch(0, 0, 3)));
+        Snapshot producer = new Snapshot(PRODUCER, (short) 0, List.of(new ProducerStates.Batch(0, 0, 3)), -1);
 
         log().restart(new Effect.RestartLog(9, List.of(producer)));
 
@@ -376,7 +376,7 @@ class HostLogTest {
     void aReadByAnotherThreadOfBeforeACutIsThrownAway() {
         Outcome outcome = new Outcome();
 
-        log().reads().serve(new Effect.ServeFetch(1, 0, 1_000, 3, 7, 3, 0, 3), outcome);
+        log().reads().serve(new Effect.ServeFetch(1, 0, 1_000, 3, 7, 3, 0, 3, 0, 0, false, 3), outcome);
         log().truncate(new Effect.TruncateLog(1, 8));
         shard.runOnce();
 
@@ -385,8 +385,8 @@ class HostLogTest {
 
     @Test
     void aFollowerThatKeepsUpIsServedWithoutTheLogUntilTheNextTick() {
-        log().append(new Effect.AppendBatch(3, 4, 3, produced(3, 0)));
-        Effect.ServeFetch fetch = new Effect.ServeFetch(1, 3, 1_000, 4, 7, 3, 0, 4);
+        log().append(new Effect.AppendBatch(3, 4, 3, produced(3, 0), ArrivalStamp.NONE));
+        Effect.ServeFetch fetch = new Effect.ServeFetch(1, 3, 1_000, 4, 7, 3, 0, 4, 0, 0, false, 3);
         Outcome atOnce = new Outcome();
         Outcome later = new Outcome();
 
@@ -402,12 +402,12 @@ class HostLogTest {
 
     @Test
     void whatWasDeletedIsNotServedAlthoughItCameAMomentAgo() throws IOException {
-        log().append(new Effect.AppendBatch(3, 4, 3, produced(3, 0)));
-        log().append(new Effect.AppendBatch(4, 5, 4, produced(4, 1)));
+        log().append(new Effect.AppendBatch(3, 4, 3, produced(3, 0), ArrivalStamp.NONE));
+        log().append(new Effect.AppendBatch(4, 5, 4, produced(4, 1), ArrivalStamp.NONE));
         log().port().trimTo(4);
         Outcome outcome = new Outcome();
 
-        log().reads().serve(new Effect.ServeFetch(1, 3, 1_000, 5, 7, 3, 4, 5), outcome);
+        log().reads().serve(new Effect.ServeFetch(1, 3, 1_000, 5, 7, 3, 4, 5, 0, 0, false, 3), outcome);
         shard.runOnce();
 
         assertThat(outcome.endOffset).isEqualTo(-1);
@@ -419,7 +419,7 @@ class HostLogTest {
         Outcome outcome = new Outcome();
         outcome.isUnreadable = true;
 
-        log().reads().serve(new Effect.ServeFetch(1, 0, 1_000, 3, 7, 3, 0, 3), outcome);
+        log().reads().serve(new Effect.ServeFetch(1, 0, 1_000, 3, 7, 3, 0, 3, 0, 0, false, 3), outcome);
         shard.runOnce();
         shard.runOnce();
 

@@ -158,7 +158,7 @@ class HostShortageTest {
     @Test
     void aReadIsRefusedAndTheReplicaStays() throws Exception {
         failures.put("readVerified", new IOException("Map failed"));
-        host.log.reads().serve(new Effect.ServeFetch(1, 0, 1_000, 3, 7, 3, 0, 3), new Caller());
+        host.log.reads().serve(new Effect.ServeFetch(1, 0, 1_000, 3, 7, 3, 0, 3, 0, 0, false, 3), new Caller());
         endShortage();
 
         assertThat(errors).containsExactly(ReplicaError.LOG_OFFLINE);
@@ -176,7 +176,7 @@ class HostShortageTest {
 
     @Test
     void aFaultWhileAColdReadIsCopiedStopsTheReplicaAndNotTheShard() {
-        host.log.reads().serve(new Effect.ServeFetch(1, 0, 1_000, 3, 7, 3, 0, 3), new Caller());
+        host.log.reads().serve(new Effect.ServeFetch(1, 0, 1_000, 3, 7, 3, 0, 3, 0, 0, false, 3), new Caller());
         shard.runOnce();
 
         assertThat(errors).containsExactly(ReplicaError.LOG_OFFLINE);

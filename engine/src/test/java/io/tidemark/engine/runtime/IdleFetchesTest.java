@@ -27,7 +27,7 @@ class IdleFetchesTest {
                     idle.onReply(key, EMPTY);
                     return idle.onSend(
                             key,
-                            new Effect.SendFetch(id, 2, 0, offset, 0, OptionalInt.empty(), 0, offset, false, false));
+                            new Effect.SendFetch(id, 2, 0, offset, 0, OptionalInt.empty(), 0, offset, false, false, 0));
                 })
                 .toArray();
     }
@@ -44,7 +44,7 @@ class IdleFetchesTest {
         poll(FIRST, 0, 2);
         poll(SECOND, 0, 2);
 
-        idle.onReply(FIRST, new FetchReply(1, null, 0, 1, 0, 1, null, List.of(), ByteBuffer.allocate(1)));
+        idle.onReply(FIRST, new FetchReply(1, null, 0, 1, 0, 1, null, List.of(), ByteBuffer.allocate(1), List.of(), 0));
 
         assertThat(poll(SECOND, 0, 3)).containsOnly(1);
         assertThat(poll(FIRST, 1, 2)).containsExactly(1, 64);

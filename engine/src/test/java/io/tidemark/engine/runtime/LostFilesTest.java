@@ -36,6 +36,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -276,7 +277,10 @@ class LostFilesTest {
                 2,
                 RecoveryState.RECOVERED,
                 lastUncleanLeaderEpoch,
-                PartitionImage.NO_THROTTLE);
+                PartitionImage.NO_THROTTLE,
+                List.of(),
+                1,
+                Collections.emptySortedMap());
     }
 
     private void assertLeavesAndRefetchesFrom(long offset) {

@@ -119,7 +119,10 @@ class MirrorFollowerTest {
         long fetchId = broker.sender.lastFetch().fetch().fetchId();
         broker.sender
                 .lastListener()
-                .onReply(KEY, new FetchReply(fetchId, null, 1, offset + 1, 0, offset + 1, null, List.of(), batch));
+                .onReply(
+                        KEY,
+                        new FetchReply(
+                                fetchId, null, 1, offset + 1, 0, offset + 1, null, List.of(), batch, List.of(), 0));
         broker.run();
     }
 

@@ -485,7 +485,8 @@ class PartitionDirectoryTest {
         assertThat(sender.opened).containsExactly(2);
         long fetchId = sender.lastFetch().fetch().fetchId();
 
-        sender.lastListener().onReply(KEY, new FetchReply(fetchId, null, 0, 0, 0, 1, null, List.of(), batch(0, 0)));
+        sender.lastListener()
+                .onReply(KEY, new FetchReply(fetchId, null, 0, 0, 0, 1, null, List.of(), batch(0, 0), List.of(), 0));
         run();
 
         assertThat(snapshot().state().logEndOffset()).isEqualTo(1);
@@ -499,7 +500,8 @@ class PartitionDirectoryTest {
         damaged.put(damaged.limit() - 2, (byte) (damaged.get(damaged.limit() - 2) + 1));
         long fetchId = sender.lastFetch().fetch().fetchId();
 
-        sender.lastListener().onReply(KEY, new FetchReply(fetchId, null, 0, 0, 0, 1, null, List.of(), damaged));
+        sender.lastListener()
+                .onReply(KEY, new FetchReply(fetchId, null, 0, 0, 0, 1, null, List.of(), damaged, List.of(), 0));
         run();
 
         assertThat(snapshot().state().logEndOffset()).isZero();

@@ -140,7 +140,9 @@ class QuietPartitionsTest {
         follow();
 
         long fetchId = broker.sender.lastFetch().fetch().fetchId();
-        broker.sender.lastListener().onReply(KEY, new FetchReply(fetchId, null, 1, 1, 0, 1, null, List.of(), batch(1)));
+        broker.sender
+                .lastListener()
+                .onReply(KEY, new FetchReply(fetchId, null, 1, 1, 0, 1, null, List.of(), batch(1), List.of(), 0));
         pass(RECOUNT_MS);
 
         assertThat(shard.producerQuota().counted()).isOne();

@@ -12,6 +12,7 @@ import io.tidemark.metadata.image.RecoveryState;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
@@ -165,7 +166,8 @@ class ReplicaFetchersTest {
     }
 
     private void fetch(PartitionKey key) {
-        fetchers.fetch(key, new Effect.SendFetch(++fetchId, 2, 4, offset, 0, OptionalInt.empty(), 0, 0, false, false));
+        fetchers.fetch(
+                key, new Effect.SendFetch(++fetchId, 2, 4, offset, 0, OptionalInt.empty(), 0, 0, false, false, 0));
         fetchers.run();
     }
 
@@ -173,7 +175,8 @@ class ReplicaFetchersTest {
         BatchBuilder builder = new BatchBuilder(Compression.NONE);
         builder.append(1, null, new byte[BATCH_RECORD_BYTES], List.of());
         ByteBuffer batch = builder.build(0, 4);
-        sender.lastListener().onReply(key, new FetchReply(fetchId, null, 4, 0, 0, 1, null, List.of(), batch));
+        sender.lastListener()
+                .onReply(key, new FetchReply(fetchId, null, 4, 0, 0, 1, null, List.of(), batch, List.of(), 0));
     }
 
     /** Partitions of the fetches sent since this was asked last. */
@@ -200,7 +203,10 @@ class ReplicaFetchersTest {
                 1,
                 RecoveryState.RECOVERED,
                 -1,
-                throttleBytesPerS);
+                throttleBytesPerS,
+                List.of(),
+                1,
+                Collections.emptySortedMap());
         return TestCluster.image(20, TestCluster.topic(added, TestCluster.partition(2, 4, 5, List.of(2, 1))));
     }
 }

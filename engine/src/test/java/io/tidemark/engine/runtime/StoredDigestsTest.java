@@ -8,6 +8,7 @@ import io.tidemark.engine.Polling;
 import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.Policies;
 import io.tidemark.engine.log.chronicle.ChronicleLogStore;
 import io.tidemark.engine.log.internal.DigestTable;
 import io.tidemark.engine.log.internal.RecordDigest;
@@ -70,7 +71,7 @@ class StoredDigestsTest {
     void compactionSavesDigestsBeforeACrashCanLoseThemAndDeletionKeepsThem() throws IOException {
         write(3, ArrivalStamp.EXACT);
         roll();
-        log.compact(new CompactionPolicy(0, 0, 1 << 20, Long.MAX_VALUE), 0, log.logEndOffset());
+        log.compact(Policies.plain(0, 0, 1 << 20, Long.MAX_VALUE), 0, log.logEndOffset());
         log.discard();
         restart(true);
         assertThat(log.compactedEndOffset()).isGreaterThanOrEqualTo(3);
@@ -90,7 +91,7 @@ class StoredDigestsTest {
             log.append(lost.build(offset, 0), offset, ArrivalStamp.of(1_000, ArrivalStamp.EXACT));
         }
         roll();
-        CompactionPolicy policy = new CompactionPolicy(0, 0, 1 << 20, Long.MAX_VALUE);
+        CompactionPolicy policy = Policies.plain(0, 0, 1 << 20, Long.MAX_VALUE);
         log.compact(policy, 0, log.logEndOffset());
         log.truncateTo(0, 0);
         write(3, ArrivalStamp.EXACT);

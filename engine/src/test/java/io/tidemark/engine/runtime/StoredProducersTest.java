@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.Policies;
 import io.tidemark.engine.log.chronicle.ChronicleLogStore;
 import io.tidemark.engine.replication.ProducerStates.Snapshot;
 import io.tidemark.record.ArrivalStamp;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Producer state in real log files, across restarts, deletion and compaction. */
 class StoredProducersTest {
     private static final long EXPIRY_MS = 60_000;
-    private static final CompactionPolicy POLICY = new CompactionPolicy(0, 0, 1 << 20, Long.MAX_VALUE);
+    private static final CompactionPolicy POLICY = Policies.plain(0, 0, 1 << 20, Long.MAX_VALUE);
 
     private final AtomicLong nowMs = new AtomicLong(System.currentTimeMillis());
 

@@ -10,6 +10,7 @@ import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.LogStore;
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.Policies;
 import io.tidemark.engine.log.chronicle.ChronicleLogStore;
 import io.tidemark.engine.log.memory.MemoryLogStore;
 import io.tidemark.engine.replication.Effect;
@@ -156,7 +157,7 @@ class StoredTransactionsTest {
 
     private void compact() throws IOException {
         states.forgetMarkersBelow(log.compactedEndOffset());
-        CompactionPolicy policy = new CompactionPolicy(DELETE_RETENTION_MS, 0, 1 << 20, Long.MAX_VALUE);
+        CompactionPolicy policy = Policies.plain(DELETE_RETENTION_MS, 0, 1 << 20, Long.MAX_VALUE);
         log.compact(
                 policy.dropping(new AbortedLookup(log, states.markers(), MirrorCuts.Visibility.ALL)),
                 nowMs.get(),
@@ -367,8 +368,9 @@ class StoredTransactionsTest {
         CommittedReader reader = new CommittedReader();
         long end = history.size();
 
+        var fetch = new Effect.ServeFetch(1, 0, maxBytes, stableOffset(), 0, end, 0, end, 0, 0, false, end);
         new HostReads(source, new TruncationCounter(), faults, shard, logThread::add, this::fold)
-                .serve(new Effect.ServeFetch(1, 0, maxBytes, stableOffset(), 0, end, 0, end), reader, states.markers());
+                .serve(fetch, reader, states.markers());
         meanwhile.run();
         logThread.forEach(Runnable::run);
         shard.runOnce();
@@ -464,8 +466,8 @@ class StoredTransactionsTest {
         for (long offset = 1; offset < 20_000; offset += 2) {
             ByteBuffer marker = new TransactionMarker(1, (short) 0, offset, false, 0).toBatch(offset - 1);
             RecordBatch.setBaseOffset(marker, offset);
-            many.replay(filler);
-            many.replay(marker);
+            many.replay(filler, -1);
+            many.replay(marker, -1);
         }
 
         assertThat(many.position() >> 20).isEqualTo(20);

@@ -8,6 +8,7 @@ import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.RecoveryState;
 import io.tidemark.metadata.image.TopicImage;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -52,7 +53,10 @@ public final class TestCluster {
                 Math.min(2, isr.size()),
                 RecoveryState.RECOVERED,
                 -1,
-                PartitionImage.NO_THROTTLE);
+                PartitionImage.NO_THROTTLE,
+                List.of(),
+                1,
+                Collections.emptySortedMap());
     }
 
     /** The partition without a replica on broker 1. */
@@ -70,7 +74,10 @@ public final class TestCluster {
                 2,
                 RecoveryState.RECOVERED,
                 -1,
-                PartitionImage.NO_THROTTLE);
+                PartitionImage.NO_THROTTLE,
+                List.of(),
+                1,
+                Collections.emptySortedMap());
     }
 
     /** A partition without a leader that only brokers which may have lost records could lead. */
@@ -88,7 +95,10 @@ public final class TestCluster {
                 2,
                 RecoveryState.RECOVERED,
                 -1,
-                PartitionImage.NO_THROTTLE);
+                PartitionImage.NO_THROTTLE,
+                List.of(),
+                1,
+                Collections.emptySortedMap());
     }
 
     static TopicImage flushedTopic(PartitionImage... partitions) {

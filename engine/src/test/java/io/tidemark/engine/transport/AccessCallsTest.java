@@ -27,7 +27,8 @@ class AccessCallsTest {
     @ParameterizedTest
     @EnumSource(names = {"AUTHORIZATION_MODE_OFF", "AUTHORIZATION_MODE_AUDIT", "AUTHORIZATION_MODE_ENFORCE"})
     void aStartingNodeServesItsSecurityTablesToNobody(AuthorizationMode mode) {
-        AclAuthorizer authorizer = new AclAuthorizer(mode, Set.of(ADMIN), AuditLog.NONE, ShareRefusals.NONE);
+        AclAuthorizer authorizer =
+                new AclAuthorizer(mode, Set.of(ADMIN), AuditLog.NONE, ShareRefusals.NONE, Set.of(ADMIN));
         AccessCalls calls = new AccessCalls(authorizer);
         List<MethodDescriptor<?, ?>> methods = List.of(
                 SecurityServiceGrpc.getDescribeAclsMethod(),

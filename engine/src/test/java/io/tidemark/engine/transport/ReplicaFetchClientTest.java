@@ -28,7 +28,7 @@ class ReplicaFetchClientTest {
     private static final int LEADER = 2;
     private static final List<PartitionFetch> FETCHES = List.of(new PartitionFetch(
             new PartitionKey(new UUID(1, 2), 0),
-            new Effect.SendFetch(1, LEADER, 0, 0, 0, OptionalInt.empty(), 0, 0, false, false)));
+            new Effect.SendFetch(1, LEADER, 0, 0, 0, OptionalInt.empty(), 0, 0, false, false, 0)));
 
     private final EventLoops loops = new EventLoops(1, NodeMemory.of(MemoryLimits.ofJvm()), null);
     private final ReplicaFetchClient client = new ReplicaFetchClient(

@@ -31,8 +31,8 @@ class StartingNodeListingsTest {
             AdminServiceGrpc.getDescribeConfigsMethod(),
             SecurityServiceGrpc.getDescribeAclsMethod());
 
-    private final AclAuthorizer authorizer =
-            new AclAuthorizer(AuthorizationMode.AUTHORIZATION_MODE_OFF, Set.of(), AuditLog.NONE, ShareRefusals.NONE);
+    private final AclAuthorizer authorizer = new AclAuthorizer(
+            AuthorizationMode.AUTHORIZATION_MODE_OFF, Set.of(), AuditLog.NONE, ShareRefusals.NONE, Set.of());
     private final AdminRequests requests = new AdminRequests(ControlPermissionsTest.backend(authorizer));
 
     @Test

@@ -75,7 +75,7 @@ class KafkaLoginTest {
     private static ConnectionLimits limitOfOne() {
         ConnectionLimits limits = new ConnectionLimits(new MemoryLimits(160 << 10, 1 << 30), true);
         limits.shareAmongUsers(new AclAuthorizer(
-                AuthorizationMode.AUTHORIZATION_MODE_ENFORCE, Set.of(), AuditLog.NONE, (limit, user) -> {}));
+                AuthorizationMode.AUTHORIZATION_MODE_ENFORCE, Set.of(), AuditLog.NONE, (limit, user) -> {}, Set.of()));
         return limits;
     }
 

@@ -59,7 +59,12 @@ public final class BackupCommands {
             @Nullable Drill failover,
             @Nullable UUID locationId,
             @Nullable Drill prune) {
-        /** A result of anything but a prune. */
+        /**
+         * A result of anything but a prune.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
         public Result(
                 UUID topicId,
                 long restorableUntilMs,
@@ -71,7 +76,12 @@ public final class BackupCommands {
             this(topicId, restorableUntilMs, drill, copy, leaderLoss, failover, locationId, null);
         }
 
-        /** A result that names no repository. */
+        /**
+         * A result that names no repository.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
         public Result(
                 UUID topicId,
                 long restorableUntilMs,
@@ -82,12 +92,22 @@ public final class BackupCommands {
             this(topicId, restorableUntilMs, drill, copy, leaderLoss, failover, null);
         }
 
-        /** A result of a backup run, a restore drill or a mirror. */
+        /**
+         * A result of a backup run, a restore drill or a mirror.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
         public Result(UUID topicId, long restorableUntilMs, @Nullable Drill drill, @Nullable Copy copy) {
             this(topicId, restorableUntilMs, drill, copy, null, null);
         }
 
-        /** A result of a backup run or a restore drill. */
+        /**
+         * A result of a backup run or a restore drill.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
         public Result(UUID topicId, long restorableUntilMs, @Nullable Drill drill) {
             this(topicId, restorableUntilMs, drill, null);
         }

@@ -108,7 +108,12 @@ public record PartitionImage(
                 Collections.emptySortedMap());
     }
 
-    /** A partition without unverified replicas. */
+    /**
+     * A partition without unverified replicas.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
     public PartitionImage(
             List<Integer> replicas,
             List<Integer> adding,

@@ -22,6 +22,7 @@ import io.tidemark.v1.ControllerTerm;
 import io.tidemark.v1.DrillAction;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.GroupConfigRecord;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -121,8 +122,8 @@ final class Samples {
                         List.of(new ClusterCommand.ReplicaChange(key, List.of(4, 2), 10_000_000L))));
         commands.put(
                 "record-backups",
-                new BackupCommands.RecordBackups(
-                        List.of(new BackupCommands.Result(key.topicId(), 1_000, new BackupCommands.Drill(true, 20)))));
+                new BackupCommands.RecordBackups(List.of(new BackupCommands.Result(
+                        key.topicId(), 1_000, new BackupCommands.Drill(true, 20), null, null, null, null, null))));
         commands.put(
                 "change-drill",
                 new DrillCommands.ChangeDrill(DrillAction.DRILL_ACTION_PREPARE, key.topicId(), 2, 5_000));
@@ -209,7 +210,10 @@ final class Samples {
                 2,
                 RecoveryState.RECOVERING,
                 6,
-                10_000_000L);
+                10_000_000L,
+                List.of(),
+                1,
+                Collections.emptySortedMap());
     }
 
     static PartitionImage offline() {
@@ -226,7 +230,10 @@ final class Samples {
                 1,
                 RecoveryState.RECOVERED,
                 -1,
-                PartitionImage.NO_THROTTLE);
+                PartitionImage.NO_THROTTLE,
+                List.of(),
+                1,
+                Collections.emptySortedMap());
     }
 
     static ClusterImage image() {

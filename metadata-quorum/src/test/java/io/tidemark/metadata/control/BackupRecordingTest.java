@@ -38,7 +38,8 @@ class BackupRecordingTest {
     }
 
     private Decision record(UUID id, long untilMs, @Nullable Drill drill) {
-        return apply(new BackupCommands.RecordBackups(List.of(new Result(id, untilMs, drill))));
+        return apply(new BackupCommands.RecordBackups(
+                List.of(new Result(id, untilMs, drill, null, null, null, null, null))));
     }
 
     private BackupStatus row() {
@@ -115,7 +116,7 @@ class BackupRecordingTest {
 
     private void recordFrom(int location, long untilMs) {
         apply(new BackupCommands.RecordBackups(
-                List.of(new Result(topicId, untilMs, null, null, null, null, new UUID(7, location)))));
+                List.of(new Result(topicId, untilMs, null, null, null, null, new UUID(7, location), null))));
     }
 
     @Test
@@ -132,7 +133,8 @@ class BackupRecordingTest {
 
     @Test
     void anOversizedReceiptIsRefused() {
-        Result result = new Result(topicId, 0, null, new BackupCommands.Copy("x".repeat(256), "dr", 0));
+        Result result =
+                new Result(topicId, 0, null, new BackupCommands.Copy("x".repeat(256), "dr", 0), null, null, null, null);
         assertThatThrownBy(() -> BackupCommands.read(RecordBackupsRequest.newBuilder()
                         .addStatuses(result.toRow())
                         .build()))
@@ -140,8 +142,8 @@ class BackupRecordingTest {
     }
 
     private void recordCopy(String clusterId, long ageMs) {
-        apply(new BackupCommands.RecordBackups(
-                List.of(new Result(topicId, 0, null, new BackupCommands.Copy(clusterId, "dr", ageMs)))));
+        apply(new BackupCommands.RecordBackups(List.of(new Result(
+                topicId, 0, null, new BackupCommands.Copy(clusterId, "dr", ageMs), null, null, null, null))));
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.RecoveryState;
 import io.tidemark.v1.ErrorCode;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -224,6 +225,9 @@ class ConfigDeciderTest {
                 before.minIsr(),
                 RecoveryState.RECOVERED,
                 before.lastUncleanLeaderEpoch(),
-                PartitionImage.NO_THROTTLE);
+                PartitionImage.NO_THROTTLE,
+                List.of(),
+                1,
+                Collections.emptySortedMap());
     }
 }

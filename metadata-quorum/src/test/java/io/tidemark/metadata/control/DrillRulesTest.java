@@ -152,7 +152,7 @@ class DrillRulesTest {
             applyAt(
                     timeMs,
                     new BackupCommands.RecordBackups(
-                            List.of(new BackupCommands.Result(topic, 0, drill, null, drill, drill))));
+                            List.of(new BackupCommands.Result(topic, 0, drill, null, drill, drill, null, null))));
         }
         BackupStatus row =
                 Objects.requireNonNull(cluster.image.rows(BackupCommands.TABLE).get(topic));

@@ -12,6 +12,7 @@ import io.tidemark.metadata.command.CommandAnswer.PartitionOutcome;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.RecoveryState;
 import io.tidemark.v1.ErrorCode;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -207,7 +208,10 @@ class IsrRulesTest {
                 2,
                 RecoveryState.RECOVERED,
                 -1,
-                PartitionImage.NO_THROTTLE));
+                PartitionImage.NO_THROTTLE,
+                List.of(),
+                1,
+                Collections.emptySortedMap()));
 
         cluster.alterIsr(1, 2, 0);
         assertThat(cluster.p0().removing()).containsExactly(1);

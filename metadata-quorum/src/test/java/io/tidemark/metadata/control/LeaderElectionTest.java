@@ -12,6 +12,7 @@ import io.tidemark.metadata.command.ClusterCommand.IsrProposal;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.RecoveryState;
 import io.tidemark.v1.ErrorCode;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -74,7 +75,10 @@ class LeaderElectionTest {
                 1,
                 RecoveryState.RECOVERED,
                 -1,
-                PartitionImage.NO_THROTTLE));
+                PartitionImage.NO_THROTTLE,
+                List.of(),
+                1,
+                Collections.emptySortedMap()));
         lone.fence(2);
 
         lone.fence(1);
@@ -297,6 +301,9 @@ class LeaderElectionTest {
                 2,
                 RecoveryState.RECOVERED,
                 -1,
-                PartitionImage.NO_THROTTLE));
+                PartitionImage.NO_THROTTLE,
+                List.of(),
+                1,
+                Collections.emptySortedMap()));
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -174,7 +175,10 @@ class ClusterImagesTest {
                         2,
                         RecoveryState.RECOVERING,
                         3,
-                        PartitionImage.NO_THROTTLE));
+                        PartitionImage.NO_THROTTLE,
+                        List.of(),
+                        1,
+                        Collections.emptySortedMap()));
         ClusterImage before = withTopic(2);
         ClusterDelta delta = delta(5, 6, partitions);
 
@@ -252,6 +256,9 @@ class ClusterImagesTest {
                 2,
                 RecoveryState.RECOVERED,
                 -1,
-                PartitionImage.NO_THROTTLE);
+                PartitionImage.NO_THROTTLE,
+                List.of(),
+                1,
+                Collections.emptySortedMap());
     }
 }

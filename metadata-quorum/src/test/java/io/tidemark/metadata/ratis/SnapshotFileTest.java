@@ -19,6 +19,7 @@ import io.tidemark.v1.DemotionRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
@@ -100,7 +101,10 @@ class SnapshotFileTest {
                 2,
                 RecoveryState.RECOVERED,
                 -1,
-                PartitionImage.NO_THROTTLE);
+                PartitionImage.NO_THROTTLE,
+                List.of(),
+                1,
+                Collections.emptySortedMap());
         TreePMap<String, String> configs = TreePMap.singleton("retention.ms", "1000");
         BrokerImage broker = new BrokerImage(
                 1,

@@ -42,7 +42,12 @@ public record CopyStatus(
         MISDATED
     }
 
-    /** For a source without transactions. */
+    /**
+     * For a source without transactions.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
     public CopyStatus(
             String link,
             PartitionKey partition,

@@ -45,7 +45,12 @@ public record CopyTask(
         this(key, topic, leaderEpoch, owner, source, tombstoneRetentionMs, fork, chained, true, List.of());
     }
 
-    /** For a source topic that is an original. */
+    /**
+     * For a source topic that is an original.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
     public CopyTask(
             PartitionKey key,
             String topic,

@@ -41,7 +41,12 @@ public record LinkPlan(
         long throttleBytesPerS,
         List<CopyTask> tasks,
         Set<UUID> pausedTopics) {
-    /** Without paused topics. */
+    /**
+     * Without paused topics.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
     public LinkPlan(String name, Source source, boolean paused, long throttleBytesPerS, List<CopyTask> tasks) {
         this(name, source, paused, throttleBytesPerS, tasks, Collections.emptySet());
     }
@@ -51,7 +56,12 @@ public record LinkPlan(
     }
     /** A cluster and its address, whose servers end with the {@code brokers} that the cluster has advertised. */
     public record Source(SourceAddress address, String clusterId, List<String> brokers) {
-        /** Without known brokers. */
+        /**
+         * Without known brokers.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
         public Source(SourceAddress address, String clusterId) {
             this(address, clusterId, List.of());
         }

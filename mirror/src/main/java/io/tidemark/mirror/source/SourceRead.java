@@ -144,7 +144,12 @@ public sealed interface SourceRead {
             boolean hasTransactions,
             boolean lacksRecords,
             long requestedStartOffset) {
-        /** For a log whose start only retention and trims have raised. */
+        /**
+         * For a log whose start only retention and trims have raised.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
         public History(
                 List<Long> arrivalTimesMs,
                 long approximateEndOffset,
@@ -177,7 +182,12 @@ public sealed interface SourceRead {
             this(arrivalTimesMs, approximateEndOffset, completeUntilMs, compactedEndOffset, hasTransactions, false);
         }
 
-        /** For a cluster without transactions. */
+        /**
+         * For a cluster without transactions.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
         public History(
                 List<Long> arrivalTimesMs, long approximateEndOffset, long completeUntilMs, long compactedEndOffset) {
             this(arrivalTimesMs, approximateEndOffset, completeUntilMs, compactedEndOffset, false);

@@ -49,7 +49,9 @@ public final class OffsetsAtCut {
      *
      * @param value null for a deletion
      * @param mayReplaceUnread whether compaction may have removed the key's previous record before it was read
+     * @deprecated use {@link #add(GroupOffsetKey, GroupOffsetValue, boolean, long)}
      */
+    @Deprecated(since = "0.5.0")
     public void add(GroupOffsetKey key, @Nullable GroupOffsetValue value, boolean mayReplaceUnread) {
         add(key, value, mayReplaceUnread, 0);
     }

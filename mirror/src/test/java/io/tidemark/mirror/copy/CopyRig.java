@@ -16,6 +16,7 @@ import io.tidemark.v1.ImportResponse;
 import io.tidemark.v1.MirrorPartitionRecord;
 import io.tidemark.v1.SkippedOffsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,10 +84,11 @@ final class CopyRig implements CopyPorts, BatchSource, Clock {
                 .toList();
         loop.assign(List.of(new LinkPlan(
                 "m",
-                new LinkPlan.Source(SourceAddress.parse("source:1", Map.of()), "source"),
+                new LinkPlan.Source(SourceAddress.parse("source:1", Map.of()), "source", List.of()),
                 paused,
                 throttleBytesPerS,
-                tasks)));
+                tasks,
+                Collections.emptySet())));
     }
 
     /** Another broker takes over, with only the logs and the rows. */

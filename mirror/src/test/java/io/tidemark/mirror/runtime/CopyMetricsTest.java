@@ -13,6 +13,7 @@ import io.tidemark.mirror.copy.CopyTask;
 import io.tidemark.mirror.copy.LinkPlan;
 import io.tidemark.mirror.source.SourceAddress;
 import io.tidemark.mirror.source.SourcePartition;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -45,10 +46,20 @@ class CopyMetricsTest {
 
     @BeforeEach
     void leadOnePartition() {
-        var source = new LinkPlan.Source(SourceAddress.parse("source:1", Map.of()), "source");
+        var source = new LinkPlan.Source(SourceAddress.parse("source:1", Map.of()), "source", List.of());
         var partition = new SourcePartition("orders", new UUID(2, 2), 3);
-        var task = new CopyTask(KEY, "east.orders", 0, "mirror:dr", partition, Long.MAX_VALUE, CopyTask.Fork.NONE);
-        metrics.assign(List.of(new LinkPlan("dr", source, false, 0, List.of(task))));
+        var task = new CopyTask(
+                KEY,
+                "east.orders",
+                0,
+                "mirror:dr",
+                partition,
+                Long.MAX_VALUE,
+                CopyTask.Fork.NONE,
+                false,
+                true,
+                List.of());
+        metrics.assign(List.of(new LinkPlan("dr", source, false, 0, List.of(task), Collections.emptySet())));
     }
 
     @Test
@@ -100,7 +111,7 @@ class CopyMetricsTest {
 
     @Test
     void theLinksRecoveryPointCoversPartitionsBeyondTheDetailLimit() {
-        var source = new LinkPlan.Source(SourceAddress.parse("source:1", Map.of()), "source");
+        var source = new LinkPlan.Source(SourceAddress.parse("source:1", Map.of()), "source", List.of());
         var second = new PartitionKey(KEY.topicId(), 4);
         List<CopyTask> tasks = Stream.of(KEY, second)
                 .map(key -> new CopyTask(
@@ -110,12 +121,25 @@ class CopyMetricsTest {
                         "mirror:dr",
                         new SourcePartition("orders", new UUID(2, 2), key.partition()),
                         Long.MAX_VALUE,
-                        CopyTask.Fork.NONE))
+                        CopyTask.Fork.NONE,
+                        false,
+                        true,
+                        List.of()))
                 .toList();
-        metrics.assign(List.of(new LinkPlan("dr", source, false, 0, tasks)));
+        metrics.assign(List.of(new LinkPlan("dr", source, false, 0, tasks, Collections.emptySet())));
         metrics.onStatuses(List.of(
-                new CopyStatus("dr", KEY, CopyState.COPYING, "", 1, 1, nowMs, 0),
-                new CopyStatus("dr", second, CopyState.COPYING, "", 0, 1, nowMs - 9_000, 0)));
+                new CopyStatus("dr", KEY, CopyState.COPYING, "", 1, 1, nowMs, 0, nowMs, CopyStatus.Transactions.NONE),
+                new CopyStatus(
+                        "dr",
+                        second,
+                        CopyState.COPYING,
+                        "",
+                        0,
+                        1,
+                        nowMs - 9_000,
+                        0,
+                        nowMs - 9_000,
+                        CopyStatus.Transactions.NONE)));
 
         assertThat(registry.find(RECOVERY_POINT).gauges()).hasSize(1);
         assertThat(registry.get("tidemark.mirror.link.recovery.point.seconds")
@@ -125,8 +149,17 @@ class CopyMetricsTest {
     }
 
     private void report(long committed, long sourceEnd, long completeUntilMs) {
-        metrics.onStatuses(
-                List.of(new CopyStatus("dr", KEY, CopyState.COPYING, "", committed, sourceEnd, completeUntilMs, 0)));
+        metrics.onStatuses(List.of(new CopyStatus(
+                "dr",
+                KEY,
+                CopyState.COPYING,
+                "",
+                committed,
+                sourceEnd,
+                completeUntilMs,
+                0,
+                completeUntilMs,
+                CopyStatus.Transactions.NONE)));
     }
 
     private double gauge(String name) {

@@ -31,7 +31,8 @@ class SkipWarningsTest implements Clock {
         try {
             for (; nowMs < 200_000; nowMs += 500) {
                 long skipped = Math.min(100, nowMs / 500);
-                metrics.onStatuses(List.of(new CopyStatus("purged", KEY, CopyState.COPYING, "", 0, 0, 0, skipped)));
+                metrics.onStatuses(List.of(new CopyStatus(
+                        "purged", KEY, CopyState.COPYING, "", 0, 0, 0, skipped, 0, CopyStatus.Transactions.NONE)));
             }
         } finally {
             logger.detachAppender(log);

@@ -182,7 +182,7 @@ class CutsTest {
     private GroupSync groupSync(MirrorPartitionState state) {
         MirrorPartitionStatus copy =
                 status("t", state, CUT_MS).toBuilder().setSourceTopic("t").build();
-        return new GroupSync(west.follow(east).followed(), List.of(copy), 0);
+        return new GroupSync(west.follow(east).followed(), List.of(copy), 0, false);
     }
 
     @Test

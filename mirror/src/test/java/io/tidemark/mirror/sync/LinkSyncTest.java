@@ -180,7 +180,7 @@ class LinkSyncTest {
                 .setState(state)
                 .setEndOffset(10)
                 .build();
-        return new GroupSync(west.follow(east).followed(), List.of(partition), 100)
+        return new GroupSync(west.follow(east).followed(), List.of(partition), 100, false)
                 .decide(List.of(new SourceOffset("t", 0, sourceOffset, "")), local.build()).offsets().stream()
                         .map(OffsetToCommit::getOffset)
                         .toList();

@@ -21,9 +21,9 @@ class OffsetsAtCutTest {
 
     @Test
     void anOffsetOfATransactionWaitsForTheCut() {
-        offsets.add(KEY, value(1, 100), false);
-        offsets.add(KEY, value(2, 110), false);
-        offsets.add(KEY, value(3, 120), false);
+        offsets.add(KEY, value(1, 100), false, 0);
+        offsets.add(KEY, value(2, 110), false, 0);
+        offsets.add(KEY, value(3, 120), false, 0);
         assertThat(positions()).containsExactly(1L);
         assertThat(offsets.dueBy(109)).isEmpty();
         assertThat(offsets.dueBy(119)).isEqualTo(Map.of(KEY, value(2, 110)));
@@ -36,17 +36,17 @@ class OffsetsAtCutTest {
 
     @Test
     void aPlainCommitDoesNotPassTheInputOfATransactionThatWaits() {
-        offsets.add(KEY, value(1, 0), false);
-        offsets.add(KEY, value(2, 110), false);
-        offsets.add(KEY, value(3, 120), false);
-        offsets.add(KEY, value(4, 0), false);
+        offsets.add(KEY, value(1, 0), false, 0);
+        offsets.add(KEY, value(2, 110), false, 0);
+        offsets.add(KEY, value(3, 120), false, 0);
+        offsets.add(KEY, value(4, 0), false, 0);
         assertThat(positions()).containsExactly(1L);
 
         offsets.moveTo(119);
         assertThat(positions()).containsExactly(2L);
         offsets.moveTo(120);
         assertThat(positions()).containsExactly(4L);
-        offsets.add(KEY, value(5, 0), false);
+        offsets.add(KEY, value(5, 0), false, 0);
         assertThat(positions()).containsExactly(5L);
     }
 
@@ -76,20 +76,20 @@ class OffsetsAtCutTest {
 
     @Test
     void aRewindOrADeletionAppliesAtOnceAndReplacesWhatWaits() {
-        offsets.add(KEY, value(2, 100), false);
-        offsets.add(KEY, value(3, 110), false);
-        offsets.add(KEY, value(1, 0), false);
+        offsets.add(KEY, value(2, 100), false, 0);
+        offsets.add(KEY, value(3, 110), false, 0);
+        offsets.add(KEY, value(1, 0), false, 0);
         assertThat(positions()).containsExactly(1L);
         offsets.moveTo(200);
         assertThat(positions()).containsExactly(1L);
 
-        offsets.add(KEY, null, false);
+        offsets.add(KEY, null, false, 0);
         assertThat(offsets.groups()).isEmpty();
     }
 
     @Test
     void theCutSkipsTheTimesWhoseOffsetsWereCompactedAway() {
-        offsets.add(KEY, value(5, 150), true);
+        offsets.add(KEY, value(5, 150), true, 0);
 
         assertThat(offsets.canMoveTo(149)).isFalse();
         assertThat(offsets.canMoveTo(150)).isTrue();
@@ -98,7 +98,7 @@ class OffsetsAtCutTest {
     @Test
     void theCutSkipsTheTimesWhoseOffsetsDidNotFitInMemory() {
         int count = 2 * OffsetsAtCut.OFFSETS_MAX + 1;
-        IntStream.rangeClosed(1, count).forEach(number -> offsets.add(KEY, value(number, 100 + number), false));
+        IntStream.rangeClosed(1, count).forEach(number -> offsets.add(KEY, value(number, 100 + number), false, 0));
 
         assertThat(offsets.isFull()).isFalse();
         assertThat(offsets.canMoveTo(100 + count - 1)).isFalse();

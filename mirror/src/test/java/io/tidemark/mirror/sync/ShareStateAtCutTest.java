@@ -56,9 +56,9 @@ class ShareStateAtCutTest {
 
     @Test
     void anAcceptAboveTheStartOffsetWaitsUntilTheCutIsPastItByTheClockError() {
-        offsets.add(KEY, state(0, 1_000), false);
-        offsets.add(KEY, state(0, 11_000, 2), false);
-        offsets.add(KEY, state(3, 12_000), false);
+        offsets.add(KEY, state(0, 1_000), false, 0);
+        offsets.add(KEY, state(0, 11_000, 2), false, 0);
+        offsets.add(KEY, state(3, 12_000), false, 0);
 
         offsets.moveTo(11_000 + CommitTimes.CLOCK_ERROR_MS - 1);
         assertThat(inEffect()).containsExactly(0L);
@@ -70,11 +70,11 @@ class ShareStateAtCutTest {
 
     @Test
     void theFirstStateAndARewindDoNotWait() {
-        offsets.add(KEY, state(5, 11_000), false);
+        offsets.add(KEY, state(5, 11_000), false, 0);
         assertThat(inEffect()).containsExactly(5L);
 
-        offsets.add(KEY, state(9, 12_000), false);
-        offsets.add(KEY, state(1, 13_000), false);
+        offsets.add(KEY, state(9, 12_000), false, 0);
+        offsets.add(KEY, state(1, 13_000), false, 0);
         assertThat(inEffect()).containsExactly(1L);
         offsets.moveTo(12_500);
         assertThat(inEffect()).containsExactly(1L);
@@ -82,7 +82,7 @@ class ShareStateAtCutTest {
 
     @Test
     void aStateThatCompactionLeftIsNotTakenForTheFirst() {
-        offsets.add(KEY, state(5, 11_000), true);
+        offsets.add(KEY, state(5, 11_000), true, 0);
 
         assertThat(inEffect()).isEmpty();
         assertThat(offsets.canMoveTo(10_500)).isFalse();
@@ -90,9 +90,9 @@ class ShareStateAtCutTest {
 
     @Test
     void aStalledCutKeepsFewStatesAndNeverRunsAhead() {
-        offsets.add(KEY, state(0, 1_000), false);
+        offsets.add(KEY, state(0, 1_000), false, 0);
         for (int i = 1; i <= 1_000; i++) {
-            offsets.add(KEY, state(i, CUT_MS + i), false);
+            offsets.add(KEY, state(i, CUT_MS + i), false, 0);
         }
 
         Set<Long> seen = new HashSet<>();

@@ -194,7 +194,7 @@ final class SimLinkSync {
                         .build())
                 .toList();
         var pair = new TopicSync.Pair(topic, new SourceTopic(topic.name(), sourceId, offsets.size(), List.of()));
-        for (OffsetToCommit commit : new GroupSync(List.of(pair), copying, 0)
+        for (OffsetToCommit commit : new GroupSync(List.of(pair), copying, 0, false)
                 .decide(offsets, DescribeGroupResponse.getDefaultInstance())
                 .offsets()) {
             boolean clamped =

@@ -96,7 +96,12 @@ public record RestorePlan(
                         .toList());
     }
 
-    /** A plan without share groups and group configs. */
+    /**
+     * A plan without share groups and group configs.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
     public RestorePlan(
             long timeMs,
             List<TopicPlan> topics,

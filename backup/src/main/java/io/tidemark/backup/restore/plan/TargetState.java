@@ -27,7 +27,12 @@ public record TargetState(
         int rackCount,
         boolean hasTier,
         boolean hasOffsetGaps) {
-    /** A cluster without offset gaps. */
+    /**
+     * A cluster without offset gaps.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
     public TargetState(
             int brokerCount,
             OptionalLong usableBytes,

@@ -49,7 +49,12 @@ public final class AclAuthorizer implements Authorizer, ImageListener {
         this(mode, superUsers, audit, ShareRefusals.NONE);
     }
 
-    /** With a record of the refusals at shared limits. */
+    /**
+     * With a record of the refusals at shared limits.
+     *
+     * @deprecated use {@link #AclAuthorizer(AuthorizationMode, Set, AuditLog, ShareRefusals, Set)}
+     */
+    @Deprecated(since = "0.5.0")
     public AclAuthorizer(AuthorizationMode mode, Set<Principal> superUsers, AuditLog audit, ShareRefusals refusals) {
         this(mode, superUsers, audit, refusals, superUsers);
     }

@@ -8,11 +8,11 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.CompactionReport;
 import io.tidemark.engine.log.KeyedRecord;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.Policies;
 import io.tidemark.record.Compression;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -77,7 +77,7 @@ class BusyDeletionTest {
         log.append(KeyedRecord.batch(2, 0, Compression.NONE, "a=3"), 2);
         deleteAtSuffix.put(Thread.currentThread(), ".cleaned");
 
-        CompactionReport report = log.compact(new CompactionPolicy(0, 0, 1 << 20, Long.MAX_VALUE), 1000, 3);
+        CompactionReport report = log.compact(Policies.plain(0, 0, 1 << 20, Long.MAX_VALUE), 1000, 3);
 
         assertThat(report.bytesBefore()).isZero();
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.Policies;
 import io.tidemark.engine.log.chronicle.internal.files.CheckedFile;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Compacted segments take the place of others in one step, whatever happens meanwhile. */
 class CompactionSwapTest {
-    private static final CompactionPolicy POLICY = new CompactionPolicy(0, 0, 1 << 20, Long.MAX_VALUE);
+    private static final CompactionPolicy POLICY = Policies.plain(0, 0, 1 << 20, Long.MAX_VALUE);
 
     private LogFiles files;
 
@@ -153,7 +154,7 @@ class CompactionSwapTest {
     void goesNoFasterThanItMay() throws IOException {
         write(files.log(), 100, new Random(1));
         long startNanos = System.nanoTime();
-        files.log().compact(new CompactionPolicy(0, 0, 1 << 20, 400_000), 5000, 100);
+        files.log().compact(Policies.plain(0, 0, 1 << 20, 400_000), 5000, 100);
         // It reads about 80,000 bytes twice.
         assertThat(System.nanoTime() - startNanos).isGreaterThan(300_000_000L);
     }

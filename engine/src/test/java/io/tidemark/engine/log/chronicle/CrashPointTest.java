@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.tidemark.engine.log.BootId;
-import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.KeyedRecord;
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.Policies;
 import io.tidemark.engine.log.chronicle.FaultyFiles.Operation;
 import io.tidemark.engine.log.chronicle.VolatileDisk.Content;
 import io.tidemark.record.Compression;
@@ -182,7 +182,7 @@ class CrashPointTest {
                 case "epoch" -> log().appendEpoch(++epoch);
                 case "rest" -> log().rest();
                 case "house" -> Objects.requireNonNull(open).keepHouse();
-                case "compact" -> log().compact(new CompactionPolicy(0, 0, 1 << 20, Long.MAX_VALUE), 5000, 99);
+                case "compact" -> log().compact(Policies.plain(0, 0, 1 << 20, Long.MAX_VALUE), 5000, 99);
                 case "flush" -> {
                     assertThat(log().flush()).isEqualTo(log().logEndOffset());
                     onFlushed();

@@ -7,6 +7,7 @@ import io.tidemark.engine.log.BatchCount;
 import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.KeyedRecord;
 import io.tidemark.engine.log.LogSlice;
+import io.tidemark.engine.log.Policies;
 import io.tidemark.engine.log.TestBatches;
 import io.tidemark.engine.log.chronicle.internal.files.Envelope;
 import io.tidemark.engine.log.chronicle.internal.files.Pace;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("scaled")
 class DamageMatrixTest {
     private static final int CUT_AT = 25;
-    private static final CompactionPolicy POLICY = new CompactionPolicy(0, 0, 1 << 20, Long.MAX_VALUE);
+    private static final CompactionPolicy POLICY = Policies.plain(0, 0, 1 << 20, Long.MAX_VALUE);
 
     private static final int FLIPS = Integer.getInteger("log.flips", 1);
 

@@ -12,6 +12,7 @@ import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.LogFailedException;
 import io.tidemark.engine.log.LogStore.OpenedLog;
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.Policies;
 import io.tidemark.engine.log.chronicle.FaultyFiles.Operation;
 import io.tidemark.engine.log.chronicle.internal.space.ForwardingSpace;
 import io.tidemark.engine.log.chronicle.internal.space.PosixSpace;
@@ -41,7 +42,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class DiskErrorTest {
     private static final LogConfig CONFIG = new LogConfig(20_000, Long.MAX_VALUE, 1 << 20);
-    private static final CompactionPolicy POLICY = new CompactionPolicy(0, 0, 1 << 20, Long.MAX_VALUE);
+    private static final CompactionPolicy POLICY = Policies.plain(0, 0, 1 << 20, Long.MAX_VALUE);
     private static final LogConfig ROOMY = new LogConfig(1 << 20, Long.MAX_VALUE, 1 << 20);
     /** Of a batch that is not copied into the mapping but written at a position. */
     private static final int POSITIONED_BYTES = 100_000;

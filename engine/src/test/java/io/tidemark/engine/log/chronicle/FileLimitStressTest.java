@@ -9,6 +9,7 @@ import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.LogStore;
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.Policies;
 import io.tidemark.engine.log.chronicle.internal.space.PortableSpace;
 import io.tidemark.record.Compression;
 import java.io.IOException;
@@ -30,7 +31,7 @@ class FileLimitStressTest {
     private static final int THREADS = 3;
     private static final int LOGS = 6;
     private static final int BATCHES = 30;
-    private static final CompactionPolicy POLICY = new CompactionPolicy(0, 0, 1 << 20, Long.MAX_VALUE);
+    private static final CompactionPolicy POLICY = Policies.plain(0, 0, 1 << 20, Long.MAX_VALUE);
 
     @Test
     void losesNothingWithRoomForOneOpenLog(@TempDir Path directory) throws Exception {

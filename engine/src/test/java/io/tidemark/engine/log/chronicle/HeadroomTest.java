@@ -10,6 +10,7 @@ import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.DiskFullException;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.Policies;
 import io.tidemark.engine.log.RetentionPolicy;
 import io.tidemark.engine.log.TestBatches;
 import io.tidemark.engine.log.chronicle.internal.files.LogDirectory;
@@ -161,7 +162,7 @@ class HeadroomTest {
     void compactionStopsAtAQuarterOfTheHeadroomAndLeavesTheLogAsItWas() throws IOException {
         append(log, 40);
         long sizeBytes = log.sizeBytes();
-        CompactionPolicy policy = new CompactionPolicy(0, 0, 1 << 20, Long.MAX_VALUE);
+        CompactionPolicy policy = Policies.plain(0, 0, 1 << 20, Long.MAX_VALUE);
 
         freeBytes = 8 * MIB;
         assertThatThrownBy(() -> log.compact(policy, 1, log.logEndOffset())).isInstanceOf(DiskFullException.class);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.tidemark.engine.log.BatchCount;
 import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.Platform;
+import io.tidemark.engine.log.Policies;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -40,7 +41,7 @@ class PendingFaultTest {
     }
 
     private static ThrowingCallable call(String operation, LogFiles files) {
-        CompactionPolicy policy = new CompactionPolicy(0, 0, 1 << 20, Long.MAX_VALUE);
+        CompactionPolicy policy = Policies.plain(0, 0, 1 << 20, Long.MAX_VALUE);
         return switch (operation) {
             case "read" -> () -> files.log().read(0, 1 << 20, 30).close();
             case "verify" -> () -> files.log().readVerified(0, 1 << 20, 30).close();

@@ -7,6 +7,7 @@ import io.tidemark.engine.log.BatchCount;
 import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.KeyedRecord;
 import io.tidemark.engine.log.LogConfig;
+import io.tidemark.engine.log.Policies;
 import io.tidemark.engine.log.TestBatches;
 import io.tidemark.record.BatchRecords;
 import io.tidemark.record.Compression;
@@ -37,7 +38,7 @@ class PowerCutTest {
     private static final int CUTS = Integer.getInteger("log.powercuts", Boolean.getBoolean("tidemark.full") ? 25 : 3);
     private static final int PAGE_BYTES = 4096;
     private static final int KEPT_RECORDS = 1_000;
-    private static final CompactionPolicy POLICY = new CompactionPolicy(0, 0, 1 << 20, Long.MAX_VALUE);
+    private static final CompactionPolicy POLICY = Policies.plain(0, 0, 1 << 20, Long.MAX_VALUE);
     /** Above it a batch is not copied into the mapping but written at a position, unless pages were made for it. */
     private static final int COPIED_BYTES = 8 << 10;
 

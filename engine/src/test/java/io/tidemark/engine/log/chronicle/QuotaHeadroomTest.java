@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.engine.Polling;
 import io.tidemark.engine.log.BatchCount;
-import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.DiskFullException;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.Policies;
 import io.tidemark.engine.log.TestBatches;
 import io.tidemark.engine.log.chronicle.internal.space.ForwardingSpace;
 import io.tidemark.engine.log.chronicle.internal.space.PosixSpace;
@@ -150,7 +150,7 @@ class QuotaHeadroomTest {
         long sizeBytes = log.sizeBytes();
         fill(log("orders"));
 
-        log.compact(new CompactionPolicy(0, 0, 1 << 20, Long.MAX_VALUE), 1, log.logEndOffset());
+        log.compact(Policies.plain(0, 0, 1 << 20, Long.MAX_VALUE), 1, log.logEndOffset());
 
         assertThat(log.sizeBytes()).isLessThan(sizeBytes);
         assertThat(Files.size(directory.resolve(".headroom"))).isLessThan(8 * MIB);

@@ -9,6 +9,7 @@ import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.LogStore.StoredLog;
+import io.tidemark.engine.log.Policies;
 import io.tidemark.engine.log.chronicle.internal.files.Envelope;
 import io.tidemark.engine.log.chronicle.internal.files.Pace;
 import java.io.IOException;
@@ -120,7 +121,7 @@ class ScrubTest {
     @Test
     void damageThatACompactionMeetsIsFoundByTheNextOpen() throws IOException {
         damageLeaderEpoch(1, 3);
-        CompactionPolicy policy = new CompactionPolicy(1000, 0.5, 1 << 20, Long.MAX_VALUE);
+        CompactionPolicy policy = Policies.plain(1000, 0.5, 1 << 20, Long.MAX_VALUE);
         assertThatThrownBy(() -> files.log().compact(policy, 5000, 100)).isInstanceOf(DamagedLogException.class);
         assertTheNextOpenFindsIt();
     }

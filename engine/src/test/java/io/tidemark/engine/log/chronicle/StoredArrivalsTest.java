@@ -3,10 +3,10 @@ package io.tidemark.engine.log.chronicle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.Policies;
 import io.tidemark.engine.runtime.ProducerFold;
 import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.BatchBuilder;
@@ -35,7 +35,7 @@ class StoredArrivalsTest {
                 batch.append(1, new byte[] {(byte) (offset / 3)}, new byte[1], List.of());
                 log.append(batch.build(offset, 0), offset, ArrivalStamp.of(1_000 + offset, FLAGS));
             }
-            log.compact(new CompactionPolicy(0, 0, 1 << 20, Long.MAX_VALUE), 1, 10);
+            log.compact(Policies.plain(0, 0, 1 << 20, Long.MAX_VALUE), 1, 10);
         }
         try (ChronicleLogStore store = ChronicleLogStore.open(directory, ProducerFold::new)) {
             PartitionLog log = store.open("after", TOPIC_ID, 0, CONFIG).log();

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tidemark.engine.log.BatchCount;
-import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.DiskFullException;
 import io.tidemark.engine.log.KeyedRecord;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.Policies;
 import io.tidemark.engine.log.TestBatches;
 import io.tidemark.engine.log.chronicle.internal.space.ForwardingSpace;
 import io.tidemark.engine.log.chronicle.internal.space.PosixSpace;
@@ -163,7 +163,7 @@ class TransactionHeadroomTest {
         long sizeBytes = log.sizeBytes();
         freeBytes = 12 * MIB;
 
-        log.compact(new CompactionPolicy(0, 0, 1 << 20, Long.MAX_VALUE), 1, log.logEndOffset());
+        log.compact(Policies.plain(0, 0, 1 << 20, Long.MAX_VALUE), 1, log.logEndOffset());
 
         assertThat(log.sizeBytes()).isLessThan(sizeBytes / 2);
     }
@@ -176,7 +176,7 @@ class TransactionHeadroomTest {
         }
         freeBytes = 0;
 
-        log.compact(new CompactionPolicy(0, 0, 1 << 20, Long.MAX_VALUE), 1, log.logEndOffset());
+        log.compact(Policies.plain(0, 0, 1 << 20, Long.MAX_VALUE), 1, log.logEndOffset());
 
         assertThat(log.compactedEndOffset()).isPositive();
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tidemark.engine.log.AbortedBatches;
 import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.LogSlice;
+import io.tidemark.engine.log.Policies;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;
 import io.tidemark.record.RecordBatch;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A pass has removed the record at offset 0 for the one at offset 100, and has then failed. */
 class UnfinishedCompactionTest {
-    private static final CompactionPolicy POLICY = new CompactionPolicy(0, 0, 1 << 20, Long.MAX_VALUE);
+    private static final CompactionPolicy POLICY = Policies.plain(0, 0, 1 << 20, Long.MAX_VALUE);
 
     private final LogFiles files;
 

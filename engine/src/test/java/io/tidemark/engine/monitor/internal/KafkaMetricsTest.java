@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -135,7 +136,10 @@ class KafkaMetricsTest {
                 2,
                 RecoveryState.RECOVERED,
                 -1,
-                0);
+                0,
+                List.of(),
+                1,
+                Collections.emptySortedMap());
     }
 
     /** As node 1, which lists one topic. */

@@ -22,6 +22,7 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchOffsetsRequest;
 import io.tidemark.v1.GroupListing;
 import io.tidemark.v1.TopicPartitions;
+import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -132,7 +133,10 @@ class GroupWireTest {
                 1,
                 RecoveryState.RECOVERED,
                 -1,
-                PartitionImage.NO_THROTTLE);
+                PartitionImage.NO_THROTTLE,
+                List.of(),
+                1,
+                Collections.emptySortedMap());
         return new TopicImage(id, name, List.of(partition), new TreeMap<>());
     }
 

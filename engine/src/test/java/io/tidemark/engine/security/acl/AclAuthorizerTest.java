@@ -53,7 +53,11 @@ class AclAuthorizerTest {
         }
     };
     private AclAuthorizer authorizer = new AclAuthorizer(
-            AuthorizationMode.AUTHORIZATION_MODE_ENFORCE, Set.of(ROOT.principal()), audit, ShareRefusals.NONE);
+            AuthorizationMode.AUTHORIZATION_MODE_ENFORCE,
+            Set.of(ROOT.principal()),
+            audit,
+            ShareRefusals.NONE,
+            Set.of(ROOT.principal()));
     private ClusterImage image = new ClusterImage(
             0, "c", TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), 0, FeatureLevel.LATEST);
 
@@ -205,7 +209,8 @@ class AclAuthorizerTest {
 
     @Test
     void auditModeLogsAndServesExceptForSecurityItself() {
-        authorizer = new AclAuthorizer(AuthorizationMode.AUTHORIZATION_MODE_AUDIT, Set.of(), audit, ShareRefusals.NONE);
+        authorizer = new AclAuthorizer(
+                AuthorizationMode.AUTHORIZATION_MODE_AUDIT, Set.of(), audit, ShareRefusals.NONE, Set.of());
         authorizer.readyAt(0);
         changeAConfig();
 

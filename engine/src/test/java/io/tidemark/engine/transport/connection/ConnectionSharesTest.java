@@ -41,7 +41,8 @@ class ConnectionSharesTest {
                 AuthorizationMode.AUTHORIZATION_MODE_ENFORCE,
                 Set.of(Principal.user("root")),
                 AuditLog.NONE,
-                (limit, user) -> refused.add(user)));
+                (limit, user) -> refused.add(user),
+                Set.of(Principal.user("root"))));
     }
 
     private static Channel from(int host) {

@@ -60,7 +60,7 @@ public final class ScannedLog {
         long start = log.logStartOffset();
         try {
             log.scan(scannedTo, stored -> {
-                replayed.replay(stored);
+                replayed.replay(stored, -1);
                 for (var batch : originals.of(stored)) {
                     BatchHeader header = BatchHeader.of(batch);
                     if (header.endOffset() > start) {

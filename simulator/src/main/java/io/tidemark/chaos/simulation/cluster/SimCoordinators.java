@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.simulation.cluster;
 
+import io.tidemark.engine.group.ClassicSettings;
 import io.tidemark.engine.group.CommittedOffset;
 import io.tidemark.engine.group.GroupReply;
 import io.tidemark.engine.group.GroupSettings;
@@ -53,7 +54,8 @@ public final class SimCoordinators {
         this.network = network;
         Prng prng = broker.machine().prng();
         SimClock clock = broker.machine().clock();
-        GroupSettings settings = new GroupSettings(10_000, 1_000, WEEK_MS, 100, BATCH_MAX_BYTES);
+        GroupSettings settings =
+                new GroupSettings(10_000, 1_000, WEEK_MS, 100, BATCH_MAX_BYTES, ClassicSettings.DEFAULTS);
         groupHost = new GroupHost(
                 new GroupHost.Settings(settings, 1, 3, 2),
                 broker.node(),

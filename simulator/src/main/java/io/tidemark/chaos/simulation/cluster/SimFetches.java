@@ -134,7 +134,8 @@ final class SimFetches implements ReplicaFetchSender {
                 state.logStartOffset(),
                 state.highWatermark(),
                 false,
-                false);
+                false,
+                0);
         SimConnection gone = new SimConnection(network, named.node(), broker.node());
         gone.close();
         Request request = new Request(

@@ -129,7 +129,12 @@ class TruthExcusesTest {
         for (int sequence = 0; sequence < 4; sequence++) {
             append(1, sequence, 0);
         }
-        truth.originals().compact(log, new CompactionPolicy(0, 0, 1 << 20, Long.MAX_VALUE), 0, 3);
+        truth.originals()
+                .compact(
+                        log,
+                        new CompactionPolicy(0, 0, 1 << 20, Long.MAX_VALUE, Long.MAX_VALUE, 0, Long.MAX_VALUE, -1),
+                        0,
+                        3);
 
         assertThat(truth.originals().compactedBeyond(leaderEpoch -> 3)).isZero();
         assertThat(truth.originals().compactedBeyond(leaderEpoch -> 2)).isEqualTo(3);

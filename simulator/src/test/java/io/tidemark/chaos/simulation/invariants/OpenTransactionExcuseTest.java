@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.chaos.simulation.invariants.HighWatermarkMonotone.Tail;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.RecoveryState;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +25,10 @@ class OpenTransactionExcuseTest {
             2,
             RecoveryState.RECOVERED,
             9,
-            PartitionImage.NO_THROTTLE);
+            PartitionImage.NO_THROTTLE,
+            List.of(),
+            1,
+            Collections.emptySortedMap());
 
     @Test
     void onlyAnEmptyLogThatNobodyCountsOnMayGiveUpItsStart() {

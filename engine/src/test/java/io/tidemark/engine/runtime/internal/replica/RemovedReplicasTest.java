@@ -8,6 +8,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.RecoveryState;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -55,7 +56,10 @@ class RemovedReplicasTest {
                 1,
                 RecoveryState.RECOVERED,
                 -1,
-                PartitionImage.NO_THROTTLE);
+                PartitionImage.NO_THROTTLE,
+                List.of(),
+                1,
+                Collections.emptySortedMap());
 
         assertThat(removed.takeDue(TestCluster.image(6, TestCluster.topic(back)), RemovedReplicas.DELAY_MS))
                 .isEmpty();
