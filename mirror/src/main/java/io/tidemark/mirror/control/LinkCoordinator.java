@@ -8,7 +8,6 @@ import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.LinkStep;
 import io.tidemark.mirror.sync.Links;
-import io.tidemark.mirror.sync.StayingTopics;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorReport;
@@ -126,7 +125,7 @@ final class LinkCoordinator implements Runnable {
     }
 
     private void logConflicts(MirrorLink link) {
-        List<PlanWarning> found = StayingTopics.conflicts(target.image(), link);
+        List<PlanWarning> found = NameConflicts.of(target.image(), link);
         if (!found.equals(conflicts)) {
             found.forEach(warning -> LOG.warn("Mirror {}: {}", name, warning.getMessage()));
             conflicts = found;

@@ -24,7 +24,6 @@ import io.tidemark.mirror.sync.LinkEdit;
 import io.tidemark.mirror.sync.LinkException;
 import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.Reversal;
-import io.tidemark.mirror.sync.StayingTopics;
 import io.tidemark.mirror.sync.SwitchDecision;
 import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.mirror.sync.internal.switches.SwitchRequest.CheckSource;
@@ -162,7 +161,7 @@ final class LinkOperations {
 
     private MirrorDescription withFindings(MirrorDescription mirror) {
         return mirror.toBuilder()
-                .addAllFindings(StayingTopics.conflicts(target.image(), mirror.getLink()))
+                .addAllFindings(NameConflicts.of(target.image(), mirror.getLink()))
                 .build();
     }
 

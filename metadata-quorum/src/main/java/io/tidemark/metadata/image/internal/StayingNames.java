@@ -51,6 +51,16 @@ public final class StayingNames {
                                 && holder.state() != TopicState.TOPIC_STATE_WRITABLE));
     }
 
+    /** Those of the names that are writable topics of this cluster. */
+    public static List<String> writableHere(ClusterImage image, List<String> names) {
+        return names.stream()
+                .filter(name -> {
+                    TopicImage own = image.topic(name);
+                    return own != null && own.state() == TopicState.TOPIC_STATE_WRITABLE;
+                })
+                .toList();
+    }
+
     /** The stored names of one link, in order. */
     public static List<String> of(ClusterImage image, String link) {
         return image.rows(TABLE).values().stream()
