@@ -24,13 +24,18 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Adds to a plan the offset gaps of a link's topics, and what they do not repair. */
 final class PlannedGaps {
     private PlannedGaps() {}
 
     static void explainFailover(
-            ClusterImage image, MirrorDescription mirror, List<String> groups, MirrorPlan.Builder plan) {
+            ClusterImage image,
+            MirrorDescription mirror,
+            List<String> uncopied,
+            List<String> groups,
+            MirrorPlan.Builder plan) {
         List<String> topics = mirror.getTopicsList();
         for (String name : topics) {
             TopicImage topic = image.topic(name);
@@ -50,7 +55,15 @@ final class PlannedGaps {
                 .filter(problem -> problem.getKind() == MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_RECREATED)
                 .map(MirrorProblem::getSubject)
                 .collect(Collectors.toSet());
-        warn(image, topics, topic -> size(image, topic) > 0 && !replaced.contains(topic.name()), groups, plan);
+        // A partition that Streams creates again has no gap.
+        List<String> missing =
+                uncopied.stream().filter(StreamsState::isChangelog).toList();
+        warn(
+                image,
+                Stream.concat(topics.stream(), missing.stream()).distinct().toList(),
+                topic -> size(image, topic) > 0 && !replaced.contains(topic.name()) && !missing.contains(topic.name()),
+                groups,
+                plan);
         List<String> overrun = mirror.getPartitionsList().stream()
                 .filter(copy -> isOverrun(image, copy))
                 .map(copy -> copy.getTopic() + "-" + copy.getPartition())

@@ -233,7 +233,7 @@ public final class SwitchDecision {
                     MirrorWarnings.topicsAmong(uncopied),
                     "Selected topics have no copy here, or lack partitions: " + String.join(", ", uncopied) + "."));
         }
-        PlannedGaps.explainFailover(image, mirror, groups, plan);
+        PlannedGaps.explainFailover(image, mirror, uncopied, groups, plan);
         MirrorWarnings.add(plan, StayingTopics.warnings(image, link));
 
         if (MirrorLinks.isFollowing(link)) {
@@ -278,7 +278,8 @@ public final class SwitchDecision {
                                 : "Records that the source acknowledged in the last " + lossMs
                                         + " ms may be missing here." + since));
         warn(WarningCode.NEW_TOPICS_NOT_COPIED.of(
-                "Topics and partitions that the source has created since the last contact are missing here."));
+                "Topics and partitions that the source has created since the last contact are missing here."
+                        + " If a changelog of Kafka Streams is among them, delete that application's state.dir."));
         warn(WarningCode.SOURCE_STILL_WRITABLE.of(
                 "Producers that still reach the source can write there until it is read-only. Redirect or stop them."));
         AccessAge.warning(link, mirror.getReport(), wallMs).ifPresent(this::warn);

@@ -34,6 +34,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The changelog has a gap of 1,000 offsets, which west skips 34 times and east 62 times. It fails over at offset 7. */
 class FailoverGapsTest {
@@ -93,6 +94,27 @@ class FailoverGapsTest {
                 .extracting(PlanWarning::getCode)
                 .contains("STREAMS_STATE_STALE")
                 .doesNotContain("STREAMS_STATE_REBUILT");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"bank-limits-changelog", LOG})
+    void aChangelogThatHasNoCopyOrLacksPartitionsPromisesNoRebuild(String changelog) {
+        report.addProblemsBuilder().setSubject(changelog).setBlocksSwitchover(true);
+
+        MirrorPlan plan = plan(MIRROR_SWITCH_FAILOVER);
+
+        assertThat(subjects(plan, WarningCode.STREAMS_STATE_STALE)).containsExactly(changelog);
+        assertThat(subjects(plan, WarningCode.STREAMS_STATE_REBUILT)).doesNotContain(changelog);
+    }
+
+    @Test
+    void aFailoverGivesTheStepForAChangelogThatItCannotKnowOf() {
+        assertThat(plan(MIRROR_SWITCH_FAILOVER).getFindingsList())
+                .filteredOn(WarningCode.NEW_TOPICS_NOT_COPIED::isCodeOf)
+                .singleElement()
+                .extracting(PlanWarning::getMessage)
+                .asString()
+                .contains("changelog", "state.dir");
     }
 
     @Test
