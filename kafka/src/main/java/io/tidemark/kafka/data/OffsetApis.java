@@ -79,6 +79,7 @@ final class OffsetApis {
             }
         }
         StoreReads stores = StoreReads.of(call);
+        ClusterImage before = image.get();
         return lookUp(call, queries, call.version() < RETRIABLE_VERSION ? RETRIES : 0)
                 .thenApply(results -> {
                     ListOffsetsResponseData response = new ListOffsetsResponseData();
@@ -94,11 +95,24 @@ final class OffsetApis {
                                             .setPartitionIndex(wanted.partitionIndex()));
                         }
                     }
+                    withholdFromStreams(response, call.context().clientId(), before);
                     if (stores != null) {
                         record(response, stores);
                     }
                     return response;
                 });
+    }
+
+    /** Other errors come first, among them those that redirect the client or hide the topic. */
+    private static void withholdFromStreams(ListOffsetsResponseData response, String clientId, ClusterImage image) {
+        for (var listed : response.topics()) {
+            if (StoreReads.awaitsPromotion(clientId, image.topic(listed.name()))) {
+                listed.partitions().stream()
+                        .filter(each -> each.errorCode() == Errors.NONE.code())
+                        .forEach(each -> each.setErrorCode(Errors.OFFSET_NOT_AVAILABLE.code())
+                                .setOffset(-1));
+            }
+        }
     }
 
     private void record(ListOffsetsResponseData response, StoreReads stores) {

@@ -4,11 +4,15 @@ package io.tidemark.kafka.data;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.text.internal.StreamsState;
 import io.tidemark.v1.OffsetGap;
+import io.tidemark.v1.TopicState;
 import io.tidemark.wire.internal.OffsetGaps;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +22,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoreReads implements KafkaCall.ConnectionState {
     private static final int PARTITIONS_MAX = 4_096;
+
+    /** The default id of the admin client of Streams: the application's id, the instance's UUID and a suffix. */
+    private static final Pattern ADMIN =
+            Pattern.compile("(.+-)\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}-admin");
 
     /** The last response of each partition that was being read inside a gap, oldest first. */
     private final Map<PartitionKey, Served> crossing = new LinkedHashMap<>();
@@ -31,6 +39,20 @@ final class StoreReads implements KafkaCall.ConnectionState {
         return clientId.endsWith("-restore-consumer") || clientId.endsWith("-global-consumer")
                 ? call.connectionState(StoreReads.class, StoreReads::new)
                 : null;
+    }
+
+    /**
+     * Whether a client must wait for the end of a changelog until its mirror is promoted. Streams takes a store at or beyond the
+     * end as restored without a fetch, so it would keep lost updates that the gap is about to reveal.
+     */
+    static boolean awaitsPromotion(String clientId, @Nullable TopicImage topic) {
+        if (topic == null
+                || topic.state() != TopicState.TOPIC_STATE_MIRROR
+                || !StreamsState.isChangelog(topic.name())) {
+            return false;
+        }
+        Matcher admin = ADMIN.matcher(clientId);
+        return admin.matches() && topic.name().startsWith(admin.group(1));
     }
 
     /**

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.OffsetGap;
+import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
 import java.util.List;
 import java.util.TreeMap;
@@ -69,6 +70,23 @@ class StoreReadsTest {
     @Test
     void aPartitionThatWasAddedLaterHasNoGap() {
         assertThat(connection.admits(TOPIC, 1, 600, 601)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "my-bank-UUID-admin, my-bank-totals-changelog, TOPIC_STATE_MIRROR, true",
+        "my-bank-UUID-admin, my-bank-totals-changelog, TOPIC_STATE_WRITABLE, false",
+        "my-bank-UUID-admin, my-bank-payments, TOPIC_STATE_MIRROR, false",
+        "monitor-UUID-admin, my-bank-totals-changelog, TOPIC_STATE_MIRROR, false",
+        "my-bank-admin, my-bank-totals-changelog, TOPIC_STATE_MIRROR, false"
+    })
+    void onlyItsOwnApplicationWaitsForTheEndOfAMirroredChangelog(
+            String clientId, String name, TopicState state, boolean waits) {
+        TopicImage topic = new TopicImage(new UUID(1, 1), name, List.of(), new TreeMap<>())
+                .withStatus(TopicStatus.newBuilder().setState(state).build());
+
+        assertThat(StoreReads.awaitsPromotion(clientId.replace("UUID", new UUID(-7, 9).toString()), topic))
+                .isEqualTo(waits);
     }
 
     private static TopicImage withGaps(long... bounds) {
