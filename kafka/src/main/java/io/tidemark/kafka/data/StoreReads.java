@@ -4,6 +4,7 @@ package io.tidemark.kafka.data;
 import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.SiteMoves;
 import io.tidemark.text.internal.StreamsState;
 import io.tidemark.v1.OffsetGap;
 import io.tidemark.v1.TopicState;
@@ -43,7 +44,8 @@ final class StoreReads implements KafkaCall.ConnectionState {
 
     /**
      * Whether a client must wait for the end of a changelog until its mirror is promoted. Streams takes a store at or beyond the
-     * end as restored without a fetch, so it would keep lost updates that the gap is about to reveal.
+     * end as restored without a fetch, so it would keep lost updates that the gap is about to reveal. With its own {@code client.id},
+     * only the suffix identifies it.
      */
     static boolean awaitsPromotion(String clientId, @Nullable TopicImage topic) {
         if (topic == null
@@ -52,7 +54,9 @@ final class StoreReads implements KafkaCall.ConnectionState {
             return false;
         }
         Matcher admin = ADMIN.matcher(clientId);
-        return admin.matches() && topic.name().startsWith(admin.group(1));
+        return admin.matches()
+                ? topic.name().startsWith(admin.group(1))
+                : clientId.endsWith("-admin") && !SiteMoves.isPinned(clientId);
     }
 
     /**

@@ -78,10 +78,11 @@ class StoreReadsTest {
         "my-bank-UUID-admin, my-bank-totals-changelog, TOPIC_STATE_WRITABLE, false",
         "my-bank-UUID-admin, my-bank-payments, TOPIC_STATE_MIRROR, false",
         "monitor-UUID-admin, my-bank-totals-changelog, TOPIC_STATE_MIRROR, false",
-        "my-bank-admin, my-bank-totals-changelog, TOPIC_STATE_MIRROR, false"
+        "chosen-id-admin, my-bank-totals-changelog, TOPIC_STATE_MIRROR, true",
+        "no-redirect-admin, my-bank-totals-changelog, TOPIC_STATE_MIRROR, false",
+        "adminclient-1, my-bank-totals-changelog, TOPIC_STATE_MIRROR, false"
     })
-    void onlyItsOwnApplicationWaitsForTheEndOfAMirroredChangelog(
-            String clientId, String name, TopicState state, boolean waits) {
+    void onlyStreamsWaitsForTheEndOfAMirroredChangelog(String clientId, String name, TopicState state, boolean waits) {
         TopicImage topic = new TopicImage(new UUID(1, 1), name, List.of(), new TreeMap<>())
                 .withStatus(TopicStatus.newBuilder().setState(state).build());
 
