@@ -2,14 +2,19 @@
 package io.tidemark.mirror.control;
 
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.mirror.sync.TopicSync;
+import io.tidemark.text.internal.Names;
+import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.LogFork;
+import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
 import io.tidemark.wire.internal.OffsetGaps;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
@@ -71,5 +76,21 @@ final class ForkSync {
             bytes += forks.get(--first).getSerializedSize();
         }
         return forks.subList(first, forks.size());
+    }
+
+    /** The warning for a standby whose feature level is too low to take over the offset gaps of these topics. */
+    static List<PlanWarning> lostGaps(Collection<TopicImage> topics, int standbyLevel) {
+        List<String> names = topics.stream()
+                .filter(topic -> topic.status().getGapsCount() > 0)
+                .map(TopicImage::name)
+                .toList();
+        return names.isEmpty() || standbyLevel >= FeatureLevel.OFFSET_GAPS
+                ? List.of()
+                : List.of(WarningCode.OLD_SOURCE_LEVEL_TOO_LOW.of(
+                        names,
+                        "Below feature level " + FeatureLevel.OFFSET_GAPS + ", the source ignores the offset gaps of "
+                                + Names.brief(names)
+                                + ". Raise its level before writes move there, or delete the state.dir"
+                                + " of each Kafka Streams instance that has not run on this cluster."));
     }
 }

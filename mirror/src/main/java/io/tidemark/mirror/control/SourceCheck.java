@@ -223,6 +223,7 @@ final class SourceCheck {
                         : "the mirror has too many topics to reverse in one metadata entry; use several mirrors with fewer topics each");
         checkUnderscores(control, topics, preview);
         warnOfFreedNames(control, preview);
+        MirrorWarnings.add(plan, ForkSync.lostGaps(Links.topicsOf(image, link), control.featureLevel()));
         if (failback) {
             MirrorWarnings.add(
                     plan.addAllTails(preview.getLink().getTailsList()), MirrorWarnings.ofReversal(preview.getLink()));
