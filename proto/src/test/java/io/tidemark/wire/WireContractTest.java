@@ -28,6 +28,7 @@ import io.tidemark.v1.Mirror;
 import io.tidemark.v1.MirrorRecord;
 import io.tidemark.v1.Produce;
 import io.tidemark.v1.Replica;
+import io.tidemark.v1.RetractionOuterClass;
 import io.tidemark.v1.Security;
 import io.tidemark.v1.ShareServiceProto;
 import io.tidemark.v1.TopicAdmin;
@@ -65,6 +66,7 @@ class WireContractTest {
             History.getDescriptor(),
             io.tidemark.v1.Warning.getDescriptor(),
             GroupConfig.getDescriptor(),
+            RetractionOuterClass.getDescriptor(),
             ShareServiceProto.getDescriptor(),
             Produce.getDescriptor(),
             io.tidemark.v1.Node.getDescriptor(),

@@ -5,6 +5,7 @@ import io.grpc.stub.StreamObserver;
 import io.tidemark.engine.request.admin.AdminBackend;
 import io.tidemark.engine.request.admin.AdminRequests;
 import io.tidemark.engine.request.admin.internal.GroupConfigRequests;
+import io.tidemark.engine.request.admin.internal.RetractionRequests;
 import io.tidemark.engine.runtime.PartitionDirectory;
 import io.tidemark.v1.AdminServiceGrpc;
 import io.tidemark.v1.AlterBalancerRequest;
@@ -15,6 +16,8 @@ import io.tidemark.v1.AlterGroupConfigsRequest;
 import io.tidemark.v1.AlterGroupConfigsResponse;
 import io.tidemark.v1.AlterReassignmentsRequest;
 import io.tidemark.v1.AlterReassignmentsResponse;
+import io.tidemark.v1.ChangeRetractionsRequest;
+import io.tidemark.v1.ChangeRetractionsResponse;
 import io.tidemark.v1.CreatePartitionsRequest;
 import io.tidemark.v1.CreatePartitionsResponse;
 import io.tidemark.v1.CreateTopicRequest;
@@ -41,6 +44,8 @@ import io.tidemark.v1.ElectLeadersRequest;
 import io.tidemark.v1.ElectLeadersResponse;
 import io.tidemark.v1.ListGroupConfigsRequest;
 import io.tidemark.v1.ListGroupConfigsResponse;
+import io.tidemark.v1.ListRetractionsRequest;
+import io.tidemark.v1.ListRetractionsResponse;
 import io.tidemark.v1.ListTopicsRequest;
 import io.tidemark.v1.ListTopicsResponse;
 import io.tidemark.v1.PlanReassignmentsRequest;
@@ -59,9 +64,10 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
     private final AdminRequests requests;
     private final UnaryOperator<DescribeTopicsResponse> described;
     private final @Nullable GroupConfigRequests groupConfigs;
+    private final @Nullable RetractionRequests retractions;
 
     /**
-     * Serves the given operations, which do not include the configs of groups.
+     * Serves the given operations, which include neither the configs of groups nor retractions.
      *
      * @deprecated use {@link #AdminService(AdminBackend, PartitionDirectory)}
      */
@@ -70,6 +76,7 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
         this.requests = requests;
         this.described = UnaryOperator.identity();
         this.groupConfigs = null;
+        this.retractions = null;
     }
 
     /** Serves all operations of a broker, and names no leader for the partitions that it has withdrawn from. */
@@ -77,6 +84,7 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
         this.requests = new AdminRequests(backend);
         this.described = topics -> WithdrawnLeaders.hide(topics, directory);
         this.groupConfigs = new GroupConfigRequests(backend);
+        this.retractions = new RetractionRequests(backend);
     }
 
     /**
@@ -159,6 +167,25 @@ public final class AdminService extends AdminServiceGrpc.AdminServiceImplBase {
             super.describeGroupConfigs(request, observer);
         } else {
             UnaryCalls.now(request, observer, groupConfigs::describe);
+        }
+    }
+
+    @Override
+    public void changeRetractions(
+            ChangeRetractionsRequest request, StreamObserver<ChangeRetractionsResponse> observer) {
+        if (retractions == null) {
+            super.changeRetractions(request, observer);
+        } else {
+            UnaryCalls.later(request, observer, retractions::change);
+        }
+    }
+
+    @Override
+    public void listRetractions(ListRetractionsRequest request, StreamObserver<ListRetractionsResponse> observer) {
+        if (retractions == null) {
+            super.listRetractions(request, observer);
+        } else {
+            UnaryCalls.now(request, observer, retractions::list);
         }
     }
 

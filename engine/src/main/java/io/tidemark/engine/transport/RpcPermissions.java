@@ -77,9 +77,9 @@ final class RpcPermissions {
 
         String admin = AdminServiceGrpc.SERVICE_NAME;
         declare(admin, Permission.TOPIC_CREATE, "CreateTopic", "UndeleteTopic");
-        declare(admin, Permission.TOPIC_DELETE, "DeleteTopic");
+        declare(admin, Permission.TOPIC_DELETE, "DeleteTopic", "ChangeRetractions");
         declare(admin, Permission.TOPIC_ALTER, "CreatePartitions");
-        declare(admin, Permission.TOPIC_DESCRIBE, "ListTopics", "DescribeTopics");
+        declare(admin, Permission.TOPIC_DESCRIBE, "ListTopics", "DescribeTopics", "ListRetractions");
         declare(admin, Permission.TOPIC_ALTER_CONFIGS, "AlterConfigs");
         declare(admin, Permission.TOPIC_DESCRIBE_CONFIGS, "DescribeConfigs");
         declare(admin, Permission.GROUP_ALTER_CONFIGS, "AlterGroupConfigs");

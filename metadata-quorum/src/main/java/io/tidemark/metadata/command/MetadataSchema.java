@@ -14,6 +14,7 @@ final class MetadataSchema {
             DemotionCommands.FAMILY,
             DrillCommands.FAMILY,
             GroupConfigCommands.FAMILY,
+            RetractionCommands.FAMILY,
             RequestStop.FAMILY,
             BalancerCommands.FAMILY,
             ListenerCommands.FAMILY,

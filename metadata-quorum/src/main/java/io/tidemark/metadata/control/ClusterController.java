@@ -36,6 +36,7 @@ import io.tidemark.metadata.command.SetDemotion;
 import io.tidemark.metadata.command.SetListeners;
 import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.command.internal.AlterGroupConfigs;
+import io.tidemark.metadata.command.internal.AlterRetractions;
 import io.tidemark.metadata.command.internal.BeginTerm;
 import io.tidemark.metadata.command.internal.TierCommands;
 import io.tidemark.metadata.control.internal.ClusterDraft;
@@ -90,6 +91,7 @@ public final class ClusterController {
             on(ElectLeaders.class, RequestedElections::decide),
             on(AlterConfigs.class, ConfigDecider::decide),
             on(RecordBackups.class, BackupRecording::decide),
+            on(AlterRetractions.class, RetractionChanges::decide),
             on(AlterGroupConfigs.class, GroupConfigChanges::decide),
             on(SecurityCommands.AlterUsers.class, SecurityChanges::alterUsers),
             on(SecurityCommands.AlterAcls.class, SecurityChanges::alterAcls),
@@ -121,10 +123,9 @@ public final class ClusterController {
                             + ", but the cluster is at level " + image.featureLevel()
                             + "; run `tidemark features upgrade` first");
         }
+        Decision decision = NameOwnership.enforce(draft, command, applyRule(draft, command));
         return LifetimeRecording.complete(
-                draft,
-                command,
-                TierRules.complete(draft, NameOwnership.enforce(draft, command, applyRule(draft, command))));
+                draft, command, TierRules.complete(draft, RetractionChanges.enforce(draft, decision)));
     }
 
     static Decision applyRule(ClusterDraft draft, ClusterCommand command) {

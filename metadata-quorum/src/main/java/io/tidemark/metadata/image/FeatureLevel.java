@@ -185,6 +185,12 @@ public final class FeatureLevel {
     /** Links store their warnings, and copies the reason why they stopped, with a code. */
     public static final int WARNING_CODES = 12;
 
+    /** Records can be retracted, which hides them from consumers. */
+    public static final int RETRACTIONS = 12;
+
+    /** One cluster can span two sites, with {@code primary.rack}. */
+    public static final int TWO_SITES = 12;
+
     /** The highest level that this software supports. */
     public static final int LATEST = 12;
 

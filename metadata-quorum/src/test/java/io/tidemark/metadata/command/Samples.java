@@ -6,6 +6,7 @@ import io.tidemark.metadata.command.ClusterCommand.ConfigChange;
 import io.tidemark.metadata.command.ClusterCommand.ElectionKind;
 import io.tidemark.metadata.command.ClusterCommand.IsrProposal;
 import io.tidemark.metadata.command.internal.AlterGroupConfigs;
+import io.tidemark.metadata.command.internal.AlterRetractions;
 import io.tidemark.metadata.command.internal.BeginTerm;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterDelta;
@@ -18,10 +19,14 @@ import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.RecoveryState;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ChangeGroupConfigs;
+import io.tidemark.v1.ChangeRetractions;
 import io.tidemark.v1.ControllerTerm;
 import io.tidemark.v1.DrillAction;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.GroupConfigRecord;
+import io.tidemark.v1.RetractedSpan;
+import io.tidemark.v1.Retraction;
+import io.tidemark.v1.RetractionChange;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -135,6 +140,7 @@ final class Samples {
                                 .putConfigs("share.auto.offset.reset", "earliest"))
                         .addRemove("share.isolation.level")
                         .build()));
+        commands.put("change-retractions", retraction());
         commands.put(
                 "begin-term",
                 new BeginTerm(ControllerTerm.newBuilder()
@@ -287,5 +293,18 @@ final class Samples {
         configs.put("durability", "flushed");
         configs.put("min.insync.replicas", "2");
         return configs;
+    }
+
+    private static ClusterCommand retraction() {
+        return new AlterRetractions(ChangeRetractions.newBuilder()
+                .setChange(RetractionChange.RETRACTION_CHANGE_RETRACT)
+                .addRetractions(Retraction.newBuilder()
+                        .setId("a1")
+                        .addSpans(RetractedSpan.newBuilder()
+                                .setEndOffset(9)
+                                .setProducerId(4)
+                                .setArrivedUntilMs(5_000)))
+                .setUser("alice")
+                .build());
     }
 }

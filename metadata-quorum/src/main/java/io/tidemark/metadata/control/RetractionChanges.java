@@ -1,0 +1,204 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.metadata.control;
+
+import static io.tidemark.v1.RetractionChange.RETRACTION_CHANGE_COPY;
+import static io.tidemark.v1.RetractionChange.RETRACTION_CHANGE_FORGET;
+
+import io.tidemark.metadata.command.internal.AlterRetractions;
+import io.tidemark.metadata.control.internal.ClusterDraft;
+import io.tidemark.metadata.image.ClusterDelta;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.ClusterImages;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.TopicStates;
+import io.tidemark.metadata.image.Uuids;
+import io.tidemark.metadata.image.internal.Retractions;
+import io.tidemark.v1.ChangeRetractions;
+import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.RetractedSpan;
+import io.tidemark.v1.Retraction;
+import io.tidemark.wire.internal.RetractedSpans;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Changes retractions, all of a command or none. Repeating a command changes nothing. */
+final class RetractionChanges {
+    private static final Pattern ID = Pattern.compile("[A-Za-z0-9-]{1,64}");
+    private static final int USER_MAX_CHARS = 300;
+    private static final long TABLE_BYTES_MAX = 8 << 20;
+
+    private final ClusterDraft cluster;
+    private final ChangeRetractions change;
+
+    private RetractionChanges(ClusterDraft cluster, ChangeRetractions change) {
+        this.cluster = cluster;
+        this.change = change;
+    }
+
+    static Decision decide(ClusterDraft cluster, AlterRetractions command) {
+        return new RetractionChanges(cluster, command.change()).decide();
+    }
+
+    /** Refuses any command that would compact a topic with hidden records, which could replace the visible values of their keys. */
+    static Decision enforce(ClusterDraft cluster, Decision decision) {
+        ClusterImage before = cluster.before();
+        ClusterDelta delta = decision.delta();
+        if (delta == null
+                || before.rows(Retractions.TABLE).isEmpty()
+                || (delta.topicConfigs().isEmpty() && delta.clusterConfigs().isEmpty())) {
+            return decision;
+        }
+        ClusterImage after = ClusterImages.apply(before, delta);
+        for (Retraction row : after.rows(Retractions.TABLE).values()) {
+            UUID topicId = Uuids.of(row.getTopicId());
+            TopicImage topic = after.topics().get(topicId);
+            if (topic != null && !row.getReinstated() && isCompacted(after, topicId) && !isCompacted(before, topicId)) {
+                return cluster.refused(
+                        ErrorCode.ERROR_CODE_INVALID_CONFIG,
+                        "topic " + topic.name() + " cannot be compacted while retraction " + row.getId()
+                                + " hides some of its records; reinstate them, or run `tidemark topic retractions --prune`"
+                                + " once they are deleted");
+            }
+        }
+        return decision;
+    }
+
+    private static boolean isCompacted(ClusterImage image, UUID topicId) {
+        return TopicConfigs.of(image, topicId).get(TopicConfigs.CLEANUP_POLICY).contains("compact");
+    }
+
+    private Decision decide() {
+        if (change.getRetractionsCount() == 0 || spans(change.getRetractionsList()) > RetractedSpans.SPANS_MAX) {
+            return refuse("a change needs a retraction, and has at most " + RetractedSpans.SPANS_MAX
+                    + " spans; select fewer partitions or producers at a time");
+        }
+        for (Retraction given : change.getRetractionsList()) {
+            UUID topicId = Uuids.of(given.getTopicId());
+            TopicImage topic = cluster.liveTopic(topicId);
+            if (topic == null) {
+                return cluster.noSuchTopic(topicId);
+            }
+            String problem = ID.matcher(given.getId()).matches()
+                    ? apply(topic, given, cluster.rows(Retractions.TABLE).get(Retractions.key(given)))
+                    : "a retraction's id has 1 to 64 letters, digits or dashes";
+            if (problem != null) {
+                return refuse("topic " + topic.name() + ": " + problem);
+            }
+        }
+        return exceedsLimits()
+                ? refuse("a cluster's retractions have at most " + RetractedSpans.CLUSTER_SPANS_MAX + " spans and "
+                        + (TABLE_BYTES_MAX >> 20) + " MiB; run `tidemark topic retractions --prune`")
+                : cluster.done();
+    }
+
+    private @Nullable String apply(TopicImage topic, Retraction given, @Nullable Retraction stored) {
+        boolean isLocal =
+                change.getChange() != RETRACTION_CHANGE_COPY && change.getChange() != RETRACTION_CHANGE_FORGET;
+        if (isLocal && TopicStates.isCopy(topic.state())) {
+            return "its state is " + TopicStates.label(topic.state())
+                    + ", so it takes its retractions from its original; change them there, or once it is writable";
+        }
+        return switch (change.getChange()) {
+            case RETRACTION_CHANGE_RETRACT -> retract(topic, given, stored);
+            case RETRACTION_CHANGE_REINSTATE -> reinstate(given, stored);
+            case RETRACTION_CHANGE_COPY ->
+                stored != null && stored.getVersion() >= given.getVersion() ? null : put(given);
+            case RETRACTION_CHANGE_FORGET -> forget(stored);
+            default -> "the kind of change is missing or unknown";
+        };
+    }
+
+    private @Nullable String retract(TopicImage topic, Retraction given, @Nullable Retraction stored) {
+        if (stored != null) {
+            boolean isRepeated =
+                    !stored.getReinstated() && stored.getSpansList().equals(given.getSpansList());
+            return isRepeated ? null : "it has another retraction with the id " + given.getId() + "; choose a new id";
+        } else if (isCompacted(cluster.before(), topic.topicId())) {
+            return "it is compacted, and hiding a value would not bring back the one before it; use `tidemark topic revert`";
+        } else if (given.getSpansList().stream()
+                .anyMatch(span -> span.getPartition() >= topic.partitions().size())) {
+            return "it has only " + topic.partitions().size() + " partitions";
+        }
+        return put(Retraction.newBuilder()
+                .setId(given.getId())
+                .setTopicId(given.getTopicId())
+                .setVersion(1)
+                .addAllSpans(given.getSpansList())
+                .setAuthor(change.getUser())
+                .setReason(given.getReason())
+                .setTimeMs(cluster.timeMs())
+                .setRecordCount(given.getRecordCount())
+                .build());
+    }
+
+    private @Nullable String reinstate(Retraction given, @Nullable Retraction stored) {
+        if (stored == null) {
+            return "it has no retraction " + given.getId() + "; `tidemark topic retractions` lists them";
+        }
+        return stored.getReinstated()
+                ? null
+                : put(stored.toBuilder()
+                        .setVersion(stored.getVersion() + 1)
+                        .setReinstated(true)
+                        .setReinstatedBy(change.getUser())
+                        .setReinstatedMs(cluster.timeMs())
+                        .clearSpans()
+                        .addAllSpans(RetractedSpans.enclosing(stored.getSpansList()))
+                        .build());
+    }
+
+    private @Nullable String forget(@Nullable Retraction stored) {
+        if (stored != null) {
+            cluster.remove(Retractions.TABLE, Retractions.key(stored));
+        }
+        return null;
+    }
+
+    /** A copy may have spans of partitions that it has yet to add. */
+    private @Nullable String put(Retraction row) {
+        if (row.getSpansCount() == 0 || !row.getSpansList().stream().allMatch(RetractionChanges::isValid)) {
+            return "a retraction needs spans, each with a partition, a range of offsets and an arrival time";
+        } else if (row.getReason().length() > RetractedSpans.REASON_MAX_CHARS) {
+            return "the reason has more than " + RetractedSpans.REASON_MAX_CHARS + " characters; shorten it";
+        } else if (row.getVersion() < 1
+                || row.getVersion() > Integer.MAX_VALUE + (row.getReinstated() ? 1L : 0)
+                || Math.max(row.getAuthor().length(), row.getReinstatedBy().length()) > USER_MAX_CHARS) {
+            return "retraction " + row.getId() + " has an invalid version or user";
+        }
+        cluster.put(Retractions.TABLE, row.toBuilder().clearTopic().build());
+        return null;
+    }
+
+    private static boolean isValid(RetractedSpan span) {
+        return span.getPartition() >= 0
+                && span.getStartOffset() >= 0
+                && span.getStartOffset() < span.getEndOffset()
+                && span.getProducerId() >= -1
+                && span.getArrivedUntilMs() >= 0;
+    }
+
+    /** A change that adds no span always passes, so that a full table can be emptied. */
+    private boolean exceedsLimits() {
+        Iterable<Retraction> rows = cluster.rows(Retractions.TABLE).values();
+        long spans = spans(rows);
+        long bytes = 0;
+        for (Retraction row : rows) {
+            bytes += row.getSerializedSize();
+        }
+        return spans > spans(cluster.before().rows(Retractions.TABLE).values())
+                && (spans > RetractedSpans.CLUSTER_SPANS_MAX || bytes > TABLE_BYTES_MAX);
+    }
+
+    private static long spans(Iterable<Retraction> rows) {
+        long count = 0;
+        for (Retraction row : rows) {
+            count += row.getSpansCount();
+        }
+        return count;
+    }
+
+    private Decision refuse(String problem) {
+        return cluster.refused(ErrorCode.ERROR_CODE_INVALID_REQUEST, problem);
+    }
+}
