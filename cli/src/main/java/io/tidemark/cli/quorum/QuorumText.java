@@ -21,14 +21,15 @@ final class QuorumText {
 
     static String line(QuorumVoter voter) {
         return "Voter: " + voter.getNodeId() + "  Address: " + voter.getAddress()
-                + (voter.getRaftAddress().isEmpty() ? "" : "  Quorum address: " + voter.getRaftAddress());
+                + (voter.getRaftAddress().isEmpty() ? "" : "  Quorum address: " + voter.getRaftAddress())
+                + (voter.getRack().isEmpty() ? "" : "  Rack: " + voter.getRack());
     }
 
     static List<Voter> json(List<QuorumVoter> voters) {
         return voters.stream()
-                .map(voter -> new Voter(voter.getNodeId(), voter.getAddress(), voter.getRaftAddress()))
+                .map(voter -> new Voter(voter.getNodeId(), voter.getAddress(), voter.getRaftAddress(), voter.getRack()))
                 .toList();
     }
 
-    record Voter(int id, String address, String quorumAddress) {}
+    record Voter(int id, String address, String quorumAddress, String rack) {}
 }

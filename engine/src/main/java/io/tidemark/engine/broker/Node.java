@@ -208,6 +208,7 @@ public final class Node {
         try {
             QuorumNode started = QuorumNode.start(listen == null ? settings : settings.withRaftListen(listen));
             closing.add("quorum", started);
+            started.reportRack(config.text(ConfigKey.BROKER_RACK));
             started.enableBalancer(ConfigKey.BALANCER.read(config.values()));
             if (config.get(ConfigKey.QUORUM_AUTO_REPLACE)) {
                 started.enableVoterReplacement();

@@ -2,8 +2,10 @@
 package io.tidemark.metadata.command;
 
 import io.tidemark.metadata.command.internal.BeginTerm;
+import io.tidemark.metadata.command.internal.SetVoterRacks;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.internal.ControllerTerms;
+import io.tidemark.metadata.image.internal.VoterRacks;
 import io.tidemark.v1.AllocateProducerIds;
 import io.tidemark.v1.CommandRecord;
 import io.tidemark.v1.CommandRecord.CommandCase;
@@ -11,7 +13,7 @@ import io.tidemark.v1.FormatCluster;
 import io.tidemark.v1.NoOp;
 import io.tidemark.v1.UpgradeFeatures;
 
-/** Commands on the state of the whole cluster: its id, feature level, terms and producer ids. */
+/** Commands on the state of the whole cluster: its id, feature level, terms, voters' racks and producer ids. */
 final class ClusterWideCommands {
     static final CommandFamily FAMILY = CommandFamily.of(
                     new CommandType<>(
@@ -48,8 +50,15 @@ final class ClusterWideCommands {
                             FeatureLevel.CONTROLLER_TERMS,
                             CommandCase.BEGIN_TERM,
                             (command, entry) -> entry.setBeginTerm(command.term()),
-                            entry -> new BeginTerm(entry.getBeginTerm())))
-            .withTables(ControllerTerms.TABLE);
+                            entry -> new BeginTerm(entry.getBeginTerm())),
+                    new CommandType<>(
+                            SetVoterRacks.class,
+                            Caller.CONTROLLER,
+                            FeatureLevel.TWO_SITES,
+                            CommandCase.SET_VOTER_RACKS,
+                            (command, entry) -> entry.setSetVoterRacks(command.toProto()),
+                            entry -> SetVoterRacks.of(entry.getSetVoterRacks())))
+            .withTables(ControllerTerms.TABLE, VoterRacks.TABLE);
 
     private ClusterWideCommands() {}
 

@@ -38,6 +38,7 @@ import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.command.internal.AlterGroupConfigs;
 import io.tidemark.metadata.command.internal.AlterRetractions;
 import io.tidemark.metadata.command.internal.BeginTerm;
+import io.tidemark.metadata.command.internal.SetVoterRacks;
 import io.tidemark.metadata.command.internal.TierCommands;
 import io.tidemark.metadata.control.internal.ClusterDraft;
 import io.tidemark.metadata.control.internal.GroupConfigChanges;
@@ -103,6 +104,7 @@ public final class ClusterController {
             on(TierCommands.Forget.class, TierCommits::forget),
             on(AllocateProducerIds.class, ProducerIdBlocks::decide),
             on(ReportRecoveredLogs.class, ClusterController::rejectReport),
+            on(SetVoterRacks.class, VoterRackRecording::decide),
             on(BeginTerm.class, TermRecording::decide),
             on(NoOp.class, (draft, command) -> draft.done()));
 

@@ -7,13 +7,11 @@ import io.tidemark.metadata.command.BalancerCommands;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.ClusterCommand.BrokerLife;
 import io.tidemark.metadata.command.ClusterCommand.NoOp;
-import io.tidemark.metadata.command.ClusterCommand.PurgeTopics;
 import io.tidemark.metadata.command.ClusterCommand.ReportRecoveredLogs;
 import io.tidemark.metadata.command.ClusterCommand.UpgradeFeatures;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.control.BrokerHeartbeat;
 import io.tidemark.metadata.control.ControllerDuties;
-import io.tidemark.metadata.control.DrillRules;
 import io.tidemark.metadata.control.DutyConfig;
 import io.tidemark.metadata.control.HealthGrade;
 import io.tidemark.metadata.control.HeartbeatVerdict;
@@ -22,7 +20,6 @@ import io.tidemark.metadata.control.ProbeResult;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Endpoint;
-import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.remote.ControllerEndpoint;
 import io.tidemark.metadata.remote.ImageFeed;
 import io.tidemark.metadata.remote.LoopThread;
@@ -32,7 +29,6 @@ import io.tidemark.v1.BalancerSettings;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.VoterReplication;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -57,7 +53,6 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
     private static final long LOOK_BUSY_MS = 100;
     private static final long NO_OP_MS = 1000;
     private static final long IDLE_NO_OP_MS = 5000;
-    private static final long AGAIN_MS = 500;
     private static final long OWN_TIMEOUT_MS = 5000;
 
     private final QuorumNodeConfig config;
@@ -76,13 +71,13 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
     private final GrayHandover handover;
     private final FencingGrace grace;
     private final FirstCommands first;
+    private final RecordKeeping records;
     private final Runnable imageWaker = this::onImageMoved;
     private final AtomicBoolean imageMoved = new AtomicBoolean();
     private volatile long activeTerm = NONE;
     private @Nullable ControllerDuties duties;
     private final ControllerBalancer balancer = new ControllerBalancer();
     private long proposedMs;
-    private long purgeDueMs;
 
     ControllerLoop(
             QuorumNodeConfig config,
@@ -107,6 +102,7 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
         this.handover = new GrayHandover(config, division);
         this.grace = new FencingGrace(config.sessionTimeoutMs(), nowMs());
         this.first = new FirstCommands(config.directory().clusterId(), marginMs(config));
+        this.records = new RecordKeeping(discovery);
         thread.every(grace.pulseMs(), () -> grace.onRunning(nowMs()));
         feed.addWaker(imageWaker);
         execute(() -> {});
@@ -250,6 +246,11 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
     }
 
     @Override
+    public String rack() {
+        return discovery.ownRack();
+    }
+
+    @Override
     public void onVoterAnnounced(QuorumMember voter) {
         discovery.onAnnounced(voter);
     }
@@ -280,7 +281,7 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
         handover.onActive(nowMs());
         grace.onActive();
         proposedMs = nowMs();
-        purgeDueMs = nowMs();
+        records.onActive(nowMs());
         LOG.info(
                 "node {} is the active controller in term {}",
                 config.directory().nodeId(),
@@ -290,20 +291,6 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
             LOG.error("The metadata log belongs to another cluster: {}", image.clusterId());
         }
         act();
-    }
-
-    /** Purges topics whose grace period has ended, and the canary topic of an abandoned drill. */
-    private void purgeOverdue(ClusterImage image) {
-        long timeMs = System.currentTimeMillis();
-        List<UUID> overdue = image.topics().values().stream()
-                .filter(topic -> (topic.isDeleted() && topic.purgeAtMs() <= timeMs)
-                        || DrillRules.isAbandoned(image, topic.topicId(), timeMs))
-                .map(TopicImage::topicId)
-                .toList();
-        if (!overdue.isEmpty() && nowMs() - purgeDueMs >= 0) {
-            purgeDueMs = nowMs() + AGAIN_MS;
-            propose(new PurgeTopics(overdue));
-        }
     }
 
     private void stopDuties() {
@@ -392,7 +379,7 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
                 return;
             }
             first.due(image, now).ifPresent(this::propose);
-            purgeOverdue(image);
+            records.due(image, now).forEach(this::propose);
             for (BrokerLife life : active.probesDue(now)) {
                 dial(image, life);
             }

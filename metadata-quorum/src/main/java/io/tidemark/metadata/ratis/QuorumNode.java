@@ -277,6 +277,11 @@ public final class QuorumNode implements AutoCloseable {
         controller.enableHandover(storage);
     }
 
+    /** Reports this voter's {@code broker.rack} to the controller. Call it before the {@link #services} are hosted. */
+    public void reportRack(String rack) {
+        discovery.setOwnRack(rack);
+    }
+
     /** While this node is the active controller, it adds voters that return with a new disk, one at a time. Call once. */
     public void enableVoterReplacement() {
         controller.enableVoterReplacement();

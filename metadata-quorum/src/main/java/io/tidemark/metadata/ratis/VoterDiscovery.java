@@ -11,12 +11,17 @@ import io.tidemark.v1.DescribeQuorumResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * when the voter responds there with its node id and directory id. That needs no leader, so all voters can move at
  * once.
  *
- * <p>The same polls reveal that the quorum has been recovered without this node. Thread-safe.
+ * <p>The same polls reveal that the quorum has been recovered without this node, and the voters' racks. Thread-safe.
  */
 final class VoterDiscovery implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(VoterDiscovery.class);
@@ -47,6 +52,7 @@ final class VoterDiscovery implements AutoCloseable {
     private final Map<Integer, VoterAddress> announced = new ConcurrentHashMap<>();
 
     private volatile VoterSurvey latest = new VoterSurvey(Map.of(), List.of());
+    private volatile @Nullable String ownRack;
     private long polledNanos = System.nanoTime() - POLL_NANOS;
     private long quietSinceNanos = System.nanoTime();
 
@@ -91,6 +97,32 @@ final class VoterDiscovery implements AutoCloseable {
                 && response.getFounded()
                 && response.getNodeId() == voter.nodeId()
                 && !QuorumMembers.read(response.getSelf()).isSameVoter(voter);
+    }
+
+    void setOwnRack(String rack) {
+        ownRack = rack;
+    }
+
+    String ownRack() {
+        return Objects.requireNonNullElse(ownRack, "");
+    }
+
+    /** The rack of every voter by node id. One that has not responded to the latest poll keeps its recorded rack. */
+    SortedMap<Integer, String> racks(IntFunction<String> recorded) {
+        QuorumView now = view.get();
+        SortedMap<Integer, String> racks = new TreeMap<>();
+        for (QuorumMember voter : now.voters()) {
+            String reported = voter.isSameVoter(now.self()) ? ownRack : reportedRack(voter);
+            racks.put(voter.nodeId(), reported == null ? recorded.apply(voter.nodeId()) : reported);
+        }
+        return racks;
+    }
+
+    private @Nullable String reportedRack(QuorumMember voter) {
+        DescribeQuorumResponse response = latest.responses().get(voter.address().grpc());
+        return response != null && QuorumMembers.read(response.getSelf()).isSameVoter(voter)
+                ? response.getSelf().getRack()
+                : null;
     }
 
     void onAnnounced(QuorumMember sender) {

@@ -48,6 +48,11 @@ public interface ControllerEndpoint {
         return CompletableFuture.completedFuture(List.of());
     }
 
+    /** This node's {@code broker.rack}; empty for none. */
+    default String rack() {
+        return "";
+    }
+
     /** Another voter announced its address, which has not been verified yet. */
     default void onVoterAnnounced(QuorumMember voter) {}
 }

@@ -15,6 +15,7 @@ import io.tidemark.metadata.command.MetadataCodec;
 import io.tidemark.metadata.command.MetadataFormatException;
 import io.tidemark.metadata.command.internal.FailedCommand;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.internal.VoterRacks;
 import io.tidemark.tls.NodeDialer;
 import io.tidemark.v1.BrokerHeartbeatsRequest;
 import io.tidemark.v1.BrokerHeartbeatsResponse;
@@ -26,6 +27,7 @@ import io.tidemark.v1.DescribeQuorumResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FollowMetadataRequest;
 import io.tidemark.v1.FollowMetadataResponse;
+import io.tidemark.v1.QuorumVoter;
 import io.tidemark.v1.SubmitCommandRequest;
 import io.tidemark.v1.SubmitCommandResponse;
 import io.tidemark.v1.VoterReplication;
@@ -182,13 +184,13 @@ public final class ControllerService extends ControllerServiceGrpc.ControllerSer
                 .setTerm(view.term())
                 .setAppliedIndex(view.appliedIndex())
                 .setNodeId(view.nodeId())
-                .setSelf(QuorumMembers.write(view.self()))
+                .setSelf(QuorumMembers.write(view.self()).toBuilder().setRack(endpoint.rack()))
                 .setFounded(view.founded())
                 .setGeneration(view.generation())
                 .addAllReplication(replication)
                 .setFeatureLevel(feed.image().featureLevel())
                 .setSupportedFeatureLevel(FeatureLevel.LATEST);
-        view.voters().forEach(voter -> response.addVoters(QuorumMembers.write(voter)));
+        view.voters().forEach(voter -> response.addVoters(withRack(voter)));
         responses.onNext(response.build());
         responses.onCompleted();
     }
@@ -249,9 +251,15 @@ public final class ControllerService extends ControllerServiceGrpc.ControllerSer
                 .setErrorMessage(answer.message())
                 .setController(ControllerHints.of(view))
                 .setFeatureLevel(feed.image().featureLevel());
-        view.voters().forEach(voter -> response.addVoters(QuorumMembers.write(voter)));
+        view.voters().forEach(voter -> response.addVoters(withRack(voter)));
         responses.onNext(response.build());
         responses.onCompleted();
+    }
+
+    private QuorumVoter withRack(QuorumMember voter) {
+        return QuorumMembers.write(voter).toBuilder()
+                .setRack(VoterRacks.of(feed.image(), voter.nodeId()))
+                .build();
     }
 
     /** Stops pushing; open calls end with their server. */

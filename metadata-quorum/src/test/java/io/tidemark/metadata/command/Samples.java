@@ -8,6 +8,7 @@ import io.tidemark.metadata.command.ClusterCommand.IsrProposal;
 import io.tidemark.metadata.command.internal.AlterGroupConfigs;
 import io.tidemark.metadata.command.internal.AlterRetractions;
 import io.tidemark.metadata.command.internal.BeginTerm;
+import io.tidemark.metadata.command.internal.SetVoterRacks;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
@@ -150,6 +151,7 @@ final class Samples {
                         .setFollowsStop(true)
                         .setMarginMs(9_000)
                         .build()));
+        commands.put("set-voter-racks", new SetVoterRacks(new TreeMap<>(Map.of(1, "east", 2, ""))));
         commands.put("drain-broker", new ClusterCommand.DrainBroker(LIFE, true));
         commands.put("set-demotion", new SetDemotion(LIFE, new Demotion(Demotion.State.STALLED, 2)));
         commands.put("lift-demotion", new SetDemotion(LIFE, null));

@@ -68,7 +68,11 @@ final class TestQuorum implements AutoCloseable {
     }
 
     TestVoter start(int id) throws Exception {
-        TestVoter voter = TestVoter.start(config(id));
+        return start(id, "");
+    }
+
+    TestVoter start(int id, String rack) throws Exception {
+        TestVoter voter = TestVoter.start(config(id), rack);
         running.put(id, voter);
         return voter;
     }

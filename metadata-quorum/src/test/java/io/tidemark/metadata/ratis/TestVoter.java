@@ -20,8 +20,13 @@ final class TestVoter implements AutoCloseable {
     }
 
     static TestVoter start(QuorumNodeConfig config) throws QuorumStartException, IOException {
+        return start(config, "");
+    }
+
+    static TestVoter start(QuorumNodeConfig config, String rack) throws QuorumStartException, IOException {
         VoterAddress self = config.self();
         QuorumNode node = QuorumNode.start(config);
+        node.reportRack(rack);
         NettyServerBuilder server = NettyServerBuilder.forAddress(ProcessProbe.addressOf(self.grpc()))
                 .permitKeepAliveTime(5, TimeUnit.SECONDS)
                 .directExecutor();

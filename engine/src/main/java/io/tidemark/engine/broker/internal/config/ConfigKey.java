@@ -113,8 +113,8 @@ public final class ConfigKey {
             "false",
             ValueType.BOOLEAN,
             "Whether a starting node formats an empty or missing data directory. Needs cluster.id.");
-    public static final Setting<String> BROKER_RACK =
-            ALL.define("broker.rack", "", ValueType.TEXT, "Rack of this broker. Replicas are spread across racks.");
+    public static final Setting<String> BROKER_RACK = ALL.define(
+            "broker.rack", "", ValueType.TEXT, "Rack of this broker or voter. Replicas are spread across racks.");
     public static final Setting<Long> BROKER_SESSION_TIMEOUT_MS = ALL.define(
             "broker.session.timeout.ms",
             "1500",

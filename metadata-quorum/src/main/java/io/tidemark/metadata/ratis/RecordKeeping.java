@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.metadata.ratis;
+
+import io.tidemark.metadata.command.ClusterCommand;
+import io.tidemark.metadata.command.ClusterCommand.PurgeTopics;
+import io.tidemark.metadata.command.internal.SetVoterRacks;
+import io.tidemark.metadata.control.DrillRules;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.VoterRacks;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/** The commands that keep the image current with the wall clock and with the voters. Controller thread only. */
+final class RecordKeeping {
+    private static final long AGAIN_MS = 500;
+
+    private final VoterDiscovery discovery;
+    private long purgeDueMs;
+    private long racksDueMs;
+
+    RecordKeeping(VoterDiscovery discovery) {
+        this.discovery = discovery;
+    }
+
+    void onActive(long nowMs) {
+        purgeDueMs = nowMs;
+        racksDueMs = nowMs;
+    }
+
+    List<ClusterCommand> due(ClusterImage image, long nowMs) {
+        List<ClusterCommand> due = new ArrayList<>();
+        List<UUID> overdue = overdue(image);
+        if (!overdue.isEmpty() && nowMs - purgeDueMs >= 0) {
+            purgeDueMs = nowMs + AGAIN_MS;
+            due.add(new PurgeTopics(overdue));
+        }
+        if (image.featureLevel() >= FeatureLevel.TWO_SITES && nowMs - racksDueMs >= 0) {
+            racksDueMs = nowMs + AGAIN_MS;
+            SortedMap<Integer, String> racks = discovery.racks(nodeId -> VoterRacks.of(image, nodeId));
+            if (racks.values().stream().allMatch(String::isEmpty)) {
+                racks = new TreeMap<>();
+            }
+            if (!racks.equals(VoterRacks.all(image))) {
+                due.add(new SetVoterRacks(racks));
+            }
+        }
+        return due;
+    }
+
+    /** Topics whose grace period has ended, and the canary topic of an abandoned drill. */
+    private static List<UUID> overdue(ClusterImage image) {
+        long timeMs = System.currentTimeMillis();
+        return image.topics().values().stream()
+                .filter(topic -> (topic.isDeleted() && topic.purgeAtMs() <= timeMs)
+                        || DrillRules.isAbandoned(image, topic.topicId(), timeMs))
+                .map(TopicImage::topicId)
+                .toList();
+    }
+}
