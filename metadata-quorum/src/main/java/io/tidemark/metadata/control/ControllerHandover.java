@@ -64,6 +64,11 @@ public final class ControllerHandover {
         return reason;
     }
 
+    /** Until when this node will not hand over again, and so should not be chosen as a successor. */
+    public long backoffEndMs() {
+        return backoffMs == 0 ? Long.MIN_VALUE : handedOverAtMs + backoffMs;
+    }
+
     private @Nullable String reason(ClusterImage image, ControllerDuties duties, HealthGrade storage, long nowMs) {
         boolean isAboutToFence = duties.hasTimedOutLease(image, nowMs);
         // A stalled append can block one network thread, and with it the heartbeats of some healthy brokers.

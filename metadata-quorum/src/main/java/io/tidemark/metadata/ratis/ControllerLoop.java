@@ -68,7 +68,7 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
     private final LoopThread thread;
     private final Alarm alarm;
     private final StepDownTimer patience;
-    private final GrayHandover handover;
+    private final Handovers handover;
     private final FencingGrace grace;
     private final FirstCommands first;
     private final RecordKeeping records;
@@ -99,7 +99,7 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
         this.membership = new QuorumMembership(nodeId, division, view, discovery, replication, config.dialer());
         this.alarm = new Alarm(thread, guarded(this::tick));
         this.patience = new StepDownTimer(4L * config.electionTimeoutMaxMs());
-        this.handover = new GrayHandover(config, division);
+        this.handover = new Handovers(config, division, discovery);
         this.grace = new FencingGrace(config.sessionTimeoutMs(), nowMs());
         this.first = new FirstCommands(config.directory().clusterId(), marginMs(config));
         this.records = new RecordKeeping(discovery);
@@ -248,6 +248,11 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
     @Override
     public String rack() {
         return discovery.ownRack();
+    }
+
+    @Override
+    public boolean declinesLeadership() {
+        return handover.declines(nowMs());
     }
 
     @Override

@@ -53,6 +53,7 @@ final class VoterDiscovery implements AutoCloseable {
 
     private volatile VoterSurvey latest = new VoterSurvey(Map.of(), List.of());
     private volatile @Nullable String ownRack;
+    private volatile long latestBeganNanos = System.nanoTime();
     private long polledNanos = System.nanoTime() - POLL_NANOS;
     private long quietSinceNanos = System.nanoTime();
 
@@ -119,10 +120,20 @@ final class VoterDiscovery implements AutoCloseable {
     }
 
     private @Nullable String reportedRack(QuorumMember voter) {
+        DescribeQuorumResponse response = responseOf(voter);
+        return response == null ? null : response.getSelf().getRack();
+    }
+
+    /** Whether the voter has responded to the latest poll without declining, and that poll began after the given time. */
+    boolean acceptsLeadership(int nodeId, long afterNanos) {
+        QuorumMember voter = view.get().voter(nodeId);
+        DescribeQuorumResponse response = voter == null || latestBeganNanos - afterNanos < 0 ? null : responseOf(voter);
+        return response != null && !response.getDeclinesLeadership();
+    }
+
+    private @Nullable DescribeQuorumResponse responseOf(QuorumMember voter) {
         DescribeQuorumResponse response = latest.responses().get(voter.address().grpc());
-        return response != null && QuorumMembers.read(response.getSelf()).isSameVoter(voter)
-                ? response.getSelf().getRack()
-                : null;
+        return response != null && QuorumMembers.read(response.getSelf()).isSameVoter(voter) ? response : null;
     }
 
     void onAnnounced(QuorumMember sender) {
@@ -143,8 +154,10 @@ final class VoterDiscovery implements AutoCloseable {
         if (!now.founded() || (!isUrgent && System.nanoTime() - polledNanos < POLL_NANOS)) {
             return;
         }
+        long beganNanos = System.nanoTime();
         VoterSurvey survey = VoterSurvey.take(peers, config, candidates(now), SURVEY_MS);
         latest = survey;
+        latestBeganNanos = beganNanos;
         polledNanos = System.nanoTime();
         if (survey.newestGeneration() > now.generation()) {
             onSuperseded.accept(survey.newestGeneration());

@@ -12,7 +12,7 @@
  *   <li>Bootstrap: {@code QuorumFounding}, {@code QuorumBootstrap} and {@code QuorumOriginFile}.
  *   <li>Membership: {@code QuorumMembership}, {@code VoterDiscovery}, {@code VoterReentry} and {@code
  *       CloseDeadlockBreaker}.
- *   <li>Failover: {@code LeaderWatch}, {@code PathWatch}, {@code StepDownTimer} and {@code GrayHandover}.
+ *   <li>Failover: {@code LeaderWatch}, {@code PathWatch}, {@code StepDownTimer} and {@code Handovers}.
  *   <li>Transport: {@code RaftTransport}, {@code RaftHandshake} and {@code RecipientCheck}.
  * </ul>
  *

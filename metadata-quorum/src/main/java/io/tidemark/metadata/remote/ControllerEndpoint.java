@@ -53,6 +53,11 @@ public interface ControllerEndpoint {
         return "";
     }
 
+    /** Whether this node should not be made the controller, because it has or recently had a gray failure. */
+    default boolean declinesLeadership() {
+        return false;
+    }
+
     /** Another voter announced its address, which has not been verified yet. */
     default void onVoterAnnounced(QuorumMember voter) {}
 }

@@ -185,6 +185,7 @@ public final class ControllerService extends ControllerServiceGrpc.ControllerSer
                 .setAppliedIndex(view.appliedIndex())
                 .setNodeId(view.nodeId())
                 .setSelf(QuorumMembers.write(view.self()).toBuilder().setRack(endpoint.rack()))
+                .setDeclinesLeadership(endpoint.declinesLeadership())
                 .setFounded(view.founded())
                 .setGeneration(view.generation())
                 .addAllReplication(replication)

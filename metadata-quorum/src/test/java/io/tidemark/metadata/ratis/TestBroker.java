@@ -36,6 +36,7 @@ final class TestBroker implements AutoCloseable {
     private volatile @Nullable HeartbeatAnswer lastAnswer;
     private volatile boolean wantShutdown;
     private long brokerEpoch = -1;
+    private String rack = "";
 
     TestBroker(int brokerId, TestQuorum quorum) throws IOException {
         this(brokerId, quorum.grpcEndpoints());
@@ -45,6 +46,11 @@ final class TestBroker implements AutoCloseable {
         this.brokerId = brokerId;
         this.client = RemoteMetadataClient.connect(TestQuorum.CLUSTER, quorum);
         this.listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    }
+
+    TestBroker in(String brokerRack) {
+        rack = brokerRack;
+        return this;
     }
 
     /** Registers, begins heartbeats, and waits until it is unfenced. */
@@ -138,7 +144,7 @@ final class TestBroker implements AutoCloseable {
                 brokerId,
                 UUID.randomUUID(),
                 new Endpoint("127.0.0.1", listener.getLocalPort()),
-                "",
+                rack,
                 UUID.randomUUID(),
                 -1,
                 false,
