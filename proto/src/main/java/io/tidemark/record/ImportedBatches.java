@@ -110,7 +110,8 @@ public final class ImportedBatches {
         ByteBuffer clipped =
                 BatchSubset.rebuild(header, kept, BatchSubset.deleteHorizonMs(batch), BatchSubset.plainCapacity(batch));
         if (CommitTimes.of(batch) == CommitTimes.NONE) {
-            RecordBatch.setProducer(clipped, RecordBatch.NO_PRODUCER_ID, (short) -1, -1);
+            // A retraction selects records by their producer id.
+            RecordBatch.setProducer(clipped, RecordBatch.producerId(batch), (short) -1, -1);
         }
         return clipped;
     }

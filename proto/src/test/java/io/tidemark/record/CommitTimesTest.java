@@ -39,6 +39,18 @@ class CommitTimesTest {
                 .containsOnly(NOW_MS);
     }
 
+    @Test
+    void aClippedBatchKeepsItsProducerIdButNoSequence() {
+        ByteBuffer batch = transactional();
+        RecordBatch.setTransactional(batch, false);
+
+        ByteBuffer clipped = ImportedBatches.clip(batch, 1);
+
+        assertThat(RecordBatch.producerId(clipped)).isEqualTo(7);
+        assertThat(RecordBatch.baseSequence(clipped)).isEqualTo(-1);
+        assertThat(CommitTimes.of(clipped)).isEqualTo(CommitTimes.NONE);
+    }
+
     private static ByteBuffer transactional() {
         BatchBuilder builder = new BatchBuilder(Compression.NONE);
         builder.producer(7, (short) 3, 0);

@@ -137,6 +137,9 @@ public final class BackupCommands {
                         .setClusterId(copy.clusterId())
                         .setLink(copy.link())
                         .setRecoveryPointMs(copy.recoveryPointMs());
+                if (copy.hidesRetractions()) {
+                    row.getMirrorBuilder().setHidesRetractions(true);
+                }
             }
             return row.build();
         }
@@ -157,7 +160,17 @@ public final class BackupCommands {
     }
 
     /** A mirror of the topic in another cluster. */
-    public record Copy(String clusterId, String link, long recoveryPointMs) {}
+    public record Copy(String clusterId, String link, long recoveryPointMs, boolean hidesRetractions) {
+        /**
+         * One that cannot hide retracted records.
+         *
+         * @deprecated use the canonical constructor
+         */
+        @Deprecated(since = "0.5.0")
+        public Copy(String clusterId, String link, long recoveryPointMs) {
+            this(clusterId, link, recoveryPointMs, false);
+        }
+    }
 
     /** Decodes the command. Unknown fields are dropped, so a client cannot grow a row. */
     public static RecordBackups read(RecordBackupsRequest request) throws MetadataFormatException {
@@ -183,7 +196,8 @@ public final class BackupCommands {
             throw new MetadataFormatException(
                     "a mirror receipt needs a cluster id and a link name of 1 to 255 printable characters, and a recovery point of at least 0");
         }
-        return new Copy(receipt.getClusterId(), receipt.getLink(), receipt.getRecoveryPointMs());
+        return new Copy(
+                receipt.getClusterId(), receipt.getLink(), receipt.getRecoveryPointMs(), receipt.getHidesRetractions());
     }
 
     private static UUID topicId(BackupStatus row) {

@@ -30,7 +30,11 @@ final class BackupRecording {
                         .rows(BackupCommands.TABLE)
                         .getOrDefault(result.topicId(), BackupStatus.getDefaultInstance());
                 BackupStatus before = rows.getOrDefault(result.topicId(), stored);
-                BackupStatus after = merge(before, result.toRow(), cluster.timeMs());
+                BackupStatus after = merge(
+                        before,
+                        result.toRow(),
+                        cluster.timeMs(),
+                        cluster.before().featureLevel());
                 if (cluster.before().featureLevel() >= FeatureLevel.DRILLS) {
                     after = withDrillHistory(after.toBuilder(), before, result.toRow(), cluster.timeMs());
                 }
@@ -51,7 +55,7 @@ final class BackupRecording {
         return cluster.done();
     }
 
-    private static BackupStatus merge(BackupStatus before, BackupStatus reported, long nowMs) {
+    private static BackupStatus merge(BackupStatus before, BackupStatus reported, long nowMs, int featureLevel) {
         // A time in the future would hide a backup that has stopped.
         long untilMs = Math.min(nowMs, Math.max(before.getRestorableUntilMs(), reported.getRestorableUntilMs()));
         BackupStatus.Builder row =
@@ -60,8 +64,11 @@ final class BackupRecording {
             row.setDrill(reported.getDrill().toBuilder().setTimeMs(nowMs));
         }
         if (reported.hasMirror()) {
-            MirrorReceipt receipt =
-                    reported.getMirror().toBuilder().setTimeMs(nowMs).build();
+            MirrorReceipt.Builder dated = reported.getMirror().toBuilder().setTimeMs(nowMs);
+            MirrorReceipt receipt = featureLevel >= FeatureLevel.RETRACTIONS
+                    ? dated.setHidesRetractions(reported.getMirror().getHidesRetractions())
+                            .build()
+                    : dated.clearHidesRetractions().build();
             if (!before.hasMirror() || supersedes(receipt, before.getMirror())) {
                 row.setMirror(receipt);
             }

@@ -53,6 +53,10 @@ final class LinkChanges {
                     ERROR_CODE_INVALID_REQUEST,
                     "a cluster may have at most " + LINKS_MAX + " mirrors; delete one first");
         }
+        Decision refusal = RetractionForks.onLinkChange(cluster, change);
+        if (refusal != null) {
+            return refusal;
+        }
         if (change.hasLink()) {
             long created = change.getLink().getCreatedVersion();
             MirrorLink.Builder link = change.getLink().toBuilder()

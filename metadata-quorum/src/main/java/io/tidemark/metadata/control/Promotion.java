@@ -49,6 +49,7 @@ final class Promotion {
         current.forEach(fork -> CutChanges.onFork(cluster, fork));
         current.forEach(fork -> ForkHistory.onFork(fork, status));
         GapHistory.onForks(cluster, topic, current, status);
+        RetractionForks.onForks(cluster, topic, current);
         if (!status.getForkOffsetsList().contains(-1L)) {
             status.clearState();
         }

@@ -157,7 +157,8 @@ final class RetractionChanges {
 
     /** A copy may have spans of partitions that it has yet to add. */
     private @Nullable String put(Retraction row) {
-        if (row.getSpansCount() == 0 || !row.getSpansList().stream().allMatch(RetractionChanges::isValid)) {
+        if ((row.getSpansCount() == 0 && row.getVersion() == 1)
+                || !row.getSpansList().stream().allMatch(RetractionChanges::isValid)) {
             return "a retraction needs spans, each with a partition, a range of offsets and an arrival time";
         } else if (row.getReason().length() > RetractedSpans.REASON_MAX_CHARS) {
             return "the reason has more than " + RetractedSpans.REASON_MAX_CHARS + " characters; shorten it";

@@ -69,6 +69,9 @@ final class TopicAlterations {
             if (!after.equals(before)) {
                 changed.put(id, StatusRules.fenced(cluster, before, after));
                 CutChanges.onTopicChange(cluster, before, after);
+                if (byLink) {
+                    RetractionForks.onAlteration(cluster, before, alteration);
+                }
             }
             if (after.state() == TOPIC_STATE_MIRROR
                     && before.state() != TOPIC_STATE_MIRROR
@@ -141,6 +144,9 @@ final class TopicAlterations {
         if (alteration.getOriginsCount() > 0) {
             status.clearOrigins().addAllOrigins(alteration.getOriginsList());
         }
+        boolean setsAwaiting = byLink && alteration.hasAwaitsRetractions();
+        RetractionForks.setAwaiting(
+                cluster, setsAwaiting ? alteration.getAwaitsRetractions() : status.getAwaitsRetractions(), status);
         GapHistory.adopt(cluster, alteration.getGapsList(), status);
         ForkHistory.onAlteration(cluster, topic, alteration, status);
         if (alteration.getTruncateInEpochsCount() > 0) {

@@ -52,13 +52,13 @@ final class TopicCreation {
         if (problem != null) {
             return cluster.refused(ErrorCode.ERROR_CODE_INVALID_REQUEST, problem);
         }
-        TopicStatus status = TopicStatus.newBuilder()
+        TopicStatus.Builder status = TopicStatus.newBuilder()
                 .setState(StatusRules.stored(wanted.getState()))
                 .setOwner(wanted.getOwner())
                 .addAllOrigins(wanted.getOriginsList())
-                .setCleanupHeld(wanted.getCleanupHeld())
-                .build();
-        TopicCreation creation = new TopicCreation(cluster, command.topic(), status);
+                .setCleanupHeld(wanted.getCleanupHeld());
+        RetractionForks.setAwaiting(cluster, command.linkVersion() != 0 && wanted.getAwaitsRetractions(), status);
+        TopicCreation creation = new TopicCreation(cluster, command.topic(), status.build());
         creation.source = command.linkVersion() == 0 ? TopicStatus.getDefaultInstance() : wanted;
         return creation.decide();
     }

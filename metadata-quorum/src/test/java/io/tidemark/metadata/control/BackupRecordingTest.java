@@ -132,9 +132,20 @@ class BackupRecordingTest {
     }
 
     @Test
+    void aReceiptOfAnOlderReleaseIsStoredAsOneThatCannotHideRecords() {
+        BackupCommands.Copy old = new BackupCommands.Copy("west", "dr", 10, false);
+        apply(new BackupCommands.RecordBackups(List.of(new Result(topicId, 0, null, old, null, null, null, null))));
+        assertThat(row().getMirror().hasHidesRetractions()).isTrue();
+        assertThat(row().getMirror().getHidesRetractions()).isFalse();
+
+        recordCopy("west", 10);
+        assertThat(row().getMirror().getHidesRetractions()).isTrue();
+    }
+
+    @Test
     void anOversizedReceiptIsRefused() {
-        Result result =
-                new Result(topicId, 0, null, new BackupCommands.Copy("x".repeat(256), "dr", 0), null, null, null, null);
+        Result result = new Result(
+                topicId, 0, null, new BackupCommands.Copy("x".repeat(256), "dr", 0, true), null, null, null, null);
         assertThatThrownBy(() -> BackupCommands.read(RecordBackupsRequest.newBuilder()
                         .addStatuses(result.toRow())
                         .build()))
@@ -143,7 +154,7 @@ class BackupRecordingTest {
 
     private void recordCopy(String clusterId, long ageMs) {
         apply(new BackupCommands.RecordBackups(List.of(new Result(
-                topicId, 0, null, new BackupCommands.Copy(clusterId, "dr", ageMs), null, null, null, null))));
+                topicId, 0, null, new BackupCommands.Copy(clusterId, "dr", ageMs, true), null, null, null, null))));
     }
 
     @Test

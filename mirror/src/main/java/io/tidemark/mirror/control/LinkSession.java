@@ -2,6 +2,7 @@
 package io.tidemark.mirror.control;
 
 import io.tidemark.engine.runtime.NamedThreads;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.sync.LinkStep;
 import io.tidemark.mirror.sync.Links;
@@ -32,6 +33,7 @@ import io.tidemark.mirror.sync.internal.switches.SwitchRequest.SendRedirect;
 import io.tidemark.mirror.sync.internal.switches.SwitchRequest.StoreStayingNames;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionStatus;
+import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorReport;
 import io.tidemark.v1.TopicAlteration;
@@ -74,6 +76,7 @@ final class LinkSession implements AutoCloseable {
     private final ScheduledExecutorService refresher =
             Executors.newScheduledThreadPool(2, new NamedThreads("mirror-offsets"));
     private final TopicFollower topics;
+    private final RetractionFollower retractions;
     private final CutFollower cut;
     private final GroupFollower groups;
     private final AclFollower acls;
@@ -94,6 +97,7 @@ final class LinkSession implements AutoCloseable {
         this.acls = new AclFollower(target, source);
         this.omissions = new OmissionSurvey(target, source);
         this.topics = new TopicFollower(target, source, pool);
+        this.retractions = new RetractionFollower(target, source);
         this.cut = new CutFollower(target, descriptions, source, search.address(), refreshPool);
         this.groups = new GroupFollower(target, source, cut, groupPool, refreshPool);
         long pauseMs = Math.max(ACTIVE_GROUPS_MS, Links.syncIntervalMs(link.getSpec()) / 5);
@@ -123,6 +127,9 @@ final class LinkSession implements AutoCloseable {
             report.setWaitingFor(calls.run(machine -> machine.step(step, link)));
         }
         report.addAllProblems(unredirected);
+        if (step == LinkStep.WATCH && link.getPhase() == MirrorPhase.MIRROR_PHASE_FAILED_OVER) {
+            retractions.recover(link);
+        }
     }
 
     private void addCopying(SwitchCalls calls, MirrorLink link, MirrorReport.Builder report) {
@@ -151,7 +158,7 @@ final class LinkSession implements AutoCloseable {
                 .on(FindCounterpart.class, find -> control().counterpart(link))
                 .on(ReviewAccess.class, review -> new AccessReview(target, source, link)
                         .addTo(review.reversal(), control()))
-                .on(Reverse.class, reverse -> control().reverse(reverse.reversal()))
+                .on(Reverse.class, reverse -> control().reverse(retractions.complete(link, reverse.reversal())))
                 .on(AwaitReversal.class, await -> ReversalCheck.await(target, control(), link, await.reversed()));
     }
 
@@ -181,6 +188,7 @@ final class LinkSession implements AutoCloseable {
         if (Links.controlsSource(link)) {
             var sourceTopics =
                     sync.followed().stream().map(TopicSync.Pair::source).toList();
+            receipts.setHidesRetractions(target.image().featureLevel() >= FeatureLevel.RETRACTIONS);
             control()
                     .record(receipts.due(
                             sourceTopics,

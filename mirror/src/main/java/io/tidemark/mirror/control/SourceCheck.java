@@ -8,6 +8,8 @@ import com.google.protobuf.ByteString;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Retractions;
 import io.tidemark.metadata.remote.CommandParts;
 import io.tidemark.mirror.source.MirrorSource;
 import io.tidemark.mirror.source.SourceAddress;
@@ -172,6 +174,23 @@ final class SourceCheck {
         }
     }
 
+    /** An old source of release 0.4.0 cannot report that itself. */
+    private void warnOfRetractions(SourceControl control) {
+        List<String> names = Links.topicsOf(image, link).stream()
+                .filter(topic -> Retractions.of(image, topic.topicId()).stream().anyMatch(row -> !row.getReinstated()))
+                .map(TopicImage::name)
+                .toList();
+        if (!names.isEmpty() && control.featureLevel() < FeatureLevel.RETRACTIONS) {
+            MirrorWarnings.add(
+                    plan,
+                    WarningCode.RETRACTIONS_DIFFER.of(
+                            names,
+                            "The old source will show the retracted records of " + Names.brief(names)
+                                    + " until it has feature level " + FeatureLevel.RETRACTIONS
+                                    + ". Upgrade it first."));
+        }
+    }
+
     private void warnOfReversedLink(SourceControl control) {
         if (link.getSpec().hasAccess()) {
             MirrorWarnings.add(
@@ -205,6 +224,7 @@ final class SourceCheck {
                 !Links.excludes(link.getSpec()) || control.featureLevel() >= FeatureLevel.MIRROR_OPERATIONS,
                 "the reversed link has exclude filters, which need feature level " + FeatureLevel.MIRROR_OPERATIONS
                         + " on the source; run `tidemark features upgrade` there");
+        warnOfRetractions(control);
         warnOfReversedLink(control);
         ReverseMirrorRequest preview =
                 Failback.preview(target, control, link, topics, control.stableEnds(topics.affected()));

@@ -26,6 +26,7 @@ import io.tidemark.mirror.sync.Links;
 import io.tidemark.mirror.sync.TopicSync;
 import io.tidemark.mirror.sync.internal.Omissions;
 import io.tidemark.mirror.sync.internal.Predecessors;
+import io.tidemark.mirror.sync.internal.RetractionSync;
 import io.tidemark.mirror.sync.internal.TieredCopies;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.CreateTopicRequest;
@@ -33,6 +34,7 @@ import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorProblem;
 import io.tidemark.v1.MirrorProblemKind;
 import io.tidemark.v1.MirrorReport;
+import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicStatus;
 import java.util.ArrayList;
@@ -44,6 +46,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Creates a link's mirror topics and updates their partition counts and configs. One thread at a time. */
 final class TopicFollower {
@@ -53,6 +56,7 @@ final class TopicFollower {
     private final TargetCluster target;
     private final MirrorSource source;
     private final ExecutorService pool;
+    private final RetractionFollower retractions;
     private final Map<String, List<MirrorProblem>> configProblems = new TreeMap<>();
     private final Map<String, List<String>> omittedConfigs = new TreeMap<>();
     private Set<MirrorProblem> confirmedLosses = Set.of();
@@ -64,9 +68,10 @@ final class TopicFollower {
         this.target = target;
         this.source = source;
         this.pool = pool;
+        this.retractions = new RetractionFollower(target, source);
     }
 
-    /** Applies the differences in topics and partitions, and returns the comparison afterwards. */
+    /** Applies the differences in topics, partitions and retractions, and returns the comparison afterwards. */
     TopicSync syncTopics(MirrorLink link, MirrorReport.Builder report) {
         // A topic may have been created while the filters were changed.
         List<TopicAlteration> dropped = new LinkFilter(link).dropped(target.image());
@@ -102,18 +107,38 @@ final class TopicFollower {
                     Links.change(link).addAllTopics(chunk).build());
             apply(link, link.getSpec().getName(), command).ifPresent(report::addProblems);
         }
+        List<Retraction> listed = retractions.list();
+        addMissing(link, sync, listed, report);
+        sync = sync.isComplete() ? sync : TopicSync.of(target.image(), link, topics);
+        adoptForks(link, sync);
+        List<MirrorProblem> differences = retractions.follow(
+                link, sync.followed().stream().map(TopicSync.Pair::local).toList(), listed);
+        report.addAllProblems(differences);
+        return new TopicSync(
+                sync.missing(),
+                sync.resumable(),
+                sync.followed(),
+                Stream.concat(sync.problems().stream(), differences.stream()).toList());
+    }
+
+    /** Creates and resumes copies, and adds partitions. The copy of a topic with retractions waits for those. */
+    private void addMissing(MirrorLink link, TopicSync sync, List<Retraction> listed, MirrorReport.Builder report) {
+        Set<UUID> retracted =
+                listed.stream().map(row -> Uuids.of(row.getTopicId())).collect(Collectors.toSet());
         for (TopicImage topic : sync.resumable()) {
             target.submit(Links.change(link)
                     .addTopics(TopicAlteration.newBuilder()
                             .setTopicId(Uuids.toBytes(topic.topicId()))
                             .setExpectedOwner(topic.status().getOwner())
                             .setState(TOPIC_STATE_MIRROR)
+                            .setAwaitsRetractions(retracted.contains(Uuids.of(RetractionSync.sourceId(topic))))
                             .addAllSourceForkEpochs(topic.status().getSourceForkEpochsList())
                             .addAllForkOffsets(topic.status().getForkOffsetsList())));
         }
         NamedReads reads = new NamedReads(source);
         sync.missing().forEach((name, topic) -> reads.configs(topic)
-                .flatMap(effective -> apply(link, name, creation(link, name, topic, effective)))
+                .flatMap(effective ->
+                        apply(link, name, creation(link, name, topic, effective, retracted.contains(topic.topicId()))))
                 .map(this::withPredecessor)
                 .ifPresent(report::addProblems));
         for (TopicSync.Pair pair : sync.followed()) {
@@ -126,9 +151,6 @@ final class TopicFollower {
                         .ifPresent(report::addProblems);
             }
         }
-        sync = sync.isComplete() ? sync : TopicSync.of(target.image(), link, topics);
-        adoptForks(link, sync);
-        return sync;
     }
 
     /** A copy that is promoted in its turn must know the source's promotions, to begin above their leader epochs. */
@@ -182,7 +204,8 @@ final class TopicFollower {
                 .collect(Collectors.toSet());
     }
 
-    private ClusterCommand creation(MirrorLink link, String name, SourceTopic topic, Map<String, String> effective) {
+    private ClusterCommand creation(
+            MirrorLink link, String name, SourceTopic topic, Map<String, String> effective, boolean hasRetractions) {
         CreateTopicRequest.Builder request = CreateTopicRequest.newBuilder()
                 .setName(name)
                 .setPartitionCount(topic.partitions())
@@ -195,6 +218,7 @@ final class TopicFollower {
                 new TopicStateRequests(target.broker().admin()).withDefaults(request.build(), UUID.randomUUID()),
                 TopicSync.statusOf(link, topic).toBuilder()
                         .mergeFrom(historyOf(topic.topicId()))
+                        .setAwaitsRetractions(hasRetractions)
                         .build(),
                 link.getVersion());
     }

@@ -74,6 +74,7 @@ public record LinkPlan(
             TopicStatus status = topic.status();
             if (status.getState() == TopicState.TOPIC_STATE_MIRROR
                     && status.getOriginsCount() > 0
+                    && !status.getAwaitsRetractions()
                     && !topic.isDeleted()) {
                 byOwner.computeIfAbsent(status.getOwner(), owner -> new ArrayList<>())
                         .addAll(tasks(image, topic, brokerId));

@@ -297,9 +297,11 @@ public final class Reversal {
                     alteration.getNewName() + " is reserved for an internal topic");
         }
         // Stored brokers get this cluster's credentials for the source, so only the source itself may name them.
-        return Links.replace(present, wanted.toBuilder().clearCreatedVersion().clearSourceBrokers())
+        ChangeMirror.Builder change = Links.replace(
+                        present, wanted.toBuilder().clearCreatedVersion().clearSourceBrokers())
                 .setName(name)
                 .addAllTopics(request.getTopicsList());
+        return request.hasRetractionsDigest() ? change.setRetractionsDigest(request.getRetractionsDigest()) : change;
     }
 
     /** The owner of the topics into which the records after a fork are being copied. It names no link, but needs a link's permission. */

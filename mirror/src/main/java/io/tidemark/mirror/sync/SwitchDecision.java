@@ -39,6 +39,7 @@ import io.tidemark.v1.MirrorPartitionStatus;
 import io.tidemark.v1.MirrorPhase;
 import io.tidemark.v1.MirrorPlan;
 import io.tidemark.v1.MirrorProblem;
+import io.tidemark.v1.MirrorProblemKind;
 import io.tidemark.v1.MirrorReport;
 import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.SwitchMirrorRequest;
@@ -408,7 +409,13 @@ public final class SwitchDecision {
     }
 
     private void warnOfProblems() {
-        mirror.getReport().getProblemsList().forEach(problem -> warnOf(WarningCode.LINK_PROBLEM, problem));
+        mirror.getReport()
+                .getProblemsList()
+                .forEach(problem -> warnOf(
+                        problem.getKind() == MirrorProblemKind.MIRROR_PROBLEM_KIND_RETRACTIONS
+                                ? WarningCode.RETRACTIONS_DIFFER
+                                : WarningCode.LINK_PROBLEM,
+                        problem));
         if (mirror.getReport().getProblemsCount() >= PROBLEMS_LISTED_MAX) {
             warn(WarningCode.LINK_PROBLEM.of(
                     "A mirror lists only its first " + PROBLEMS_LISTED_MAX + " problems, so it may have more."));

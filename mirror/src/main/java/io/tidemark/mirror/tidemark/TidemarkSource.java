@@ -7,6 +7,7 @@ import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.consumer.Consumer;
+import io.tidemark.client.internal.RetractionClient;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientSecurity;
 import io.tidemark.client.metadata.NodeAddress;
@@ -30,8 +31,10 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ExportUsersResponse;
 import io.tidemark.v1.GroupListing;
 import io.tidemark.v1.ListGroupConfigsResponse;
+import io.tidemark.v1.ListRetractionsRequest;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.Quota;
+import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicLifetimes;
 import io.tidemark.v1.TopicOrigin;
@@ -59,6 +62,7 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
     private final ClientConfig config;
     private final Admin admin;
     private final GroupAdmin groups;
+    private final RetractionClient retractions;
     private final KnownOffsets known = new KnownOffsets();
     private volatile boolean hasTransactions;
     private volatile ExportUsersResponse export = ExportUsersResponse.getDefaultInstance();
@@ -71,6 +75,7 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
         this.config = config;
         this.admin = Admin.create(config);
         this.groups = GroupAdmin.create(config);
+        this.retractions = new RetractionClient(config);
     }
 
     @Override
@@ -107,6 +112,11 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
     @Override
     public TopicStatus history(UUID topicId) {
         return histories.getOrDefault(WireIds.toWire(topicId), TopicStatus.getDefaultInstance());
+    }
+
+    @Override
+    public List<Retraction> retractions(ListRetractionsRequest request) {
+        return call(() -> retractions.list(request)).getRetractionsList();
     }
 
     /** Before transactions existed, the name of their topic was a user's. */
@@ -366,5 +376,6 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
     public void close() {
         admin.close();
         groups.close();
+        retractions.close();
     }
 }

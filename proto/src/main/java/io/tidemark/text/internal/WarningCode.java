@@ -134,6 +134,8 @@ public enum WarningCode {
     NO_TOPICS(WARNING_SEVERITY_ERROR),
     /** A topic, partition or group has a problem that {@code mirror describe} shows too. */
     LINK_PROBLEM(WARNING_SEVERITY_WARNING),
+    /** A copy does not hide the same records as its source, as below feature level 12. [Follow the message](retractions.md#mirrors). */
+    RETRACTIONS_DIFFER(WARNING_SEVERITY_WARNING),
     /** The source has something that the link leaves out. The subject is the kind of thing. */
     LEFT_OUT(WARNING_SEVERITY_WARNING),
     /** This cluster's feature level is too low to list what the link leaves out. */

@@ -3,9 +3,11 @@ package io.tidemark.wire.internal;
 
 import io.tidemark.record.ArrivalStamp;
 import io.tidemark.v1.RetractedSpan;
+import io.tidemark.v1.Retraction;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntToLongFunction;
 
 /** The meaning and the limits of a retraction's spans. */
 public final class RetractedSpans {
@@ -40,5 +42,22 @@ public final class RetractedSpans {
                             .build());
         }
         return List.copyOf(byPartition.values());
+    }
+
+    /** The row without the offsets from each partition's end on. If that changes it, it is the next version, and may have no span. */
+    public static Retraction below(Retraction row, IntToLongFunction endOffsets) {
+        List<RetractedSpan> spans = row.getSpansList().stream()
+                .map(span -> span.toBuilder()
+                        .setEndOffset(Math.min(span.getEndOffset(), endOffsets.applyAsLong(span.getPartition())))
+                        .build())
+                .filter(span -> span.getStartOffset() < span.getEndOffset())
+                .toList();
+        return row.getReinstated() || spans.equals(row.getSpansList())
+                ? row
+                : row.toBuilder()
+                        .setVersion(row.getVersion() + 1)
+                        .clearSpans()
+                        .addAllSpans(spans)
+                        .build();
     }
 }

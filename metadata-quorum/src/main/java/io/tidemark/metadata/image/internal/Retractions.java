@@ -1,13 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.image.internal;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Table;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.Retraction;
+import io.tidemark.v1.TopicAlteration;
+import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /** The table of retractions, with one row for each retraction and topic. Only an operator or its topic's purge removes a row. */
 public final class Retractions {
@@ -25,5 +30,15 @@ public final class Retractions {
         return image.rows(TABLE).isEmpty()
                 ? List.of()
                 : image.rows(TABLE).subMap(topicId + "/", topicId + "0").values();
+    }
+
+    /** Identifies the versions of the rows that belong to these topics, in any order. */
+    public static long digest(Collection<Retraction> rows, List<TopicAlteration> topics) {
+        Set<ByteString> ids = topics.stream().map(TopicAlteration::getTopicId).collect(Collectors.toSet());
+        return rows.stream()
+                .filter(row -> ids.contains(row.getTopicId()))
+                .map(row -> (key(row) + "/" + row.getVersion()).getBytes(StandardCharsets.UTF_8))
+                .mapToLong(name -> UUID.nameUUIDFromBytes(name).getMostSignificantBits())
+                .sum();
     }
 }

@@ -3,7 +3,9 @@ package io.tidemark.mirror.source.internal;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.v1.ListGroupConfigsResponse;
+import io.tidemark.v1.ListRetractionsRequest;
 import io.tidemark.v1.Quota;
+import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicLifetimes;
 import io.tidemark.v1.TopicStatus;
 import io.tidemark.v1.UserRecord;
@@ -51,5 +53,10 @@ public interface InspectedSource {
     /** Whether the source confirms that it has no such topic. A listing also lacks the topics that an ACL hides. */
     default boolean lacksTopic(String name) {
         return false;
+    }
+
+    /** The retractions of the topics that the link's user may describe. Kafka has none. */
+    default List<Retraction> retractions(ListRetractionsRequest request) {
+        return List.of();
     }
 }

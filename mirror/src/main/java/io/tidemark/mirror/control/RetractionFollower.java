@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.mirror.control;
+
+import com.google.protobuf.ByteString;
+import io.tidemark.metadata.command.CommandAnswer;
+import io.tidemark.metadata.command.TopicStateCommands;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.Uuids;
+import io.tidemark.mirror.source.MirrorSource;
+import io.tidemark.mirror.source.internal.InspectedSource;
+import io.tidemark.mirror.sync.LinkException;
+import io.tidemark.mirror.sync.Links;
+import io.tidemark.mirror.sync.SwitchoverCheck;
+import io.tidemark.mirror.sync.internal.RetractionSync;
+import io.tidemark.v1.ChangeMirror;
+import io.tidemark.v1.ListRetractionsRequest;
+import io.tidemark.v1.MirrorLink;
+import io.tidemark.v1.MirrorProblem;
+import io.tidemark.v1.Retraction;
+import io.tidemark.v1.ReverseMirrorRequest;
+import io.tidemark.v1.TopicAlteration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/** Copies a source's retractions as {@link RetractionSync} decides. The link's version fences each change. Calls block. */
+record RetractionFollower(TargetCluster target, MirrorSource source) {
+    /** A read here returns only the bounds of the log. */
+    private static final long BEYOND_ANY_LOG = Long.MAX_VALUE / 2;
+
+    /** The source's rows without their spans, which takes one request unless there are thousands. */
+    List<Retraction> list() {
+        return list(ListRetractionsRequest.newBuilder().setWithoutSpans(true));
+    }
+
+    private List<Retraction> list(ListRetractionsRequest.Builder request) {
+        return source instanceof InspectedSource inspected ? inspected.retractions(request.build()) : List.of();
+    }
+
+    /** Updates mirror topics, lets those that have waited for that be copied, and returns the remaining differences. */
+    List<MirrorProblem> follow(MirrorLink link, List<TopicImage> copies, List<Retraction> listed) {
+        Map<UUID, MirrorProblem> refused = merge(link, copies, listed);
+        List<TopicAlteration> released = copies.stream()
+                .filter(copy -> copy.status().getAwaitsRetractions() && !refused.containsKey(copy.topicId()))
+                .map(copy -> TopicAlteration.newBuilder()
+                        .setTopicId(Uuids.toBytes(copy.topicId()))
+                        .setAwaitsRetractions(false)
+                        .build())
+                .toList();
+        Tasks.chunks(released, TopicFollower.CHUNK)
+                .forEach(chunk -> target.submit(Links.change(link).addAllTopics(chunk)));
+        RetractionSync sync = new RetractionSync(target.image(), listed);
+        List<MirrorProblem> problems = new ArrayList<>(refused.values());
+        for (TopicImage copy : copies) {
+            Map<Integer, Long> starts = new HashMap<>();
+            sync.difference(copy, partition -> starts.computeIfAbsent(partition, number -> startOffset(copy, number)))
+                    .ifPresent(problems::add);
+        }
+        return problems;
+    }
+
+    private long startOffset(TopicImage copy, int partition) {
+        try {
+            return target.read(copy, partition, BEYOND_ANY_LOG, 1).getLogStartOffset();
+        } catch (LinkException offline) {
+            return 0;
+        }
+    }
+
+    /** Gives the promoted topics what the old source has changed since the last synchronization, and returns its rows. */
+    List<Retraction> recover(MirrorLink link) {
+        List<Retraction> listed = list();
+        List<TopicImage> promoted = Links.topicsOf(target.image(), link);
+        String obstacle = SwitchoverCheck.ofProblems(
+                List.copyOf(merge(link, promoted, listed).values()));
+        Links.require(obstacle.isEmpty(), obstacle);
+        return listed;
+    }
+
+    /** Merges the old source's rows, and returns the request that reverses the link unless they change again. */
+    ReverseMirrorRequest complete(MirrorLink link, ReverseMirrorRequest reversal) {
+        List<Retraction> listed = recover(link);
+        return new RetractionSync(target.image(), listed).completed(reversal);
+    }
+
+    /** Returns the problems of the topics whose rows this cluster refuses. */
+    private Map<UUID, MirrorProblem> merge(MirrorLink link, List<TopicImage> copies, List<Retraction> listed) {
+        Map<UUID, MirrorProblem> refused = new TreeMap<>();
+        RetractionSync compared = new RetractionSync(target.image(), listed);
+        for (List<TopicImage> behind :
+                Tasks.chunks(copies.stream().filter(compared::isBehind).toList(), TopicFollower.CHUNK)) {
+            List<ByteString> ids = behind.stream().map(RetractionSync::sourceId).toList();
+            List<Retraction> rows = list(ListRetractionsRequest.newBuilder().addAllTopicIds(ids));
+            String cause = "the source's nodes list different ones; the mirror tries again";
+            for (List<Retraction> chunk : new RetractionSync(target.image(), rows).changes(behind)) {
+                cause = store(link, chunk, cause);
+            }
+            RetractionSync after = new RetractionSync(target.image(), listed);
+            for (TopicImage copy : behind) {
+                if (after.isBehind(copy)) {
+                    refused.put(copy.topicId(), RetractionSync.obstacle(copy, cause));
+                }
+            }
+        }
+        return refused;
+    }
+
+    /** Returns the refusal, or else {@code earlier}. The trial keeps a lasting refusal from filling the metadata log. */
+    private String store(MirrorLink link, List<Retraction> rows, String earlier) {
+        ChangeMirror.Builder change = Links.change(link).addAllRetractions(rows);
+        target.requireUnchanged(link);
+        CommandAnswer trial = target.tryOut(new TopicStateCommands.ChangeLink(change.build()));
+        if (!trial.isOk()) {
+            return trial.message();
+        }
+        target.submit(change);
+        return earlier;
+    }
+}
