@@ -2,6 +2,7 @@
 package io.tidemark.engine.monitor;
 
 import io.tidemark.engine.log.LogSlice;
+import io.tidemark.engine.log.internal.HiddenRecords;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.request.ControlLimits;
 import io.tidemark.engine.request.Permission;
@@ -58,7 +59,7 @@ public final class LagReader implements AutoCloseable {
     /** In order of use. With it, a stopped consumer does not cause a disk read in every scrape. */
     private final Map<Position, Long> arrivalsMs = new LinkedHashMap<>(16, 0.75f, true);
 
-    private record Position(PartitionKey key, int leaderEpoch, long offset) {}
+    private record Position(PartitionKey key, int leaderEpoch, long offset, int retractions) {}
 
     /** Starts no thread. */
     public LagReader(ReplicaSurvey survey, Authorizer authorizer, Clock clock) {
@@ -123,14 +124,15 @@ public final class LagReader implements AutoCloseable {
         if (offset >= led.highWatermark()) {
             return OptionalLong.of(0);
         }
-        Position position = new Position(led.key(), led.leaderEpoch(), offset);
+        HiddenRecords hidden = survey.hidden(led.key());
+        Position position = new Position(led.key(), led.leaderEpoch(), offset, hidden.fingerprint());
         Long cachedMs = arrivalsMs.get(position);
         if (cachedMs != null) {
             return ageOf(cachedMs);
         }
         try {
             return clock.monotonicMs() < deadlineMs && !thread.isShutdown()
-                    ? load(led, position)
+                    ? load(led, position, hidden)
                     : OptionalLong.empty();
         } catch (IOException | RuntimeException failed) {
             // The log may have been trimmed or closed meanwhile. Fetches and the scrubber report corruption.
@@ -139,16 +141,17 @@ public final class LagReader implements AutoCloseable {
         }
     }
 
-    /** The first batch usually decides. Otherwise the scan looks past transaction markers, and aborted or void records. */
-    private OptionalLong load(LedLog led, Position position) throws IOException {
+    /** The first batch usually decides. Otherwise the scan looks past transaction markers, and aborted, void or retracted records. */
+    private OptionalLong load(LedLog led, Position position, HiddenRecords hidden) throws IOException {
         OldestUnread oldest = new OldestUnread();
         long offset = position.offset();
         for (int read = 0; read < SCAN_READS && offset < led.highWatermark() && !oldest.isFinal(); read++) {
             try (LogSlice slice = led.log().read(offset, read == 0 ? 1 : SCAN_BYTES, led.highWatermark())) {
                 slice.forEachStamped((batch, stamp) -> {
                     long commitMs = CommitTimes.of(batch);
-                    if (!led.visibility()
-                            .isVoid(RecordBatch.endOffset(batch), RecordBatch.leaderEpoch(batch), commitMs)) {
+                    if (!hidden.hidesFrom(batch, stamp, position.offset())
+                            && !led.visibility()
+                                    .isVoid(RecordBatch.endOffset(batch), RecordBatch.leaderEpoch(batch), commitMs)) {
                         oldest.accept(batch, stamp);
                     }
                 });

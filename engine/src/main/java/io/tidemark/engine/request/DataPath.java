@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request;
 
+import io.tidemark.engine.log.internal.HiddenRecords;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.runtime.PartitionDirectory;
+import io.tidemark.engine.runtime.internal.read.RetractionIndex;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.PartitionKey;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +55,11 @@ public record DataPath(
     /** Resolves topics. Its hints name no leader for the partitions that this broker has withdrawn from. */
     public TopicAccess topics() {
         return new TopicAccess(image, authorizer, "", key -> directory.hasWithdrawnFrom(key));
+    }
+
+    /** What the latest image hides from the partition's consumers. */
+    HiddenRecords hidden(PartitionKey key) {
+        return directory.part(RetractionIndex.class).of(image.get(), key);
     }
 
     /** Charges an open request to the lease; null on success. */

@@ -3,7 +3,7 @@ package io.tidemark.engine.request;
 
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.PartitionLog;
-import io.tidemark.engine.log.PinnedBatches;
+import io.tidemark.engine.log.internal.HiddenRecords;
 import io.tidemark.engine.log.internal.MappedReads;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.replication.Effect;
@@ -21,11 +21,8 @@ import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchResponse;
 import io.tidemark.v1.FetchedPartition;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -51,13 +48,12 @@ import org.slf4j.LoggerFactory;
 final class FetchCall {
     private static final Logger LOG = LoggerFactory.getLogger(FetchCall.class);
 
-    private static final long HASH_FACTOR = 0x9E3779B97F4A7C15L;
-
     private final RequestContext context;
     private final FetchRequest request;
     private final DataPath path;
     private final Responder<LentResponse<FetchResponse>> out;
     private final List<PartitionRead> reads = new ArrayList<>();
+    private final ReadOrder order = new ReadOrder(reads);
     private final Set<Attempt> attempts = new LinkedHashSet<>();
     private final MemoryPool.Lease lease;
     private final FetchSizes sizes;
@@ -75,12 +71,12 @@ final class FetchCall {
     /** Set by the shard that receives the first read. */
     private volatile long deadlineMs = Long.MIN_VALUE;
 
-    /** The position in the request of the partition that is read first. */
-    private int rotation;
-
     private int next;
     private int passBytes;
     private long foundBytes;
+
+    /** What this pass has read and replaced with placeholders. It counts towards the size of the pass and the quota. */
+    private long hiddenBytes;
 
     private enum Phase {
         READING,
@@ -142,37 +138,20 @@ final class FetchCall {
 
     private void startPass(int bytes) {
         enter(Phase.READING);
-        if (rotation == 0
-                && reads.size() > 1
-                && bytes < sizes.maxBytes(path.memory().fetch().shareBytes())) {
-            rotate();
+        if (order.mayRotate() && bytes < sizes.maxBytes(path.memory().fetch().shareBytes())) {
+            order.rotate();
         }
         next = 0;
         passBytes = bytes;
         foundBytes = 0;
+        hiddenBytes = 0;
         readNext();
-    }
-
-    /**
-     * A response that contention shortens may hold one partition only, which would starve the others if the client keeps its
-     * order. A hash of the offsets picks another start whenever the client has advanced, and needs no state.
-     */
-    private void rotate() {
-        long hash = reads.stream().mapToLong(PartitionRead::fetchOffset).sum() * HASH_FACTOR;
-        hash = (hash ^ (hash >>> 32)) * HASH_FACTOR;
-        rotation = (int) ((hash >>> 32) % reads.size());
-        Collections.rotate(reads, -rotation);
-    }
-
-    private FetchResponse inRequestOrder(List<FetchedPartition> partitions) {
-        Collections.rotate(partitions, rotation);
-        return FetchResponse.newBuilder().addAllPartitions(partitions).build();
     }
 
     private void readNext() {
         while (next < reads.size()) {
             PartitionRead read = reads.get(next++);
-            int boundBytes = (int) Math.max(0, Math.min(passBytes - foundBytes, read.maxBytes()));
+            int boundBytes = (int) Math.max(0, Math.min(passBytes - foundBytes - hiddenBytes, read.maxBytes()));
             if (!read.isFinal() && new Attempt(read).submit(read.fetchOffset(), boundBytes, 0)) {
                 return;
             }
@@ -239,7 +218,7 @@ final class FetchCall {
             startPass(sizes.maxBytes());
             return;
         }
-        LogSlice slice = MappedReads.getUnchecked(() -> read.visiblePart(stored, limits));
+        LogSlice slice = MappedReads.getUnchecked(() -> read.visiblePart(stored, limits, hiddenIn(read)));
         int sizeBytes = overQuota ? 0 : slice.sizeBytes();
         boolean counting = phase == Phase.PARKED && request.getMinBytes() > 1;
         boolean fits = foundBytes == 0 || foundBytes + sizeBytes <= passBytes;
@@ -257,6 +236,7 @@ final class FetchCall {
             boolean reachedLimit =
                     taken && read.hasMore() && !read.isFromTier() && passBytes - foundBytes <= read.maxBytes();
             foundBytes += sizeBytes;
+            hiddenBytes += read.hiddenBytes();
             if (reachedLimit) {
                 // As in Kafka, later partitions do not get the room that was too small for this one's next batch.
                 passBytes = 0;
@@ -274,6 +254,10 @@ final class FetchCall {
         } else {
             proceed();
         }
+    }
+
+    private HiddenRecords hiddenIn(PartitionRead read) {
+        return request.getTransfer() ? HiddenRecords.NONE : path.hidden(read.key());
     }
 
     private synchronized void onFinal(Attempt attempt, Consumer<PartitionRead> outcome) {
@@ -322,7 +306,7 @@ final class FetchCall {
             decode(0);
             return;
         }
-        if (request.getDecodeRecords()) {
+        if (request.getDecodeRecords() || reads.stream().anyMatch(PartitionRead::needsSplit)) {
             int storedBytes = (int) foundBytes;
             try {
                 path.decoding().execute(() -> decode(storedBytes));
@@ -334,21 +318,17 @@ final class FetchCall {
         List<FetchedPartition> partitions = new ArrayList<>(reads.size());
         reads.forEach(
                 read -> partitions.add(read.header().setBatches(read.batches()).build()));
-        respond(inRequestOrder(partitions), foundBytes);
+        respond(order.inRequestOrder(partitions), foundBytes, foundBytes);
     }
 
     /** With records, runs outside the monitor, so that no shard waits for it; nothing else touches the reads in this phase. */
     private void decode(int storedBytes) {
-        RecordDecoder decoder =
-                new RecordDecoder(sizes.maxBytes(), path.memory().limits(), bytes -> hold(storedBytes + bytes));
-        List<FetchedPartition> partitions = new ArrayList<>(reads.size());
+        FetchDecoding decoding = new FetchDecoding(sizes, storedBytes, this::hold);
         try {
-            for (PartitionRead read : reads) {
-                partitions.add(decoder.decode(read.batches(), read.fetchOffset(), read.header()));
-                if (decoder.lackedBytes() > 0) {
-                    queue(read, storedBytes, storedBytes + Math.max(decoder.lackedBytes(), sizes.maxBytes()));
-                    return;
-                }
+            FetchDecoding.Shortage shortage = decoding.run(reads);
+            if (shortage != null) {
+                queue(shortage.read(), storedBytes, Math.max(shortage.neededBytes(), lease.bytes()));
+                return;
             }
         } catch (RuntimeException | LinkageError failure) {
             LOG.error("Failed to decode the records of a fetch", failure);
@@ -357,44 +337,52 @@ final class FetchCall {
                     "the records cannot be decoded: " + failure.getMessage()));
             return;
         }
-        FetchResponse decoded = inRequestOrder(partitions);
-        respond(decoded, decoded.getSerializedSize());
+        FetchResponse decoded = order.inRequestOrder(decoding.partitions());
+        if (request.getDecodeRecords()) {
+            respond(decoded, decoded.getSerializedSize(), decoded.getSerializedSize());
+        } else {
+            respond(decoded, Math.max(storedBytes, decoding.batchBytes()), decoding.heldBytes());
+        }
     }
 
     private synchronized boolean hold(long bytes) {
         return phase != Phase.CLOSED && lease.tryHold(bytes);
     }
 
-    private synchronized void respond(FetchResponse message, long sizeBytes) {
+    private synchronized void respond(FetchResponse message, long sizeBytes, long heldBytes) {
+        if (phase != Phase.CLOSED && isOutdated()) {
+            mayPark = false;
+            reads.forEach(PartitionRead::dropBatches);
+            startPass(sizes.maxBytes());
+            return;
+        }
         if (phase != Phase.CLOSED) {
             path.metrics().fetchAnswered(foundBytes, System.nanoTime() - startNs);
-            int throttleMs = path.quotas().fetch().charge(context, foundBytes == 0 ? 0 : sizeBytes);
+            int throttleMs = path.quotas().fetch().charge(context, foundBytes == 0 ? 0 : sizeBytes + hiddenBytes);
             LentResponse<FetchResponse> response = new LentResponse<>(
                     throttleMs == 0
                             ? message
                             : message.toBuilder().setThrottleTimeMs(throttleMs).build(),
-                    takePinned(),
+                    order.takePinned(),
                     path.decoding());
             if (response.hasLentBatches()) {
                 lent = response;
                 response.onEnd(lease::release);
             }
             out.respond(response);
-            lease.shrinkTo(sizeBytes);
+            lease.shrinkTo(heldBytes);
         }
         reads.forEach(PartitionRead::dropBatches);
     }
 
-    /** By position in the request. */
-    private Map<Integer, PinnedBatches> takePinned() {
-        Map<Integer, PinnedBatches> taken = new HashMap<>();
-        for (int i = 0; i < reads.size(); i++) {
-            PinnedBatches batches = reads.get(i).takePinned();
-            if (batches != null) {
-                taken.put((i + rotation) % reads.size(), batches);
+    /** Whether a retraction has changed since a read. Its author may already have been told that it applies. */
+    private boolean isOutdated() {
+        for (PartitionRead read : reads) {
+            if (read.hasBatches() && !read.hidden().equals(hiddenIn(read))) {
+                return true;
             }
         }
-        return taken;
+        return false;
     }
 
     /** One read at a shard. Its outcome is ignored once the fetch has entered another phase. */

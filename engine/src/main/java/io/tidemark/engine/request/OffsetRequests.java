@@ -2,6 +2,7 @@
 package io.tidemark.engine.request;
 
 import com.google.protobuf.MessageLite;
+import io.tidemark.engine.log.internal.HiddenRecords;
 import io.tidemark.engine.memory.MemoryPool;
 import io.tidemark.engine.replication.DeleteInput;
 import io.tidemark.engine.replication.EpochHistory;
@@ -13,6 +14,7 @@ import io.tidemark.engine.runtime.HostInput;
 import io.tidemark.engine.runtime.OffsetReply;
 import io.tidemark.engine.runtime.PartitionHost;
 import io.tidemark.engine.runtime.Rejection;
+import io.tidemark.engine.runtime.internal.read.HidingReply;
 import io.tidemark.engine.runtime.internal.tier.TierRead;
 import io.tidemark.engine.runtime.internal.tier.TierReply;
 import io.tidemark.metadata.image.PartitionKey;
@@ -199,7 +201,7 @@ public final class OffsetRequests {
         }
     }
 
-    private final class Lookup extends Part implements TierReply {
+    private final class Lookup extends Part implements TierReply, HidingReply {
         private final OffsetQuery wanted;
         private final Consumer<ListedOffset> done;
         private final ListedOffset.Builder answer;
@@ -228,6 +230,11 @@ public final class OffsetRequests {
                 case LATEST, TIMESTAMP, MAX_TIMESTAMP -> true;
                 default -> false;
             };
+        }
+
+        @Override
+        public HiddenRecords hidden() {
+            return path.hidden(Objects.requireNonNull(super.key));
         }
 
         @Override

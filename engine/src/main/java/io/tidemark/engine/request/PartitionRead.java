@@ -4,6 +4,7 @@ package io.tidemark.engine.request;
 import com.google.protobuf.ByteString;
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.PinnedBatches;
+import io.tidemark.engine.log.internal.HiddenRecords;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.FetchInput;
 import io.tidemark.engine.replication.MarkerIndex;
@@ -17,7 +18,9 @@ import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.Failovers;
+import io.tidemark.record.BatchFault;
 import io.tidemark.record.ClosedTransaction;
+import io.tidemark.record.CorruptBatchException;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.DivergingEpoch;
 import io.tidemark.v1.ErrorCode;
@@ -33,6 +36,7 @@ import io.tidemark.wire.ReservedNames;
 import io.tidemark.wire.internal.LogForks;
 import io.tidemark.wire.internal.OffsetGaps;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +66,9 @@ final class PartitionRead {
     private ByteString batches = ByteString.EMPTY;
     private @Nullable PinnedBatches pinned;
     private @Nullable Refusal refusal;
+    private HiddenRecords hidden = HiddenRecords.NONE;
+    private Map<Long, Long> partlyHidden = Map.of();
+    private int hiddenBytes;
     private long endOffset;
     private boolean hasMore;
     private boolean hasWithheld;
@@ -176,7 +183,7 @@ final class PartitionRead {
         return batches;
     }
 
-    private boolean hasBatches() {
+    boolean hasBatches() {
         return pinned != null || !batches.isEmpty();
     }
 
@@ -254,17 +261,51 @@ final class PartitionRead {
         return !ignoresCut;
     }
 
-    /** The part of a slice that a mirror's cut lets this reader see. Call it before {@link #served}. */
-    LogSlice visiblePart(LogSlice stored, Effect.ServeFetch limits) {
+    /** The part of a slice that a mirror's cut and the retractions let this reader see. Call it before {@link #served}. */
+    LogSlice visiblePart(LogSlice stored, Effect.ServeFetch limits, HiddenRecords retracted) {
         MirrorCuts.Visibility visibility =
                 ignoresCut ? MirrorCuts.Visibility.ALL : topics.visibility(key(), !nearReplicas.isEmpty());
-        LogSlice visible = VisibleSlice.of(stored, limits.fetchOffset(), visibility);
+        LogSlice visible = VisibleSlice.of(stored, limits.fetchOffset(), visibility, retracted);
+        hidden = retracted;
+        partlyHidden = visible instanceof VisibleSlice view ? view.partlyHidden() : Map.of();
+        hiddenBytes = visible instanceof VisibleSlice view ? view.hiddenBytes() : 0;
         boolean isShortened = visible.endOffset() < stored.endOffset();
         lastStableOffset = isShortened ? visible.endOffset() : limits.lastStableOffset();
         // A mirror has no open transactions, so only its cut holds back the last stable offset.
         hasWithheld = visibility.isCut() && lastStableOffset < limits.highWatermark();
         isWithheld = hasWithheld && visible.endOffset() >= lastStableOffset;
         return visible;
+    }
+
+    /** What the last read was not to show. */
+    HiddenRecords hidden() {
+        return hidden;
+    }
+
+    int hiddenBytes() {
+        return hiddenBytes;
+    }
+
+    /** Whether the batches still have retracted records, and so must not be sent. */
+    boolean needsSplit() {
+        return !partlyHidden.isEmpty() && hasBatches();
+    }
+
+    /** Removes those records, or fails the read. Returns the memory that it lacked to make any progress; otherwise 0. */
+    long split(BatchSplitter.Limits limits) {
+        BatchSplitter splitter = new BatchSplitter(hidden, fetchOffset(), limits);
+        try {
+            batches = splitter.split(batches, partlyHidden);
+        } catch (CorruptBatchException unreadable) {
+            dropBatches();
+            boolean isTooLarge = unreadable.fault().kind() == BatchFault.Kind.BATCH_TOO_LARGE;
+            fail(new Refusal(
+                    isTooLarge ? ErrorCode.ERROR_CODE_BATCH_TOO_LARGE : ErrorCode.ERROR_CODE_CORRUPT_BATCH,
+                    "the batch at offset " + fetchOffset() + " has retracted records and cannot be rewritten: "
+                            + unreadable.getMessage() + "; retract all of it"
+                            + (isTooLarge ? ", or give the broker a larger heap" : "")));
+        }
+        return splitter.lackedBytes();
     }
 
     /** Whether the last read ended at a mirror's cut. */

@@ -2,21 +2,26 @@
 package io.tidemark.engine.request;
 
 import io.tidemark.engine.log.LogSlice;
+import io.tidemark.engine.log.internal.HiddenRecords;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.record.BatchSubset;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.ObjLongConsumer;
 
-/** What readers see of a copied log: the batches before the first that is withheld, with placeholders for the void ones. */
+/** What readers see of a log: the batches before the first that is withheld, with placeholders for the void and the retracted ones. */
 final class VisibleSlice implements LogSlice {
     private final LogSlice stored;
     private final List<ByteBuffer> batches = new ArrayList<>();
     private final List<Long> stamps = new ArrayList<>();
+    private final Map<Long, Long> partlyHidden = new HashMap<>();
     private long endOffset;
+    private int hiddenBytes;
     private int sizeBytes;
     private boolean ended;
 
@@ -26,28 +31,52 @@ final class VisibleSlice implements LogSlice {
     }
 
     /** The slice itself if it hides nothing; otherwise a view that is valid as long as the slice. */
-    static LogSlice of(LogSlice stored, long fetchOffset, MirrorCuts.Visibility visibility) {
-        if (visibility.equals(MirrorCuts.Visibility.ALL)
-                || stored.buffers().stream()
-                        .noneMatch(batch -> isWithheld(batch, visibility) || isVoid(batch, visibility))) {
+    static LogSlice of(LogSlice stored, long fetchOffset, MirrorCuts.Visibility visibility, HiddenRecords hidden) {
+        boolean isCut = !visibility.equals(MirrorCuts.Visibility.ALL)
+                && stored.buffers().stream()
+                        .anyMatch(batch -> isWithheld(batch, visibility) || isVoid(batch, visibility));
+        if (!isCut && !mayHide(stored, hidden)) {
             return stored;
         }
         VisibleSlice visible = new VisibleSlice(stored, fetchOffset);
-        stored.forEachStamped((batch, stamp) -> visible.add(batch, stamp, visibility));
+        stored.forEachStamped((batch, stamp) -> visible.add(batch, stamp, visibility, hidden.extentOf(batch, stamp)));
         return visible;
     }
 
-    private void add(ByteBuffer batch, long stamp, MirrorCuts.Visibility visibility) {
+    /** The first batch counts from its start, because a reader gets all of it. */
+    private static boolean mayHide(LogSlice stored, HiddenRecords hidden) {
+        return !hidden.isEmpty()
+                && stored.sizeBytes() > 0
+                && hidden.mayHide(RecordBatch.baseOffset(stored.buffers().get(0)), stored.endOffset());
+    }
+
+    private void add(ByteBuffer batch, long stamp, MirrorCuts.Visibility visibility, HiddenRecords.Extent hidden) {
         ended |= isWithheld(batch, visibility);
-        if (!ended) {
-            endOffset = RecordBatch.endOffset(batch);
-            ByteBuffer shown = isVoid(batch, visibility)
-                    ? BatchSubset.placeholder(RecordBatch.baseOffset(batch), endOffset, RecordBatch.leaderEpoch(batch))
-                    : batch;
-            batches.add(shown);
-            stamps.add(stamp);
-            sizeBytes += shown.remaining();
+        if (ended) {
+            return;
         }
+        endOffset = RecordBatch.endOffset(batch);
+        boolean isRetracted = hidden == HiddenRecords.Extent.ALL;
+        ByteBuffer shown = isRetracted || isVoid(batch, visibility)
+                ? BatchSubset.placeholder(RecordBatch.baseOffset(batch), endOffset, RecordBatch.leaderEpoch(batch))
+                : batch;
+        if (hidden == HiddenRecords.Extent.PART) {
+            partlyHidden.put(RecordBatch.baseOffset(batch), stamp);
+        }
+        batches.add(shown);
+        stamps.add(stamp);
+        sizeBytes += shown.remaining();
+        hiddenBytes += isRetracted ? batch.remaining() - shown.remaining() : 0;
+    }
+
+    /** The batches that are still whole and need a {@link BatchSplitter}: their stamps by base offset. */
+    Map<Long, Long> partlyHidden() {
+        return partlyHidden;
+    }
+
+    /** How much smaller retractions have made the slice. */
+    int hiddenBytes() {
+        return hiddenBytes;
     }
 
     private static boolean isWithheld(ByteBuffer batch, MirrorCuts.Visibility visibility) {

@@ -14,6 +14,7 @@ import io.tidemark.engine.replication.MarkerRuns;
 import io.tidemark.engine.replication.ProducerStates;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.runtime.internal.read.EmptySlice;
+import io.tidemark.engine.runtime.internal.read.HidingReply;
 import io.tidemark.engine.runtime.internal.read.ReaderCut;
 import io.tidemark.engine.runtime.internal.read.RecentBatches;
 import io.tidemark.engine.runtime.internal.read.TimeLookup;
@@ -349,7 +350,8 @@ final class HostReads {
         coldReads.submit(
                 asked,
                 () -> atVisibleEnd(cut, effect.upperOffset(), effect.leaderEpoch(), reply, end -> {
-                    TimestampedOffset found = new TimeLookup(log, cut.visibility(), end).find(effect.timestampMs());
+                    TimestampedOffset found = new TimeLookup(log, cut.visibility(), HidingReply.hiddenFrom(asked), end)
+                            .find(effect.timestampMs());
                     return found == null ? new TimestampedOffset(-1, -1) : found;
                 }));
     }

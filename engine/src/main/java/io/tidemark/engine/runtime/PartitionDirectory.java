@@ -4,12 +4,14 @@ package io.tidemark.engine.runtime;
 import io.tidemark.disk.internal.FileFaults;
 import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.internal.HiddenRecords;
 import io.tidemark.engine.log.internal.Shortage;
 import io.tidemark.engine.observe.PartitionSnapshot;
 import io.tidemark.engine.replication.PartitionAssignment;
 import io.tidemark.engine.replication.PartitionReplica;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.replication.ReplicationConfig;
+import io.tidemark.engine.runtime.internal.read.RetractionIndex;
 import io.tidemark.engine.runtime.internal.read.ServedOffsets;
 import io.tidemark.engine.runtime.internal.replica.Isolation;
 import io.tidemark.engine.runtime.internal.replica.LogRepairs;
@@ -63,6 +65,7 @@ public final class PartitionDirectory {
     private final Function<TopicImage, ReplicationConfig> configs;
     private final RemovedLogs removed;
     private final ServedOffsets served = new ServedOffsets();
+    private final RetractionIndex retractions = new RetractionIndex();
     private volatile @Nullable TierService tiers;
 
     /** The clock and the removed replicas that await deletion. */
@@ -97,8 +100,15 @@ public final class PartitionDirectory {
 
     /** A part of the engine whose type is not public API. For Tidemark's own modules. */
     public <T> T part(Class<T> type) {
+        if (type == RetractionIndex.class) {
+            return type.cast(retractions);
+        }
         Object part = type == LogRepairs.class ? ports.damaged().repairs() : tiers;
         return type.cast(type == ServedOffsets.class ? served : Objects.requireNonNull(part));
+    }
+
+    HiddenRecords hidden(PartitionKey key) {
+        return retractions.of(ports.image().get(), key);
     }
 
     void useTiers(TierService service) {

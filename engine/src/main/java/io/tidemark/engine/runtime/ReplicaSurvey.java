@@ -2,6 +2,7 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.log.internal.HiddenRecords;
 import io.tidemark.engine.observe.ReplicaSamples;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.metadata.image.MirrorCuts;
@@ -83,6 +84,11 @@ public final class ReplicaSurvey {
                             host.storedCut().visibility());
                 });
         return directory.isLeaseValid() ? led : List.of();
+    }
+
+    /** What retractions hide in a partition. For Tidemark's own modules. */
+    public HiddenRecords hidden(PartitionKey key) {
+        return directory.hidden(key);
     }
 
     private <T> List<T> collect(Predicate<PartitionHost> filter, Function<PartitionHost, T> view)

@@ -8,6 +8,7 @@ import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.engine.replication.internal.TierInputs;
 import io.tidemark.engine.runtime.internal.read.EmptySlice;
+import io.tidemark.engine.runtime.internal.read.HidingReply;
 import io.tidemark.engine.runtime.internal.tier.BlockCache;
 import io.tidemark.engine.runtime.internal.tier.BlockSlice;
 import io.tidemark.engine.runtime.internal.tier.TierRead;
@@ -246,7 +247,7 @@ final class TierReads {
             var unused = service.attached()
                     .blocks()
                     .search(read.user(), (tree, blocks) -> {
-                        TierTimes times = new TierTimes(tree, blocks, content);
+                        TierTimes times = new TierTimes(tree, blocks, content, HidingReply.hiddenFrom(reply));
                         return wantsLargest ? times.largest(timestampMs) : times.firstAtOrAfter(timestampMs);
                     })
                     .whenComplete((uploaded, failure) -> {

@@ -24,11 +24,14 @@ import io.tidemark.engine.transport.ProduceService;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.TableChanges;
+import io.tidemark.metadata.image.internal.Retractions;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.Compression;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ProduceRequest;
 import io.tidemark.v1.ProduceResponse;
+import io.tidemark.v1.Retraction;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -184,6 +187,21 @@ public final class SteppedBroker implements AutoCloseable {
                 .activate(path.image().get());
         directory.idle().join();
         run();
+    }
+
+    /** Stores a row without running the shard. */
+    public void put(Retraction row) {
+        ClusterImage old = metadata.image;
+        metadata.image = new ClusterImage(
+                old.index() + 1,
+                old.clusterId(),
+                old.brokers(),
+                old.topics(),
+                old.topicIds(),
+                old.clusterConfigs(),
+                old.nextProducerId(),
+                old.featureLevel(),
+                old.tables().apply(TableChanges.NONE.put(Retractions.TABLE, row)));
     }
 
     /** Replaces the broker's metadata. */

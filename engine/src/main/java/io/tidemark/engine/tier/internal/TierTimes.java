@@ -4,6 +4,7 @@ package io.tidemark.engine.tier.internal;
 import io.tidemark.engine.log.BatchTimes;
 import io.tidemark.engine.log.DamagedLogException;
 import io.tidemark.engine.log.TimestampedOffset;
+import io.tidemark.engine.log.internal.HiddenRecords;
 import io.tidemark.record.BatchRecords;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordView;
@@ -17,7 +18,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Finds tiered records by time, from the content's start to its end. Reads only what the indexes cannot rule out. Blocks. */
-public record TierTimes(TierTree tree, Blocks blocks, TierContent content) {
+public record TierTimes(TierTree tree, Blocks blocks, TierContent content, HiddenRecords hidden) {
+    /** Finds retracted records too. */
+    public TierTimes(TierTree tree, Blocks blocks, TierContent content) {
+        this(tree, blocks, content, HiddenRecords.NONE);
+    }
+
     /** Loads a block within the caller's memory. */
     @FunctionalInterface
     public interface Blocks {
@@ -65,8 +71,7 @@ public record TierTimes(TierTree tree, Blocks blocks, TierContent content) {
     private @Nullable TimestampedOffset firstIn(TierBlock block, long timestampMs) throws TierException {
         try {
             for (StampedBatch next : block.batches()) {
-                TimestampedOffset found =
-                        BatchTimes.firstAtOrAfter(next.batch(), timestampMs, content.getStartOffset());
+                TimestampedOffset found = firstIn(next, timestampMs);
                 if (found != null) {
                     return found;
                 }
@@ -77,16 +82,33 @@ public record TierTimes(TierTree tree, Blocks blocks, TierContent content) {
         }
     }
 
+    private @Nullable TimestampedOffset firstIn(StampedBatch next, long timestampMs) throws DamagedLogException {
+        HiddenRecords.Extent extent = hidden.extentOf(next.batch(), next.stamp());
+        TimestampedOffset found = extent == HiddenRecords.Extent.ALL
+                ? null
+                : BatchTimes.firstAtOrAfter(next.batch(), timestampMs, content.getStartOffset());
+        return found == null || extent == HiddenRecords.Extent.NONE
+                ? found
+                : hidden.firstVisible(next.batch(), next.stamp(), timestampMs, found.offset());
+    }
+
     private long largestIn(TierBlock block, long knownMs) {
         long largestMs = knownMs;
         for (StampedBatch next : block.batches(content.getStartOffset(), Integer.MAX_VALUE, Long.MAX_VALUE)) {
             ByteBuffer batch = next.batch();
-            if (RecordBatch.baseOffset(batch) >= content.getStartOffset() && RecordBatch.count(batch) > 0) {
+            HiddenRecords.Extent extent = hidden.extentOf(batch, next.stamp());
+            if (extent == HiddenRecords.Extent.ALL) {
+                continue;
+            }
+            if (RecordBatch.baseOffset(batch) >= content.getStartOffset()
+                    && RecordBatch.count(batch) > 0
+                    && extent == HiddenRecords.Extent.NONE) {
                 largestMs = Math.max(largestMs, RecordBatch.maxTimestampMs(batch));
                 continue;
             }
             for (RecordView record : BatchRecords.of(batch)) {
-                if (record.offset() >= content.getStartOffset()) {
+                if (record.offset() >= content.getStartOffset()
+                        && !hidden.hides(batch, next.stamp(), record.offset())) {
                     largestMs = Math.max(largestMs, record.timestampMs());
                 }
             }

@@ -6,22 +6,26 @@ import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.OffsetOutOfRangeException;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.TimestampedOffset;
+import io.tidemark.engine.log.internal.HiddenRecords;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.record.BatchRecords;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordView;
+import io.tidemark.record.StampedBatch;
 import io.tidemark.v1.MirrorVoid;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds records by time below an offset. The log's index also covers the batches that a failover has voided, so a search that ends
- * in one continues by reading the log. May block on the disk.
+ * Finds records by time below an offset. The log's index also covers void and retracted records, so a search that ends at one
+ * continues by reading the log. May block on the disk.
  */
-public record TimeLookup(PartitionLog log, MirrorCuts.Visibility visibility, long upperOffset) {
+public record TimeLookup(PartitionLog log, MirrorCuts.Visibility visibility, HiddenRecords hidden, long upperOffset) {
     private static final int WINDOW_BYTES = 1 << 20;
 
     /** Takes a time as in {@link Effect.LookUpTime}; null if no record matches. */
@@ -40,59 +44,96 @@ public record TimeLookup(PartitionLog log, MirrorCuts.Visibility visibility, lon
 
     private @Nullable TimestampedOffset firstAtOrAfter(long timestampMs) throws IOException {
         TimestampedOffset found = log.offsetForTime(timestampMs, upperOffset);
-        return found != null && isVoid(found.offset()) ? walk(found.offset(), timestampMs, false) : found;
+        return found == null || isVisible(found.offset()) ? found : walk(found.offset(), timestampMs);
     }
 
     /** If no record has a timestamp, Kafka returns the first one. */
     private @Nullable TimestampedOffset largest() throws IOException {
         TimestampedOffset largest = LargestTimestamp.of(log, upperOffset);
-        if (largest != null && isVoid(largest.offset())) {
-            long voidOffset = visibility.voids().stream()
+        if (largest != null && !isVisible(largest.offset())) {
+            long visibleEnd = visibility.voids().stream()
                     .mapToLong(MirrorVoid::getOffset)
-                    .min()
-                    .orElseThrow();
-            TimestampedOffset before = LargestTimestamp.of(log, voidOffset);
-            TimestampedOffset after = before != null && before.timestampMs() == Long.MAX_VALUE
-                    ? null
-                    : walk(voidOffset, before == null ? 0 : before.timestampMs() + 1, true);
-            largest = after == null ? before : after;
+                    .reduce(Math.min(hidden.startOffset(), upperOffset), Math::min);
+            largest = largestFrom(visibleEnd);
         }
         return largest == null ? firstAtOrAfter(-1) : largest;
     }
 
-    private @Nullable TimestampedOffset walk(long fromOffset, long timestampMs, boolean wantsLargest)
-            throws IOException {
-        TimestampedOffset best = null;
-        long wantedMs = timestampMs;
+    /** Uses the index below the offset, and the headers of the batches from there on. */
+    private @Nullable TimestampedOffset largestFrom(long fromOffset) throws IOException {
+        TimestampedOffset before = LargestTimestamp.of(log, fromOffset);
+        long largestMs = before == null ? -1 : before.timestampMs();
+        long largestAt = -1;
         long startOffset = Math.max(fromOffset, log.logStartOffset());
         for (long offset = startOffset; offset < upperOffset; ) {
             try (LogSlice slice = log.readVerified(offset, WINDOW_BYTES, upperOffset)) {
-                for (ByteBuffer batch : slice.buffers()) {
-                    if (RecordBatch.maxTimestampMs(batch) < wantedMs || RecordBatch.isControl(batch) || isVoid(batch)) {
-                        continue;
-                    }
-                    for (RecordView record : BatchRecords.of(batch.duplicate())) {
-                        if (record.timestampMs() >= wantedMs && record.offset() >= startOffset) {
-                            best = new TimestampedOffset(record.timestampMs(), record.offset());
-                            wantedMs = record.timestampMs() + 1;
-                            if (!wantsLargest || record.timestampMs() == Long.MAX_VALUE) {
-                                return best;
-                            }
-                        }
+                for (StampedBatch next : candidates(slice)) {
+                    long timestampMs =
+                            RecordBatch.maxTimestampMs(next.batch()) > largestMs ? largestIn(next, startOffset) : -1;
+                    if (timestampMs > largestMs) {
+                        largestMs = timestampMs;
+                        largestAt = RecordBatch.baseOffset(next.batch());
                     }
                 }
                 offset = slice.sizeBytes() == 0 ? upperOffset : slice.endOffset();
             }
         }
-        return best;
+        return largestAt < 0 ? before : walk(largestAt, largestMs);
     }
 
-    private boolean isVoid(long offset) throws IOException {
-        if (visibility.voids().isEmpty()) {
-            return false;
+    private long largestIn(StampedBatch next, long startOffset) {
+        ByteBuffer batch = next.batch();
+        if (RecordBatch.baseOffset(batch) >= startOffset
+                && hidden.extentOf(batch, next.stamp()) == HiddenRecords.Extent.NONE) {
+            return RecordBatch.maxTimestampMs(batch);
+        }
+        long largestMs = -1;
+        for (RecordView record : BatchRecords.of(batch)) {
+            if (record.offset() >= startOffset && !hidden.hides(batch, next.stamp(), record.offset())) {
+                largestMs = Math.max(largestMs, record.timestampMs());
+            }
+        }
+        return largestMs;
+    }
+
+    private @Nullable TimestampedOffset walk(long fromOffset, long timestampMs) throws IOException {
+        long startOffset = Math.max(fromOffset, log.logStartOffset());
+        for (long offset = startOffset; offset < upperOffset; ) {
+            try (LogSlice slice = log.readVerified(offset, WINDOW_BYTES, upperOffset)) {
+                for (StampedBatch next : candidates(slice)) {
+                    TimestampedOffset found = RecordBatch.maxTimestampMs(next.batch()) < timestampMs
+                            ? null
+                            : hidden.firstVisible(next.batch(), next.stamp(), timestampMs, startOffset);
+                    if (found != null) {
+                        return found;
+                    }
+                }
+                offset = slice.sizeBytes() == 0 ? upperOffset : slice.endOffset();
+            }
+        }
+        return null;
+    }
+
+    /** The batches that may have a visible record. */
+    private List<StampedBatch> candidates(LogSlice slice) {
+        List<StampedBatch> batches = new ArrayList<>();
+        slice.forEachStamped((batch, stamp) -> {
+            if (RecordBatch.count(batch) > 0
+                    && !RecordBatch.isControl(batch)
+                    && !isVoid(batch)
+                    && hidden.extentOf(batch, stamp) != HiddenRecords.Extent.ALL) {
+                batches.add(new StampedBatch(batch, stamp));
+            }
+        });
+        return batches;
+    }
+
+    private boolean isVisible(long offset) throws IOException {
+        if (visibility.voids().isEmpty() && !hidden.mayHide(offset, offset + 1)) {
+            return true;
         }
         try (LogSlice slice = log.readVerified(offset, 1, Long.MAX_VALUE)) {
-            return slice.buffers().stream().anyMatch(this::isVoid);
+            return candidates(slice).stream().anyMatch(next -> !hidden.hides(next.batch(), next.stamp(), offset));
         }
     }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.engine.log.LogConfig;
 import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.TimestampedOffset;
+import io.tidemark.engine.log.internal.HiddenRecords;
 import io.tidemark.engine.log.memory.MemoryLogStore;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.runtime.internal.read.VisibleEnd.End;
@@ -98,12 +99,12 @@ class VisibleEndTest {
         append(600, 10, 1);
         MirrorVoid dropped = MirrorVoid.newBuilder().setOffset(1).setCutMs(10).build();
         Visibility visibility = new Visibility(Long.MAX_VALUE, 0, List.of(dropped));
-        TimeLookup all = new TimeLookup(log, visibility, 5);
+        TimeLookup all = new TimeLookup(log, visibility, HiddenRecords.NONE, 5);
 
         assertThat(all.find(501)).isEqualTo(new TimestampedOffset(600, 4));
         assertThat(all.find(601)).isNull();
         assertThat(all.find(Effect.LookUpTime.LARGEST)).isEqualTo(new TimestampedOffset(600, 4));
-        assertThat(new TimeLookup(log, visibility, 4).find(Effect.LookUpTime.LARGEST))
+        assertThat(new TimeLookup(log, visibility, HiddenRecords.NONE, 4).find(Effect.LookUpTime.LARGEST))
                 .isEqualTo(new TimestampedOffset(500, 0));
     }
 
