@@ -4,6 +4,7 @@ package io.tidemark.cli.record;
 import io.tidemark.cli.offset.LastRecords;
 import io.tidemark.cli.offset.LogRanges;
 import io.tidemark.cli.offset.Position;
+import io.tidemark.cli.retraction.internal.RetractedRecords;
 import io.tidemark.cli.terminal.ClusterOptions;
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.ExitCode;
@@ -50,6 +51,7 @@ import picocli.CommandLine.Parameters;
             "  tidemark consume orders --partition 2 --from 1000 --max 10 -o json",
             "  tidemark consume orders --last 10 --follow",
             "  tidemark consume orders --schema-registry http://localhost:8081",
+            "  tidemark consume --retracted 5f0c9a41d2e7 -o json",
             "  tidemark consume jobs --share workers --max 100",
             "  tidemark consume orders --from 2026-01-31T12:00:00Z -o json"
         })
@@ -60,7 +62,7 @@ public final class Consume implements Callable<Integer> {
 
     private final Session session;
 
-    @Parameters(paramLabel = "TOPIC", description = "Topic to read.")
+    @Parameters(paramLabel = "TOPIC", arity = "0..1", description = "Topic to read. Optional only with --retracted.")
     private String topic = "";
 
     @Option(
@@ -113,6 +115,12 @@ public final class Consume implements Callable<Integer> {
                             + " their records too. Default: read_committed.")
     private @Nullable IsolationLevel isolation;
 
+    @Option(
+            names = "--retracted",
+            paramLabel = "ID",
+            description = "Print only the committed records that this retraction hides.")
+    private @Nullable String retracted;
+
     @Mixin
     private RegistryOptions registry = new RegistryOptions();
 
@@ -137,7 +145,11 @@ public final class Consume implements Callable<Integer> {
         if (maxRecords < 0) {
             throw CommandException.usage("--max must not be negative");
         }
-        if (share != null) {
+        if (retracted != null) {
+            return readRetracted(retracted);
+        } else if (topic.isEmpty()) {
+            throw CommandException.usage("Missing required parameter: 'TOPIC' (see 'tidemark consume --help')");
+        } else if (share != null) {
             return readShared(share);
         } else if (group != null) {
             return readInGroup(group, start);
@@ -240,6 +252,20 @@ public final class Consume implements Callable<Integer> {
         try (stop;
                 ShareConsumer consumer = session.clients().shareConsumer(config)) {
             return reader.copy(consumer, topic, maxRecords, isStopped::get);
+        }
+    }
+
+    private int readRetracted(String id) throws IOException {
+        if (from != null || last != null || follow || group != null || share != null || isolation != null) {
+            throw CommandException.usage(
+                    "--retracted cannot be combined with --from, --last, --follow, --group, --share or --isolation-level");
+        }
+        OutputStream out = new BufferedOutputStream(session.terminal().rawOut(), OUT_BUFFER_SIZE);
+        try {
+            return new RetractedRecords(session.terminal(), writer(out)::write, maxRecords)
+                    .copy(config(Map.of()), id, topic, partition);
+        } finally {
+            out.flush();
         }
     }
 

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.topic;
 
+import io.tidemark.cli.retraction.internal.TopicReinstate;
+import io.tidemark.cli.retraction.internal.TopicRetract;
+import io.tidemark.cli.retraction.internal.TopicRetractions;
 import io.tidemark.cli.terminal.Session;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -33,6 +36,9 @@ public final class TopicCommand {
                 .addSubcommand(new TopicRelease(session))
                 .addSubcommand(new TopicDelete(session))
                 .addSubcommand(new TopicUndelete(session))
-                .addSubcommand(new TopicTrim(session));
+                .addSubcommand(new TopicTrim(session))
+                .addSubcommand(new TopicRetract(session))
+                .addSubcommand(new TopicRetractions(session))
+                .addSubcommand(new TopicReinstate(session));
     }
 }

@@ -442,6 +442,7 @@ final class FetchCall {
         @Override
         public void beforeRead(PartitionLog log) {
             compactedEndOffset = request.getTransfer() ? log.compactedEndOffset() : 0;
+            read.beforeRead(log);
         }
 
         @Override

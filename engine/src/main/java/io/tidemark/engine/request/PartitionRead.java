@@ -3,6 +3,7 @@ package io.tidemark.engine.request;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.engine.log.LogSlice;
+import io.tidemark.engine.log.PartitionLog;
 import io.tidemark.engine.log.PinnedBatches;
 import io.tidemark.engine.log.internal.HiddenRecords;
 import io.tidemark.engine.replication.Effect;
@@ -80,6 +81,9 @@ final class PartitionRead {
 
     /** Null unless the last read went to the tier. The shard sets it without the monitor. */
     private volatile @Nullable TierRead tier;
+
+    /** The shard sets it without the monitor. */
+    private volatile long compactingEndOffset;
 
     PartitionRead(
             RequestContext context,
@@ -257,6 +261,12 @@ final class PartitionRead {
                 readsCommitted);
     }
 
+    void beforeRead(PartitionLog log) {
+        if (transfer) {
+            compactingEndOffset = log.compactingEndOffset();
+        }
+    }
+
     boolean stopsAtCut() {
         return !ignoresCut;
     }
@@ -332,6 +342,10 @@ final class PartitionRead {
             transferInfo =
                     keepBatches ? TransferInfos.of(slice, limits, skipped) : TransferInfos.at(fetchOffset(), limits);
             transferInfo.setCompactedEndOffset(compactedEndOffset).setBrokerStartedMs(startedMs);
+            transferInfo.setCompactingEndOffset(Math.max(compactedEndOffset, compactingEndOffset));
+            if (keepBatches && found != null) {
+                TransferInfos.addAborted(slice, found, transferInfo);
+            }
             transferInfo.setHasTransactions(topics.hasTransactions(key()));
             topics.describeHistory(wanted.getCopiedAt(), transferInfo);
             if (keepBatches

@@ -3,9 +3,11 @@ package io.tidemark.engine.request;
 
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.replication.Effect;
+import io.tidemark.engine.runtime.Outcomes;
 import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.record.RecordBatch;
+import io.tidemark.v1.AbortedTransaction;
 import io.tidemark.v1.SkippedOffsets;
 import io.tidemark.v1.TransferInfo;
 import io.tidemark.wire.internal.OffsetGaps;
@@ -48,6 +50,17 @@ final class TransferInfos {
             }
         });
         return info;
+    }
+
+    /** The placeholder of an aborted batch has no producer, and looks like that of a marker. */
+    static void addAborted(LogSlice slice, Outcomes outcomes, TransferInfo.Builder info) {
+        for (ByteBuffer batch : slice.buffers()) {
+            if (RecordBatch.isTransactionalData(batch) && outcomes.isAborted(batch)) {
+                info.addAbortedBatches(AbortedTransaction.newBuilder()
+                        .setProducerId(RecordBatch.producerId(batch))
+                        .setFirstOffset(RecordBatch.baseOffset(batch)));
+            }
+        }
     }
 
     /**

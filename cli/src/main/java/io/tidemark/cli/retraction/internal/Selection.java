@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.retraction.internal;
+
+import io.tidemark.record.CommitTimes;
+import io.tidemark.text.Times;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The records that an operator means in each chosen partition. Times are inclusive, and offsets half-open.
+ *
+ * @param producerIds empty for all; -1 stands for writes without idempotence
+ */
+record Selection(long fromMs, long toMs, long startOffset, long endOffset, Set<Long> producerIds) {
+    private static final long OPEN = Long.MAX_VALUE;
+
+    static Selection ofTimes(long fromMs, long toMs, Set<Long> producerIds) {
+        return new Selection(fromMs, toMs, 0, OPEN, producerIds);
+    }
+
+    static Selection ofOffsets(long startOffset, long endOffset, Set<Long> producerIds) {
+        return new Selection(0, OPEN, startOffset, endOffset, producerIds);
+    }
+
+    boolean isByTime() {
+        return toMs != OPEN;
+    }
+
+    /** Whether it selects those of the batch's records that lie in its offsets. */
+    boolean selects(LogBatch batch) {
+        return batch.hasRecords()
+                && batch.baseOffset() < endOffset
+                && batch.endOffset() > startOffset
+                && batch.timeMs() >= fromMs
+                && batch.timeMs() <= toMs
+                && (producerIds.isEmpty() || producerIds.contains(batch.producerId()));
+    }
+
+    boolean hasOffset(long offset) {
+        return offset >= startOffset && offset < endOffset;
+    }
+
+    /** The part of a log that has all selected records, if no transaction lasts longer than {@code transactionMs}. */
+    LogWalk.Range range(long transactionMs) {
+        return isByTime()
+                ? new LogWalk.Range(0, OPEN, Math.max(0, fromMs - transactionMs), toMs + CommitTimes.CLOCK_ERROR_MS)
+                : LogWalk.Range.ofOffsets(startOffset, endOffset);
+    }
+
+    /** Completes "the records ...". */
+    String describe() {
+        String producers = producerIds.stream().sorted().map(Producers::label).collect(Collectors.joining(", "));
+        return (producers.isEmpty() ? "" : "of producer " + producers + " ")
+                + (isByTime()
+                        ? "from " + Times.format(fromMs) + " to " + Times.format(toMs)
+                        : "at offsets " + startOffset + "-" + (endOffset - 1));
+    }
+}

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.retraction.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.tidemark.cli.CommandRun;
+import io.tidemark.cli.NetworkClients;
+import io.tidemark.client.producer.Producer;
+import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.client.producer.TransactionalProducer;
+import io.tidemark.testkit.EmbeddedCluster;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The commands against a broker. What consumers get afterwards is the subject of the brokers' own tests. */
+@Tag("ci")
+class RetractCommandsTest {
+    private static EmbeddedCluster cluster;
+
+    @BeforeAll
+    static void start() {
+        cluster = EmbeddedCluster.of(
+                1, Map.of("offsets.topic.num.partitions", "1", "transaction.state.log.num.partitions", "1"));
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    private static String run(int exitCode, String line) {
+        CommandRun run = CommandRun.of(
+                new NetworkClients(), (line + " --bootstrap-server " + cluster.bootstrapServers()).split(" "));
+        assertThat(run.exitCode()).as("%s%n%s%s", line, run.out(), run.err()).isEqualTo(exitCode);
+        return run.out() + run.err();
+    }
+
+    private static JsonObject json(String line) {
+        return JsonParser.parseString(run(0, line + " -o json").replaceAll("(?m)^Nothing was changed.*", ""))
+                .getAsJsonObject();
+    }
+
+    private static void send(Producer producer, String topic, String... values) {
+        Stream.of(values)
+                .map(value -> producer.send(ProducerRecord.of(topic, null, FakeLog.bytes(value))))
+                .toList()
+                .forEach(CompletableFuture::join);
+    }
+
+    @Test
+    void retractsListsExportsReinstatesAndPrunes() {
+        run(0, "topic create orders --partitions 1");
+        try (Producer good = Producer.create(cluster.clientConfig());
+                Producer bad = Producer.create(cluster.clientConfig().with("enable.idempotence", "false"))) {
+            send(bad, "orders", "prix\u001b[2J\né");
+            send(good, "orders", "good");
+            send(bad, "orders", "bad2", "bad3");
+        }
+        run(0, "consume orders --group billing --max 3");
+        String retract = "topic retract orders --from -1h --to now --producer none";
+
+        assertThat(run(0, retract))
+                .containsPattern("orders-0 +0-3 +3 +1\n")
+                .contains("prix", "é", "Group billing has already read 2 of them", "Nothing was changed")
+                .doesNotContain("\u001b");
+        assertThat(run(2, retract + " --yes")).contains("--reason");
+        assertThat(run(1, "topic retract orders --from -2h --to -1h --reason x --yes"))
+                .contains("found no records");
+        assertThat(json("topic retractions").getAsJsonArray("retractions").toString())
+                .doesNotContain("orders");
+
+        String id = json(retract + " --reason prices --yes").get("id").getAsString();
+        assertThat(run(1, retract + " --reason again --yes")).contains(id + " already hides");
+        assertThat(run(0, "topic retractions orders -o wide"))
+                .containsPattern(id + " +orders +retracted +3 .* prices")
+                .containsPattern("orders-0 +0-3 +none");
+        assertThat(run(0, "consume --retracted " + id)).endsWith("é\nbad2\nbad3\n");
+        assertThat(run(0, "consume orders --retracted " + id + " --max 1 -o json")
+                        .lines())
+                .singleElement()
+                .asString()
+                .contains("\"offset\":0");
+
+        String inner = json("topic retract orders --partition 0 --offsets 1-99 --reason one --yes")
+                .get("id")
+                .getAsString();
+        assertThat(run(0, "topic reinstate " + id))
+                .contains("is reinstated", inner + " overlaps", "do not go back", "billing");
+        assertThat(run(0, "topic reinstate " + id)).contains("already reinstated");
+        assertThat(run(1, "consume --retracted " + id)).contains("is reinstated");
+        assertThat(run(1, "topic reinstate nope")).contains("no retraction nope");
+
+        assertThat(run(0, "topic retractions orders --prune")).contains("No retraction can be pruned", id, inner);
+        run(0, "topic trim orders --all --yes");
+        assertThat(run(0, "consume --retracted " + inner)).contains("are deleted");
+        assertThat(run(0, "topic retractions orders --prune"))
+                .contains("Pruned retraction " + id, "Pruned retraction " + inner);
+    }
+
+    @Test
+    void hidesTransactionsWholeOrRefuses() {
+        Stream.of("debits", "credits").forEach(topic -> run(0, "topic create " + topic + " --partitions 1"));
+        try (TransactionalProducer producer =
+                TransactionalProducer.create(cluster.clientConfig().with("transactional.id", "teller"))) {
+            producer.begin();
+            send(producer, "debits", "aborted");
+            producer.abort();
+            producer.begin();
+            send(producer, "debits", "d1", "d2");
+            send(producer, "credits", "c1");
+            producer.commit();
+            String window = " --from -1h --to now --reason x";
+
+            assertThat(run(1, "topic retract debits --yes" + window))
+                    .contains("1 aborted record", "other records in credits-0", "--allow-partial-transactions");
+            assertThat(run(1, "topic retract debits --partition 0 --offsets 2")).contains("credits-0, debits-0");
+            assertThat(json("topic retract debits credits" + window)
+                            .get("records")
+                            .getAsLong())
+                    .isEqualTo(3);
+
+            producer.begin();
+            send(producer, "debits", "open");
+            assertThat(run(1, "topic retract debits credits --yes" + window))
+                    .contains("open transaction of teller", "debits-0 from offset 5");
+            producer.commit();
+            String id = json("topic retract debits credits --yes" + window)
+                    .get("id")
+                    .getAsString();
+            assertThat(run(0, "consume --retracted " + id)).isEqualTo("c1\nd1\nd2\nopen\n");
+        }
+    }
+
+    @Test
+    void refusesTopicsThatItCannotRetract() {
+        run(0, "topic create table --partitions 1 --config cleanup.policy=compact");
+
+        assertThat(run(1, "topic retract table --from -1h --to now")).contains("topic revert");
+        assertThat(run(1, "topic retract missing --from -1h --to now")).contains("no topic missing");
+        assertThat(run(1, "topic retract table --partition 1 --offsets 0")).contains("no partition 1");
+        assertThat(run(2, "consume")).contains("TOPIC");
+    }
+}
