@@ -35,6 +35,7 @@ import io.tidemark.v1.TopicListing;
 import io.tidemark.v1.TopicState;
 import io.tidemark.v1.UserRecord;
 import io.tidemark.wire.ReservedNames;
+import io.tidemark.wire.internal.SiteDefaults;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -139,6 +140,7 @@ public final class ClusterSource implements BackupSource {
 
     private Map<UUID, TopicSettings> list() {
         Map<String, String> inherited = admin.describeConfigs("").stream()
+                .filter(entry -> !entry.getName().equals(SiteDefaults.PRIMARY_RACK))
                 .filter(entry -> entry.getSource() == ConfigSource.CONFIG_SOURCE_CLUSTER
                         || entry.getSource() == ConfigSource.CONFIG_SOURCE_NODE)
                 .collect(Collectors.toMap(ConfigEntry::getName, ConfigEntry::getValue));

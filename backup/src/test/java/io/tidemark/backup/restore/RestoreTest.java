@@ -357,6 +357,14 @@ class RestoreTest {
     }
 
     @Test
+    void aClusterAcrossTwoSitesGetsFourReplicas() {
+        target.defaults.put("primary.rack", "east");
+        target.brokerCount = 6;
+        source.backUp();
+        assertThat(restore(LATEST).plan().topics().get(0).replicationFactor()).isEqualTo(4);
+    }
+
+    @Test
     void aClusterWithoutRacksDoesNotGetTheSourcesMinimumOfRacks() {
         orders.inherited.put("min.insync.racks", "2");
         source.backUp();

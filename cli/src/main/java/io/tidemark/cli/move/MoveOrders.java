@@ -5,11 +5,15 @@ import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.metadata.image.internal.SiteLayout;
+import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.PartitionOutcome;
 import io.tidemark.v1.Reassignment;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** Submits reassignments and reports each outcome. The exit code is 1 if any was rejected. */
@@ -58,11 +62,24 @@ public final class MoveOrders {
                     accepted.accept(new Move(move.getTopic(), move.getPartition(), outcome.getRecord()));
                 } else {
                     terminal.error("partition " + move.getTopic() + "-" + move.getPartition() + ": "
-                            + MoveText.reason(outcome.getError()));
+                            + reason(admin, move, outcome.getError()));
                     exitCode = ExitCode.ERROR;
                 }
             }
         }
         return exitCode;
+    }
+
+    private static String reason(Admin admin, Reassignment move, ErrorCode error) {
+        if (error != ErrorCode.ERROR_CODE_INVALID_CONFIG || move.getForce()) {
+            return MoveText.reason(error);
+        }
+        DescribeClusterResponse cluster = admin.describeCluster();
+        Map<Integer, String> racks = new HashMap<>();
+        cluster.getBrokersList().forEach(broker -> racks.put(broker.getBrokerId(), broker.getRack()));
+        String problem = cluster.getPrimaryRack().isEmpty()
+                ? null
+                : new SiteLayout(cluster.getPrimaryRack(), racks::get).problem(move.getReplicasList());
+        return problem == null ? MoveText.reason(error) : problem + ", or 'tidemark partition reassign --force'";
     }
 }

@@ -14,6 +14,7 @@ import io.tidemark.cli.topic.LeaderLogs;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.v1.BrokerDescription;
+import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.Reassignment;
 import io.tidemark.v1.TopicDescription;
 import java.io.IOException;
@@ -65,6 +66,12 @@ final class PartitionReassign implements Callable<Integer> {
             description = "Limit how fast each broker copies new replicas, such as 20MB. Concurrent reassignments"
                     + " share the lowest limit. In-sync replicas are never throttled.")
     private long throttleBytesPerS;
+
+    @Option(
+            names = "--force",
+            description = "With --replicas or --from-file: accept replicas that primary.rack refuses, because they are"
+                    + " not half in each site with the primary's first.")
+    private boolean force;
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -158,15 +165,19 @@ final class PartitionReassign implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--throttle must be at least 1 and requires --replicas or --execute");
         }
+        if (force && target.replicas.isEmpty() && target.file == null) {
+            throw new ParameterException(spec.commandLine(), "--force requires --replicas or --from-file");
+        }
         if (execute && !target.plan && target.file == null) {
             throw new ParameterException(spec.commandLine(), "--execute requires --plan or --from-file");
         }
     }
 
     private int plan(Admin admin) {
-        List<BrokerDescription> brokers = admin.describeCluster().getBrokersList();
+        DescribeClusterResponse described = admin.describeCluster();
+        List<BrokerDescription> brokers = described.getBrokersList();
         List<TopicDescription> topics = admin.describeTopics(List.of());
-        Planner planner = new Planner(brokers, topics);
+        Planner planner = new Planner(described, topics);
         if (planner.skipped() > 0) {
             session.terminal()
                     .warn(
@@ -187,7 +198,9 @@ final class PartitionReassign implements Callable<Integer> {
     }
 
     private int fromFile(Admin admin, Path file) throws IOException {
-        List<Reassignment> moves = ReassignmentFile.read(file, admin);
+        List<Reassignment> moves = ReassignmentFile.read(file, admin).stream()
+                .map(move -> move.toBuilder().setForce(force).build())
+                .toList();
         if (execute && !moves.isEmpty()) {
             return MoveOrders.carryOutAsList(
                     session.terminal(), output, admin, MoveOrders.throttled(moves, throttleBytesPerS));
@@ -205,6 +218,7 @@ final class PartitionReassign implements Callable<Integer> {
                 .setPartition(partition)
                 .addAllReplicas(replicas)
                 .setThrottleBytesPerS(throttleBytesPerS)
+                .setForce(force)
                 .build();
     }
 }

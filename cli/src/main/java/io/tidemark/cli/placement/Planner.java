@@ -5,7 +5,9 @@ import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.metadata.control.balance.Balancer;
 import io.tidemark.metadata.control.balance.ReplicaSet;
+import io.tidemark.metadata.image.internal.SiteLayout;
 import io.tidemark.v1.BrokerDescription;
+import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.Reassignment;
 import io.tidemark.v1.TopicDescription;
@@ -18,21 +20,30 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Plans reassignments. The goals, by priority: each partition in as many racks as possible, equal replica counts on all brokers,
  * the fewest replicas copied. A broker that is fenced, stopping, draining or decommissioned receives no replica.
+ * With {@code primary.rack}, each site gets half of every partition.
  */
 public final class Planner {
     private final List<TopicDescription> topics;
+    private final @Nullable String primary;
     private final Map<Integer, String> racks = new HashMap<>();
     private final Set<Integer> live = new TreeSet<>();
     private final Set<Integer> available = new TreeSet<>();
 
     /** Takes all brokers and all topics of a cluster. */
     public Planner(List<BrokerDescription> brokers, List<TopicDescription> topics) {
+        this(DescribeClusterResponse.newBuilder().addAllBrokers(brokers).build(), topics);
+    }
+
+    /** The same for a cluster that may span two sites. */
+    public Planner(DescribeClusterResponse cluster, List<TopicDescription> topics) {
         this.topics = topics;
-        for (BrokerDescription broker : brokers) {
+        this.primary = cluster.getPrimaryRack().isEmpty() ? null : cluster.getPrimaryRack();
+        for (BrokerDescription broker : cluster.getBrokersList()) {
             racks.put(broker.getBrokerId(), broker.getRack());
             if (!broker.getFenced() && !broker.getInControlledShutdown()) {
                 live.add(broker.getBrokerId());
@@ -61,25 +72,33 @@ public final class Planner {
             List<Integer> pinned =
                     replicas.stream().filter(id -> !available.contains(id)).toList();
             return new ReplicaSet(
-                    subject(name, sizeBytes.getOrDefault(name, 0L)),
-                    replicas,
-                    pinned,
-                    available,
-                    replicas.size(),
-                    racks);
+                            subject(name, sizeBytes.getOrDefault(name, 0L)),
+                            replicas,
+                            pinned,
+                            available,
+                            replicas.size(),
+                            racks)
+                    .acrossSites(primary);
         });
         Map<TopicPartition, List<Integer>> changes = changes(sets);
         Map<Integer, Integer> leaders = new HashMap<>();
-        sets.forEach(set -> leaders.merge(set.ordered().get(0), 1, Integer::sum));
-        Balancer.spreadLeaders(leaders, changes.values(), available);
+        sets.stream()
+                .flatMap(set -> successions(set.ordered()))
+                .forEach(order -> leaders.merge(order.get(0), 1, Integer::sum));
+        Balancer.spreadLeaders(
+                leaders, changes.values().stream().flatMap(this::successions).toList(), available);
         return reassignments(changes);
+    }
+
+    private Stream<List<Integer>> successions(List<Integer> replicas) {
+        return primary == null ? Stream.of(replicas) : new SiteLayout(primary, racks::get).stretches(replicas).stream();
     }
 
     /** Adds or removes replicas of one topic, and moves none. */
     public List<Reassignment> resize(String topic, int replicationFactor) {
         return reassignments(changes(balanced((name, partition) ->
                 name.topic().equals(topic) && target(partition).size() != replicationFactor
-                        ? resized(name, partition, replicationFactor)
+                        ? resized(name, partition, replicationFactor).acrossSites(primary)
                         : fixed(name, partition))));
     }
 

@@ -106,9 +106,8 @@ final class TopicAlter implements Callable<Integer> {
                 throw CommandException.failed("replication factor " + factor
                         + " is below the topic's min.insync.replicas=" + minIsr + "; lower that first");
             }
-            List<Reassignment> moves = new Planner(
-                            admin.describeCluster().getBrokersList(), admin.describeTopics(List.of()))
-                    .resize(name, factor);
+            List<Reassignment> moves =
+                    new Planner(admin.describeCluster(), admin.describeTopics(List.of())).resize(name, factor);
             if (moves.isEmpty()) {
                 MoveText.planned(
                         session.terminal(),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.client.TopicPartition;
 import io.tidemark.v1.BrokerDescription;
+import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.Reassignment;
 import io.tidemark.v1.TopicDescription;
@@ -61,6 +62,51 @@ class PlannerTest {
 
         assertThat(after).filteredOn(replicas -> replicas.contains(3)).hasSize(6);
         assertThat(after).filteredOn(replicas -> replicas.get(0) == 3).hasSize(2);
+    }
+
+    private static Planner acrossSites(String racks, List<List<Integer>> assignment) {
+        return new Planner(
+                DescribeClusterResponse.newBuilder()
+                        .addAllBrokers(brokers(racks))
+                        .setPrimaryRack("e")
+                        .build(),
+                topic(assignment));
+    }
+
+    @Test
+    void twoSitesKeepTheirHalvesAndThePrimaryComesFirst() {
+        List<List<Integer>> before =
+                List.of(List.of(0, 1, 2, 3), List.of(0, 1, 2, 3), List.of(2, 3, 4, 0), List.of(4, 1));
+        List<List<Integer>> after = new ArrayList<>(before);
+
+        acrossSites("eewwww", before)
+                .rebalance(Map.of())
+                .forEach(move -> after.set(move.getPartition(), move.getReplicasList()));
+
+        assertThat(after)
+                .map(replicas -> replicas.stream().map(id -> id < 2 ? "e" : "w").collect(Collectors.joining()))
+                .containsExactly("eeww", "eeww", "eeww", "ew");
+        assertThat(after).anyMatch(replicas -> replicas.contains(5));
+        assertThat(acrossSites("eewwww", after).rebalance(Map.of())).isEmpty();
+    }
+
+    @Test
+    void aNewReplicationFactorIsSharedByTwoSites() {
+        assertThat(acrossSites("eeeww", List.of(List.of(0, 1, 3)))
+                        .resize("t", 4)
+                        .get(0)
+                        .getReplicasList())
+                .containsExactly(0, 1, 3, 4);
+        assertThat(acrossSites("eeww", List.of(List.of(0, 2)))
+                        .resize("t", 3)
+                        .get(0)
+                        .getReplicasList())
+                .containsExactly(0, 1, 2);
+        assertThat(acrossSites("eeww", List.of(List.of(0, 1, 2, 3)))
+                        .resize("t", 2)
+                        .get(0)
+                        .getReplicasList())
+                .containsExactly(0, 2);
     }
 
     @Test

@@ -201,7 +201,10 @@ final class TopicCalls {
         DescribeConfigsResponse answer = ask(
                         what,
                         AdminServiceGrpc.getDescribeConfigsMethod(),
-                        DescribeConfigsRequest.newBuilder().setTopic(topic).build(),
+                        DescribeConfigsRequest.newBuilder()
+                                .setTopic(topic)
+                                .setIncludePrimaryRack(topic.isEmpty())
+                                .build(),
                         DescribeConfigsResponse::getError)
                 .value();
         AdminErrors.check(what, answer.getError(), answer.getErrorMessage());

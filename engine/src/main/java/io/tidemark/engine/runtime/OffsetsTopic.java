@@ -13,6 +13,7 @@ import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.metadata.image.internal.SiteMoves;
+import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.v1.LogFork;
 import io.tidemark.wire.ReservedNames;
 import java.nio.charset.StandardCharsets;
@@ -62,7 +63,13 @@ public final class OffsetsTopic {
                 .filter(broker -> !broker.inControlledShutdown())
                 .count();
         int brokers = Math.min(image.brokers().size(), Math.max(placeable, MIN_INSYNC_REPLICAS));
-        int replicas = Math.max(1, Math.min(replicationFactor, brokers));
+        for (String site : Sites.names(image)) {
+            long inSite = image.brokers().values().stream()
+                    .filter(broker -> broker.rack().equals(site))
+                    .count();
+            brokers = Math.min(brokers, 2 * (int) inSite);
+        }
+        int replicas = Sites.defaultFactor(image, Math.max(1, Math.min(replicationFactor, brokers)));
         SortedMap<String, String> configs = new TreeMap<>();
         configs.put(CLEANUP_POLICY, "compact");
         configs.put("segment.bytes", SEGMENT_BYTES);

@@ -12,6 +12,7 @@ import io.tidemark.metadata.control.internal.StoredLimits;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.v1.AlterConfigsRequest;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -142,7 +143,8 @@ final class AlterConfigsApis {
                 throw Errors.INVALID_REQUEST.exception(change.name + " needs exactly one valid operation");
             } else if (change.operation == OpType.DELETE) {
                 // As in Kafka, deleting a config that cannot be set succeeds.
-                if (canHold(edit.target, name, image)) {
+                if (canHold(edit.target, name, image)
+                        || (name.equals(Sites.PRIMARY_RACK) && !edit.target.isTopic() && overrides.containsKey(name))) {
                     request.addRemove(name);
                 }
             } else if (!edit.target.isTopic() && isReadOnly(change.name)) {

@@ -18,6 +18,7 @@ import io.tidemark.metadata.control.internal.StoredLimits;
 import io.tidemark.metadata.image.BrokerListeners;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.v1.ConfigEntry;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -185,6 +186,17 @@ final class ConfigDescriptions {
         }
         StoredLimits.ALL.forEach(limit -> configs.put(limit, limit(limit, withOwn)));
         capDefaults(configs);
+        String primary = Sites.primary(calls.image());
+        if (primary != null) {
+            configs.put(
+                    Sites.PRIMARY_RACK,
+                    entry(
+                            List.of(level(Sites.PRIMARY_RACK, primary, ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG)),
+                            Sites.DOCUMENTATION));
+            DescribeConfigsResourceResult factor =
+                    Objects.requireNonNull(configs.get(ConfigKey.DEFAULT_REPLICATION_FACTOR.name()));
+            set(factor, Sites.defaultFactor(calls.image(), Integer.parseInt(factor.value())));
+        }
         return List.copyOf(configs.values());
     }
 
@@ -205,7 +217,11 @@ final class ConfigDescriptions {
     }
 
     private static void cap(DescribeConfigsResourceResult config, int max) {
-        String value = String.valueOf(Math.min(max, Integer.parseInt(config.value())));
+        set(config, Math.min(max, Integer.parseInt(config.value())));
+    }
+
+    private static void set(DescribeConfigsResourceResult config, int number) {
+        String value = String.valueOf(number);
         config.setValue(value).synonyms().get(0).setValue(value);
     }
 

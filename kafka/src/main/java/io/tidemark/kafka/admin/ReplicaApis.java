@@ -9,6 +9,8 @@ import io.tidemark.kafka.api.KafkaCall;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.SiteLayout;
+import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.v1.AlterReassignmentsRequest;
 import io.tidemark.v1.ElectLeadersRequest;
 import io.tidemark.v1.ElectionKind;
@@ -149,10 +151,20 @@ final class ReplicaApis {
                                 .get(i)
                                 .setErrorCode(
                                         Result.of(error, "").ofAssignment(true).code())
-                                .setErrorMessage(error == ErrorCode.ERROR_CODE_INVALID_CONFIG ? TOO_FEW_RACKS : null);
+                                .setErrorMessage(
+                                        error == ErrorCode.ERROR_CODE_INVALID_CONFIG
+                                                ? rackProblem(changes.getReassignments(i)
+                                                        .getReplicasList())
+                                                : null);
                     }
                     return response;
                 });
+    }
+
+    private String rackProblem(List<Integer> replicas) {
+        SiteLayout sites = Sites.layout(calls.image());
+        String problem = sites == null ? null : sites.problem(replicas);
+        return problem == null ? TOO_FEW_RACKS : problem + ", or 'tidemark partition reassign --force'";
     }
 
     CompletableFuture<ListPartitionReassignmentsResponseData> listReassignments(

@@ -12,6 +12,7 @@ import io.tidemark.metadata.control.KafkaTopicConfigs;
 import io.tidemark.metadata.control.TopicName;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.v1.CreatePartitionsRequest;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.DeleteTopicRequest;
@@ -113,7 +114,7 @@ final class TopicApis {
                         count(topic.replicationFactor(), Errors.INVALID_REPLICATION_FACTOR, "replication factor"))
                 .setPartitionCount(count(topic.numPartitions(), Errors.INVALID_PARTITIONS, "partition count"));
         if (topic.replicationFactor() == DEFAULT && topic.assignments().isEmpty()) {
-            request.setReplicationFactor(defaultReplicationFactor);
+            request.setReplicationFactor(Sites.defaultFactor(calls.image(), defaultReplicationFactor));
         }
         for (int partition = 0; partition < topic.assignments().size(); partition++) {
             CreatableReplicaAssignment replicas = topic.assignments().find(partition);

@@ -10,6 +10,7 @@ import io.tidemark.engine.request.admin.TopicRequests;
 import io.tidemark.metadata.control.TopicName;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.internal.OwnedNames;
+import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.ErrorCode;
 import java.util.List;
@@ -94,7 +95,8 @@ final class AutoCreation {
         // The permission may have been revoked since the check, and the entry must not stay in flight then.
         Future<?> unused = CompletableFuture.completedFuture(CreateTopicRequest.newBuilder()
                         .setName(name)
-                        .setReplicationFactor(replicationFactor)
+                        .setReplicationFactor(
+                                Sites.defaultFactor(backend.metadata().image(), replicationFactor))
                         .build())
                 .thenCompose(request -> topics.createTopic(context, request))
                 .whenComplete((response, failure) -> {

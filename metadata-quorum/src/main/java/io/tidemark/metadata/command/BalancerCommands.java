@@ -6,6 +6,7 @@ import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.Table;
+import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.v1.AlterBalancerRequest;
 import io.tidemark.v1.BalancerMode;
 import io.tidemark.v1.BalancerMoveRecord;
@@ -63,7 +64,7 @@ public final class BalancerCommands {
                             CommandCase.REPORT_DISK,
                             (command, entry) -> entry.setReportDisk(command.report()),
                             entry -> new ReportDisk(entry.getReportDisk())))
-            .withTables(MOVES, DECOMMISSIONS, STATUS, OVERRIDES);
+            .withTables(MOVES, DECOMMISSIONS, STATUS, OVERRIDES, Sites.ADOPTIONS);
 
     private BalancerCommands() {}
 
@@ -127,7 +128,8 @@ public final class BalancerCommands {
     /** Whether the balancer may start moves, for which it needs the brokers' disk reports. */
     public static boolean isActive(ClusterImage image) {
         return settings(image).getMode() != BalancerMode.BALANCER_MODE_OFF
-                || !image.rows(DECOMMISSIONS).isEmpty();
+                || !image.rows(DECOMMISSIONS).isEmpty()
+                || !image.rows(Sites.ADOPTIONS).isEmpty();
     }
 
     /** The reassignments that the balancer started and that are still running. */

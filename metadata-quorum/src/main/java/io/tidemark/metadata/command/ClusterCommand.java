@@ -290,8 +290,14 @@ public sealed interface ClusterCommand {
      * @param replicas the target replicas, in order of preference; empty to cancel the reassignment in progress
      * @param throttleBytesPerS most bytes per second that a broker takes in for the replicas that are being added; 0
      *     for no limit
+     * @param force whether to accept replicas that {@code primary.rack} would refuse
      */
-    record ReplicaChange(PartitionKey partition, List<Integer> replicas, long throttleBytesPerS) {
+    record ReplicaChange(PartitionKey partition, List<Integer> replicas, long throttleBytesPerS, boolean force) {
+        /** Without force. */
+        public ReplicaChange(PartitionKey partition, List<Integer> replicas, long throttleBytesPerS) {
+            this(partition, replicas, throttleBytesPerS, false);
+        }
+
         /** Without a limit. */
         public ReplicaChange(PartitionKey partition, List<Integer> replicas) {
             this(partition, replicas, 0);

@@ -88,7 +88,8 @@ final class PartitionCommands {
                     .setTopicId(IdCodec.write(change.partition().topicId()))
                     .setPartition(change.partition().partition())
                     .addAllReplicas(change.replicas())
-                    .setThrottleBytesPerS(change.throttleBytesPerS()));
+                    .setThrottleBytesPerS(change.throttleBytesPerS())
+                    .setForce(change.force()));
         }
         entry.setReassignPartitions(reassign);
     }
@@ -99,7 +100,8 @@ final class PartitionCommands {
             changes.add(new ClusterCommand.ReplicaChange(
                     IdCodec.key(change.getTopicId(), change.getPartition()),
                     List.copyOf(change.getReplicasList()),
-                    change.getThrottleBytesPerS()));
+                    change.getThrottleBytesPerS(),
+                    change.getForce()));
         }
         return new ClusterCommand.ReassignPartitions(changes);
     }

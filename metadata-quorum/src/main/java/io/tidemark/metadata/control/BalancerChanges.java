@@ -8,6 +8,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.v1.AlterBalancerRequest;
 import io.tidemark.v1.BalancerMode;
 import io.tidemark.v1.BalancerSettings;
@@ -94,6 +95,13 @@ final class BalancerChanges {
                 .toList();
         if (remaining.isEmpty()) {
             return "no broker would remain; add brokers first";
+        }
+        List<String> shrinking = Sites.names(image).stream()
+                .filter(site -> leaving.stream().anyMatch(Sites.layout(image, site)::isPrimary))
+                .toList();
+        String smallSite = SiteRules.shortage(image, shrinking, remaining::contains);
+        if (smallSite != null) {
+            return "with " + Sites.PRIMARY_RACK + ", replicas stay in their site: " + smallSite;
         }
         long remainingRacks = racks(image, remaining);
         for (TopicImage topic : image.topics().values()) {

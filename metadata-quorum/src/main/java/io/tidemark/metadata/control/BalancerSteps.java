@@ -6,6 +6,7 @@ import io.tidemark.metadata.command.ClusterCommand.ReplicaChange;
 import io.tidemark.metadata.control.internal.ClusterDraft;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.v1.BalancerMoveRecord;
 import io.tidemark.v1.BalancerStatusRecord;
 import io.tidemark.v1.ErrorCode;
@@ -44,6 +45,7 @@ final class BalancerSteps {
                 cluster.remove(BalancerCommands.MOVES, key);
             }
         }
+        Sites.adopted(cluster.before()).forEach(key -> cluster.remove(Sites.ADOPTIONS, key));
         freeUnregisteredIds(cluster);
         return cluster.done();
     }

@@ -82,6 +82,10 @@ final class BrokerRegistration {
         if (previous != null && previous.incarnationId().equals(command.incarnationId())) {
             return registered(previous.brokerEpoch());
         }
+        String outsideSites = SiteRules.registrationProblem(cluster.before(), command.brokerId(), command.rack());
+        if (outsideSites != null) {
+            return invalid(outsideSites);
+        }
         if (previous != null && isOvertaken(previous)) {
             return cluster.refused(
                     ErrorCode.ERROR_CODE_DUPLICATE_BROKER_REGISTRATION,

@@ -9,8 +9,10 @@ import io.tidemark.metadata.control.internal.StoredLimits;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.v1.ErrorCode;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -30,6 +32,7 @@ final class ConfigDecider {
     private String offlineConfig = "";
     private boolean changesRacks;
     private @Nullable String rackProblem;
+    private @Nullable SiteChange sites;
 
     private ConfigDecider(ClusterDraft cluster) {
         this.cluster = cluster;
@@ -55,13 +58,10 @@ final class ConfigDecider {
             }
         }
         topics.forEach(this::noteSwitch);
+        sites = SiteChange.begin(cluster);
         for (UUID topicId : topics) {
-            // A deleted one takes up what has changed when it comes back.
-            TopicImage topic = cluster.liveTopic(topicId);
-            if (topic != null) {
-                TopicConfigs configs = cluster.configs(topicId);
-                cluster.forEachPartition(topic, (key, partition) -> adapt(key, partition, configs));
-            }
+            TopicImage topic = Objects.requireNonNull(cluster.before().topics().get(topicId));
+            cluster.forEachPartition(topic, (key, partition) -> adapt(topic, key, partition));
         }
         if (rackProblem != null) {
             return cluster.refused(ErrorCode.ERROR_CODE_INVALID_CONFIG, rackProblem);
@@ -86,6 +86,8 @@ final class ConfigDecider {
         String problem;
         if (topicId == null && ReplicationThrottles.isRate(change.key())) {
             problem = ReplicationThrottles.problem(cluster.before(), change.key(), value);
+        } else if (topicId == null && change.key().equals(Sites.PRIMARY_RACK)) {
+            problem = SiteRules.valueProblem(cluster.before(), value);
         } else if (topicId == null && StoredLimits.isLimit(change.key())) {
             problem = StoredLimits.problem(cluster.before(), change.key(), value);
         } else {
@@ -122,8 +124,17 @@ final class ConfigDecider {
         }
     }
 
-    private void adapt(PartitionKey key, PartitionImage partition, TopicConfigs configs) {
+    private void adapt(TopicImage topic, PartitionKey key, PartitionImage partition) {
         PartitionDraft draft = new PartitionDraft(partition);
+        if (sites != null) {
+            sites.apply(topic, key, draft);
+        }
+        if (topic.isDeleted()) {
+            // It takes up the other changes when it comes back.
+            cluster.put(key, draft);
+            return;
+        }
+        TopicConfigs configs = cluster.configs(key.topicId());
         List<Integer> settled = Reassignment.settled(draft);
         int minRacks = RackMinimum.of(configs, settled.size());
         if (changesRacks && configs.get(TopicConfigs.MIN_IN_SYNC_RACKS) > partition.minRacks()) {

@@ -3,6 +3,8 @@ package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.ClusterCommand.ReplicaChange;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.internal.SiteLayout;
+import io.tidemark.metadata.image.internal.Sites;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -12,15 +14,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Which moves would take every replica off some brokers. Each goes to a live broker that is not drained and has none of the
  * partition: to a rack that has none if there is one, there to the broker with the fewest. A replica for which there is no
- * such broker stays. Pure; any thread.
+ * such broker stays. With {@code primary.rack}, a replica stays in its site. Pure; any thread.
  */
 public final class Evacuation {
     private final ReplicaPlan plan;
     private final Set<Integer> leaving;
+    private final @Nullable SiteLayout sites;
 
     private Evacuation(ClusterImage image, Set<Integer> leaving) {
         this.plan = new ReplicaPlan(image, broker -> broker.takesLeaders() && !leaving.contains(broker.brokerId()));
         this.leaving = leaving;
+        this.sites = Sites.layout(image);
     }
 
     /** Moves that take as many replicas as possible off the brokers. */
@@ -45,7 +49,7 @@ public final class Evacuation {
                 moved.set(place, comes);
             }
         }
-        return moved;
+        return sites != null && sites.isOrdered(replicas) ? sites.ordered(moved) : moved;
     }
 
     private @Nullable Integer successor(List<Integer> replicas, int place) {
@@ -55,6 +59,8 @@ public final class Evacuation {
                 taken.add(plan.rack(replicas.get(other)));
             }
         }
-        return plan.fewest(id -> !replicas.contains(id), id -> !taken.contains(plan.rack(id)));
+        return plan.fewest(
+                id -> !replicas.contains(id) && (sites == null || sites.canReplace(replicas, replicas.get(place), id)),
+                id -> !taken.contains(plan.rack(id)));
     }
 }

@@ -7,6 +7,8 @@ import io.tidemark.metadata.control.internal.PartitionDraft;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.RecoveryState;
+import io.tidemark.metadata.image.internal.SiteLayout;
+import io.tidemark.metadata.image.internal.Sites;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -145,21 +147,34 @@ final class LeaderElection {
     }
 
     /**
-     * Moves leadership to the first replica, if it is in sync, eligible and not drained; else away from a leader that is
-     * drained.
+     * Moves leadership to the first of the {@link #preferred} replicas that is in sync, eligible and not drained; else away from
+     * a leader that is drained.
      *
      * @return whether another leads now than before
      */
     static boolean electPreferred(ClusterDraft cluster, PartitionDraft partition) {
-        int preferred = partition.replicas.get(0);
-        boolean may = partition.leader != preferred
-                && partition.recovery == RecoveryState.RECOVERED
-                && partition.isr.contains(preferred)
-                && cluster.takesLeaders(preferred);
-        if (may) {
-            partition.leader = preferred;
+        return electPreferred(cluster, partition, Sites.layout(cluster.before()));
+    }
+
+    /** The same for a command that changes the primary site. */
+    static boolean electPreferred(ClusterDraft cluster, PartitionDraft partition, @Nullable SiteLayout sites) {
+        for (int preferred : preferred(partition.replicas, partition.leader, sites)) {
+            if (partition.leader != preferred
+                    && partition.recovery == RecoveryState.RECOVERED
+                    && partition.isr.contains(preferred)
+                    && cluster.takesLeaders(preferred)) {
+                partition.leader = preferred;
+                return true;
+            }
         }
-        return may || relieve(cluster, partition);
+        return relieve(cluster, partition);
+    }
+
+    /** The first replica. While the other site leads, its neighbours in the primary site are preferred too. */
+    static List<Integer> preferred(List<Integer> replicas, int leader, @Nullable SiteLayout sites) {
+        return sites != null && !sites.isPrimary(leader) && sites.isPrimary(replicas.get(0))
+                ? sites.stretches(replicas).get(0)
+                : replicas.subList(0, 1);
     }
 
     /**

@@ -6,8 +6,11 @@ import io.tidemark.metadata.control.internal.BrokerIds;
 import io.tidemark.metadata.control.internal.ClusterDraft;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.SiteAdoptionRecord;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -39,9 +42,16 @@ final class PartitionAddition {
         int replicas = factor(topic);
         if (!command.assignment().isEmpty()) {
             String wrong = NewPartitions.problem(cluster, command.assignment(), replicas);
+            if (wrong == null) {
+                wrong = SiteRules.assignmentProblem(cluster.before(), topic.name(), command.assignment());
+            }
             return wrong == null
                     ? add(topic, command.assignment())
                     : cluster.refused(ErrorCode.ERROR_CODE_INVALID_REPLICATION_FACTOR, wrong);
+        }
+        String smallSite = SiteRules.placementProblem(cluster.before(), replicas);
+        if (smallSite != null) {
+            return cluster.refused(ErrorCode.ERROR_CODE_INVALID_REPLICATION_FACTOR, smallSite);
         }
         List<BrokerImage> candidates = ReplicaPlacement.candidates(cluster.before());
         if (candidates.size() < replicas || candidates.stream().noneMatch(BrokerImage::isEligible)) {
@@ -68,7 +78,11 @@ final class PartitionAddition {
     }
 
     /** As many replicas as the first partition has, or will have. */
-    private static int factor(TopicImage topic) {
+    private int factor(TopicImage topic) {
+        SiteAdoptionRecord adoption = cluster.rows(Sites.ADOPTIONS).get(new PartitionKey(topic.topicId(), 0));
+        if (adoption != null) {
+            return adoption.getReplicationFactor();
+        }
         PartitionImage first = topic.partitions().get(0);
         return BrokerIds.without(first.replicas(), first.removing()).size();
     }

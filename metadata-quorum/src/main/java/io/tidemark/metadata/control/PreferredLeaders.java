@@ -8,6 +8,8 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.RecoveryState;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.SiteLayout;
+import io.tidemark.metadata.image.internal.Sites;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,19 +25,20 @@ final class PreferredLeaders {
      */
     static List<PartitionKey> toMove(ClusterImage image, double threshold, int maxPartitions) {
         Map<Integer, Share> shares = new TreeMap<>();
+        SiteLayout sites = Sites.layout(image);
         for (TopicImage topic : image.topics().values()) {
             int number = 0;
             for (PartitionImage partition : topic.partitions()) {
                 int preferred = partition.replicas().get(0);
                 Share share = shares.computeIfAbsent(preferred, unused -> new Share());
                 share.total++;
-                BrokerImage broker = image.brokers().get(preferred);
                 if (partition.leader() != preferred && !topic.isDeleted()) {
                     share.missing++;
-                    if (broker != null
-                            && takesLeaders(image, broker)
-                            && partition.isr().contains(preferred)
-                            && partition.hasLeader()) {
+                    if (partition.hasLeader()
+                            && LeaderElection.preferred(partition.replicas(), partition.leader(), sites).stream()
+                                    .filter(partition.isr()::contains)
+                                    .map(image.brokers()::get)
+                                    .anyMatch(broker -> broker != null && takesLeaders(image, broker))) {
                         share.movable.add(new PartitionKey(topic.topicId(), number));
                     }
                 }

@@ -13,7 +13,11 @@ import io.tidemark.metadata.control.internal.PartitionDraft;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.SiteLayout;
+import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.SiteAdoptionRecord;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -51,6 +55,9 @@ final class Reassignment {
             cluster.put(key, draft);
             // A reassignment changed by this command no longer belongs to the balancer.
             cluster.remove(BalancerCommands.MOVES, key);
+            if (change.force()) {
+                cluster.remove(Sites.ADOPTIONS, key);
+            }
         }
         return new PartitionOutcome(key, error, cluster.partition(key));
     }
@@ -78,6 +85,12 @@ final class Reassignment {
             return ErrorCode.ERROR_CODE_INVALID_REPLICATION_FACTOR;
         }
         if (RackMinimum.problem(cluster, key.topicId(), target) != null) {
+            return ErrorCode.ERROR_CODE_INVALID_CONFIG;
+        }
+        SiteLayout sites = Sites.layout(cluster.before());
+        if (sites != null
+                && !change.force()
+                && !sites.allowsMove(BrokerIds.without(partition.replicas, partition.removing), target)) {
             return ErrorCode.ERROR_CODE_INVALID_CONFIG;
         }
         List<Integer> settled = settled(partition);
@@ -111,7 +124,8 @@ final class Reassignment {
         if (!leaveAllBut(cluster, key, partition, settled)) {
             return ErrorCode.ERROR_CODE_ELIGIBLE_LEADERS_NOT_AVAILABLE;
         }
-        partition.replicas = settled;
+        SiteLayout sites = Sites.layout(cluster.before());
+        partition.replicas = sites == null ? settled : sites.ordered(settled);
         partition.adding = List.of();
         return ErrorCode.ERROR_CODE_UNSPECIFIED;
     }
@@ -157,6 +171,19 @@ final class Reassignment {
                 && partition.racksCovered(staying) >= RackMinimum.of(configs, targetSize);
     }
 
+    /** A partition that has yet to be spread over two sites follows an operator's change of its replication factor. */
+    private static void adoptChosenFactor(ClusterDraft cluster, PartitionKey key, int before, int after) {
+        SiteAdoptionRecord adoption = cluster.rows(Sites.ADOPTIONS).get(key);
+        TopicImage topic = cluster.liveTopic(key.topicId());
+        if (adoption != null && topic != null && before != after) {
+            cluster.put(
+                    Sites.ADOPTIONS,
+                    adoption.toBuilder()
+                            .setReplicationFactor(SiteRules.adoptedFactor(topic.name(), after))
+                            .build());
+        }
+    }
+
     /** Ends the reassignments that a higher feature level lets complete. */
     static void completeAllReady(ClusterDraft cluster) {
         cluster.forEachPartition((key, partition) -> {
@@ -185,6 +212,7 @@ final class Reassignment {
         if (RackMinimum.problem(cluster.before(), configs, false, target) != null) {
             return false;
         }
+        adoptChosenFactor(cluster, key, settled(partition).size(), target.size());
         partition.replicas = target;
         partition.adding = List.of();
         partition.removing = List.of();

@@ -2,17 +2,21 @@
 package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.BalancerCommands;
+import io.tidemark.metadata.control.internal.BrokerIds;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.SiteLayout;
+import io.tidemark.metadata.image.internal.Sites;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * Chooses the replicas of a new topic's partitions. The replicas of a partition lie in as many racks as there are;
@@ -22,6 +26,9 @@ import java.util.function.Predicate;
  *
  * <p>Brokers that are fenced, shut down or drained are used only when there are too few others. Only a drained one can then be
  * the preferred leader, and only when all are drained.
+ *
+ * <p>With {@code primary.rack}, each site's half is placed by itself, on stopped brokers if the site is away. So the leaders are
+ * even in whichever site is the primary.
  */
 final class ReplicaPlacement {
     private static final Comparator<Load> BY_LEADERS = Comparator.<Load>comparingInt(load -> load.topicLeaders)
@@ -32,18 +39,23 @@ final class ReplicaPlacement {
             .thenComparingInt(load -> load.rank);
 
     private final List<Load> brokers = new ArrayList<>();
+    /** Selects those of a partition's replicas that count here. */
+    private final UnaryOperator<List<Integer>> part;
 
-    private ReplicaPlacement(ClusterImage image, List<BrokerImage> usable, long entropy) {
+    private ReplicaPlacement(
+            ClusterImage image, List<BrokerImage> usable, long entropy, UnaryOperator<List<Integer>> part) {
+        this.part = part;
         Map<Integer, Load> loads = new TreeMap<>();
         Map<String, Rack> racks = new TreeMap<>();
         boolean anyWilling = usable.stream().anyMatch(BrokerImage::takesLeaders);
+        boolean anyEligible = usable.stream().anyMatch(BrokerImage::isEligible);
         int first = (int) Long.remainderUnsigned(entropy, usable.size());
         for (int i = 0; i < usable.size(); i++) {
             BrokerImage broker = usable.get(i);
             Rack rack = racks.computeIfAbsent(broker.rack(), unused -> new Rack());
             Load load = new Load(
                     broker.brokerId(),
-                    anyWilling ? broker.takesLeaders() : broker.isEligible(),
+                    anyWilling ? broker.takesLeaders() : broker.isEligible() || !anyEligible,
                     !broker.isEligible() && image.featureLevel() >= FeatureLevel.STOPPED_REPLICAS,
                     rack,
                     Math.floorMod(i - first, usable.size()));
@@ -51,13 +63,13 @@ final class ReplicaPlacement {
             brokers.add(load);
         }
         for (TopicImage topic : image.topics().values()) {
-            topic.partitions().forEach(partition -> count(loads, partition));
+            topic.partitions().forEach(partition -> count(loads, part.apply(partition.replicas())));
         }
     }
 
-    private static void count(Map<Integer, Load> loads, PartitionImage partition) {
-        for (int i = 0; i < partition.replicas().size(); i++) {
-            Load load = loads.get(partition.replicas().get(i));
+    private static void count(Map<Integer, Load> loads, List<Integer> replicas) {
+        for (int i = 0; i < replicas.size(); i++) {
+            Load load = loads.get(replicas.get(i));
             if (load != null) {
                 load.clusterReplicas++;
                 load.clusterLeaders += i == 0 ? 1 : 0;
@@ -74,6 +86,13 @@ final class ReplicaPlacement {
                 .toList();
     }
 
+    /** The candidates in one site. */
+    static List<BrokerImage> candidates(ClusterImage image, String site) {
+        return candidates(image).stream()
+                .filter(broker -> broker.rack().equals(site))
+                .toList();
+    }
+
     /**
      * Replicas per partition, the preferred leader first.
      *
@@ -86,13 +105,51 @@ final class ReplicaPlacement {
     /** The same for a topic with this effective min.insync.racks. */
     static List<List<Integer>> place(
             ClusterImage image, long entropy, int partitionCount, int replicationFactor, int minRacks) {
-        ReplicaPlacement placement = new ReplicaPlacement(image, usable(image, replicationFactor, minRacks), entropy);
-        return placement.place(partitionCount, replicationFactor);
+        return place(parts(image, entropy, replicationFactor, minRacks), List.of(), partitionCount);
+    }
+
+    /** The placement of so many of each partition's replicas. */
+    private record Part(ReplicaPlacement placement, int replicaCount) {}
+
+    private static List<Part> parts(ClusterImage image, long entropy, int replicationFactor, int minRacks) {
+        List<String> sites = Sites.names(image);
+        if (sites.isEmpty()) {
+            List<BrokerImage> usable = usable(candidates(image), replicationFactor, minRacks);
+            return List.of(new Part(new ReplicaPlacement(image, usable, entropy, all -> all), replicationFactor));
+        }
+        int inPrimary = Math.min(
+                (replicationFactor + 1) / 2, candidates(image, sites.get(0)).size());
+        if (replicationFactor == 1 && candidates(image, sites.get(0)).stream().noneMatch(BrokerImage::isEligible)) {
+            inPrimary = 0;
+        }
+        List<Part> parts = new ArrayList<>();
+        for (String site : sites) {
+            int count = site.equals(sites.get(0)) ? inPrimary : replicationFactor - inPrimary;
+            if (count > 0) {
+                SiteLayout inSite = Sites.layout(image, site);
+                List<BrokerImage> usable = usable(candidates(image, site), count, 1);
+                parts.add(new Part(
+                        new ReplicaPlacement(image, usable, entropy, all -> BrokerIds.where(all, inSite::isPrimary)),
+                        count));
+            }
+        }
+        return parts;
+    }
+
+    private static List<List<Integer>> place(List<Part> parts, List<PartitionImage> present, int partitionCount) {
+        parts.forEach(part -> present.forEach(part.placement::countOfTopic));
+        List<List<Integer>> partitions = new ArrayList<>();
+        for (int i = 0; i < partitionCount; i++) {
+            List<Integer> replicas = new ArrayList<>();
+            parts.forEach(part -> replicas.addAll(part.placement.placeOne(part.replicaCount)));
+            partitions.add(List.copyOf(replicas));
+        }
+        return partitions;
     }
 
     /** The candidates that serve best, as long as they are enough and in enough racks. */
-    private static List<BrokerImage> usable(ClusterImage image, int replicationFactor, int minRacks) {
-        List<BrokerImage> candidates = candidates(image);
+    private static List<BrokerImage> usable(List<BrokerImage> all, int replicationFactor, int minRacks) {
+        List<BrokerImage> candidates = all;
         if (minRacks > 1) {
             // A broker without a rack would pass for a rack of its own.
             List<BrokerImage> placed = candidates.stream()
@@ -118,26 +175,17 @@ final class ReplicaPlacement {
     static List<List<Integer>> placeMore(
             ClusterImage image, long entropy, TopicImage topic, int partitionCount, int replicationFactor) {
         int minRacks = RackMinimum.of(TopicConfigs.of(image, topic.topicId()), replicationFactor);
-        ReplicaPlacement placement = new ReplicaPlacement(image, usable(image, replicationFactor, minRacks), entropy);
-        topic.partitions().forEach(placement::countOfTopic);
-        return placement.place(partitionCount, replicationFactor);
+        return place(parts(image, entropy, replicationFactor, minRacks), topic.partitions(), partitionCount);
     }
 
     private void countOfTopic(PartitionImage partition) {
+        List<Integer> replicas = part.apply(partition.replicas());
         for (Load load : brokers) {
-            int place = partition.replicas().indexOf(load.brokerId);
+            int place = replicas.indexOf(load.brokerId);
             load.topicReplicas += place >= 0 ? 1 : 0;
             load.topicLeaders += place == 0 ? 1 : 0;
             load.rack.topicLeaders += place == 0 ? 1 : 0;
         }
-    }
-
-    private List<List<Integer>> place(int partitionCount, int replicationFactor) {
-        List<List<Integer>> partitions = new ArrayList<>();
-        for (int i = 0; i < partitionCount; i++) {
-            partitions.add(placeOne(replicationFactor));
-        }
-        return partitions;
     }
 
     private List<Integer> placeOne(int replicationFactor) {

@@ -10,14 +10,18 @@ import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.SiteLayout;
+import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.StopGrantRecord;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Grants a stop if every partition keeps its minimum ISR and the quorum keeps its majority. A grant takes the broker out of
  * every ISR and records the voter in the same log entry, so the next request sees it, whichever controller decides. A
- * partition or quorum that is too small to survive any stop does not block. Pure; any thread.
+ * partition or quorum that is too small to survive any stop does not block. With {@code primary.rack}, each site also keeps an
+ * in-sync replica. Pure; any thread.
  */
 public final class SafeStops {
     private SafeStops() {}
@@ -73,7 +77,9 @@ public final class SafeStops {
             return "needs this replica to elect a leader";
         }
         List<Integer> remaining = BrokerIds.without(partition.isr(), List.of(brokerId));
-        if (partition.meetsMinimum(remaining) || !partition.isr().contains(brokerId)) {
+        SiteLayout sites = Sites.layout(image);
+        if ((sites == null && partition.meetsMinimum(remaining))
+                || !partition.isr().contains(brokerId)) {
             return "";
         }
         // A replica that is still being added may take hours, and an unregistered one never returns.
@@ -85,6 +91,10 @@ public final class SafeStops {
         int needed = Math.min(partition.minIsr(), attainable.size());
         if (remaining.size() < needed) {
             return "would have " + remaining.size() + " in-sync replica(s) and needs " + needed;
+        }
+        Predicate<Integer> isNear = id -> sites != null && sites.isPrimary(id) == sites.isPrimary(brokerId);
+        if (remaining.stream().noneMatch(isNear) && attainable.stream().anyMatch(isNear)) {
+            return "would have no in-sync replica in this broker's site";
         }
         int racks = partition.racksCovered(remaining);
         int neededRacks = partition.racksCovered(attainable);

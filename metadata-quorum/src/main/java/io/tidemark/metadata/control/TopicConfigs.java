@@ -13,6 +13,7 @@ import io.tidemark.config.ValueType;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.wire.internal.OffsetGaps;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -180,6 +181,7 @@ public final class TopicConfigs {
                 "retention.minutes",
                 "log.retention.hours",
                 "log.retention.minutes");
+        SETTINGS.hint("it belongs to the cluster, so set it without a topic", Sites.PRIMARY_RACK);
         SETTINGS.hint("use max.message.bytes", "message.max.bytes");
         SETTINGS.hint("use durability=flushed to fsync before acknowledging", "flush.messages", "flush.ms");
         SETTINGS.hint("set compression.type on the producer", "compression.type");

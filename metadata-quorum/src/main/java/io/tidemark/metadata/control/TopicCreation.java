@@ -176,6 +176,10 @@ final class TopicCreation {
                     ErrorCode.ERROR_CODE_INVALID_REPLICATION_FACTOR,
                     "replication factor " + wanted + " is invalid; it must be 1 to " + MAX_REPLICAS);
         }
+        String smallSite = SiteRules.placementProblem(cluster.before(), wanted);
+        if (smallSite != null) {
+            return refuse(ErrorCode.ERROR_CODE_INVALID_REPLICATION_FACTOR, smallSite);
+        }
         List<BrokerImage> candidates = ReplicaPlacement.candidates(cluster.before());
         if (candidates.size() < wanted) {
             return refuse(
@@ -202,6 +206,9 @@ final class TopicCreation {
             size = command.replicationFactor();
         }
         String problem = NewPartitions.problem(cluster, command.assignment(), size);
+        if (problem == null) {
+            problem = SiteRules.assignmentProblem(cluster.before(), command.name(), command.assignment());
+        }
         return problem == null ? null : refuse(ErrorCode.ERROR_CODE_INVALID_REPLICATION_FACTOR, problem);
     }
 

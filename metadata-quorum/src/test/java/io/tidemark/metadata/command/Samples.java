@@ -152,6 +152,10 @@ final class Samples {
                         .setMarginMs(9_000)
                         .build()));
         commands.put("set-voter-racks", new SetVoterRacks(new TreeMap<>(Map.of(1, "east", 2, ""))));
+        commands.put(
+                "reassign-partitions-forced",
+                new ClusterCommand.ReassignPartitions(
+                        List.of(new ClusterCommand.ReplicaChange(key, List.of(4, 2), 0, true))));
         commands.put("drain-broker", new ClusterCommand.DrainBroker(LIFE, true));
         commands.put("set-demotion", new SetDemotion(LIFE, new Demotion(Demotion.State.STALLED, 2)));
         commands.put("lift-demotion", new SetDemotion(LIFE, null));

@@ -15,6 +15,7 @@ import io.tidemark.mirror.sync.internal.switches.SwitchRequest.KeepTail;
 import io.tidemark.mirror.sync.internal.switches.SwitchRequest.KeptTail;
 import io.tidemark.mirror.sync.internal.switches.SwitchedTopics;
 import io.tidemark.v1.CreateTopicRequest;
+import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicStatus;
@@ -55,9 +56,11 @@ record TailCopies(TargetCluster target, SourceControl control, MirrorLink link, 
                 .mapToInt(partition -> partition.getReplicasCount())
                 .min()
                 .orElse(0);
-        // A site that comes back may still lack brokers.
-        long brokers = control.admin().describeCluster().getBrokersList().stream()
-                .filter(broker -> !broker.getFenced())
+        // A site that comes back may still lack brokers. Across two sites, stopped ones get their half regardless.
+        DescribeClusterResponse cluster = control.admin().describeCluster();
+        long brokers = cluster.getBrokersList().stream()
+                .filter(broker ->
+                        !broker.getFenced() || !cluster.getPrimaryRack().isEmpty())
                 .count();
         // Fails on a coordinator that missed the end of the failback.
         target.submit(Links.change(link));

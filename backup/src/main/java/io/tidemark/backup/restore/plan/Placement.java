@@ -11,6 +11,7 @@ import io.tidemark.v1.TopicFence;
 import io.tidemark.v1.TopicState;
 import io.tidemark.wire.ReservedNames;
 import io.tidemark.wire.internal.OffsetGaps;
+import io.tidemark.wire.internal.SiteDefaults;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -208,6 +209,9 @@ final class Placement {
         }
         int wanted = replaced.map(topic -> topic.replicationFactor(source.replicationFactor()))
                 .orElse(source.replicationFactor());
+        if (replaced.isEmpty() && target.defaults().containsKey(SiteDefaults.PRIMARY_RACK)) {
+            wanted = Math.max(wanted, SiteDefaults.REPLICATION_FACTOR);
+        }
         int factor = Math.max(1, Math.min(wanted, target.brokerCount()));
         if (factor < wanted) {
             findings.add(WarningCode.SETTINGS_DIFFER.of(
@@ -243,6 +247,7 @@ final class Placement {
                             + ", which needs feature level 12, so its new records reuse offsets."));
         }
         SortedMap<String, String> adopted = new TreeMap<>(target.defaults());
+        adopted.remove(SiteDefaults.PRIMARY_RACK);
         adopted.keySet().removeIf(config -> source.effective(config).isPresent());
         if (!adopted.isEmpty()) {
             findings.add(WarningCode.SETTINGS_DIFFER.of(

@@ -17,6 +17,7 @@ import io.tidemark.metadata.image.Demotion;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.v1.AlterBalancerRequest;
 import io.tidemark.v1.AlterBalancerResponse;
 import io.tidemark.v1.AlterReassignmentsRequest;
@@ -37,6 +38,7 @@ import io.tidemark.v1.PlanReassignmentsRequest;
 import io.tidemark.v1.PlanReassignmentsResponse;
 import io.tidemark.v1.UnregisterBrokerRequest;
 import io.tidemark.v1.UnregisterBrokerResponse;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -64,6 +66,7 @@ public final class ClusterRequests {
                 .setControllerId(backend.metadata().controllerId())
                 .setMetadataIndex(image.index())
                 .setStarting(isStarting)
+                .setPrimaryRack(Objects.requireNonNullElse(Sites.primary(image), ""))
                 .setMaxMessageBytes(Integer.parseInt(image.clusterConfigs()
                         .getOrDefault("max.message.bytes", String.valueOf(backend.maxMessageBytes()))));
         for (BrokerImage broker : image.brokers().values()) {

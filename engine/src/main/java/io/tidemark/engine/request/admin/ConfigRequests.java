@@ -18,6 +18,7 @@ import io.tidemark.metadata.control.internal.StoredLimits;
 import io.tidemark.metadata.control.internal.TierRules;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.AlterConfigsRequest;
 import io.tidemark.v1.AlterConfigsResponse;
@@ -70,6 +71,17 @@ public final class ConfigRequests {
             if (inForce.getSource() != ConfigSource.CONFIG_SOURCE_DEFAULT) {
                 entries.put(key.name(), inForce);
             }
+        }
+        String primary = Sites.primary(image);
+        if (topic == null && primary != null && request.getIncludePrimaryRack()) {
+            entries.put(
+                    Sites.PRIMARY_RACK,
+                    ConfigEntry.newBuilder()
+                            .setName(Sites.PRIMARY_RACK)
+                            .setDocumentation(Sites.DOCUMENTATION)
+                            .setValue(primary)
+                            .setSource(ConfigSource.CONFIG_SOURCE_CLUSTER)
+                            .build());
         }
         response.addAllEntries(entries.values());
         if (topic == null) {
@@ -159,13 +171,16 @@ public final class ConfigRequests {
     /** The values for the command, unless there are problems. */
     private record Values(Map<String, String> configs, List<String> problems) {}
 
-    /** The stored limits have the same rules in both protocols. The other configs follow the given rules. */
+    /** The stored limits and primary.rack have the same rules in both protocols. The other configs follow the given rules. */
     private Values values(AlterConfigsRequest request, Function<AlterConfigsRequest, Values> rules) {
         Map<String, String> configs = new TreeMap<>();
         List<String> problems = new ArrayList<>();
         AlterConfigsRequest.Builder others = request.toBuilder();
         request.getSetMap().forEach((name, value) -> {
-            if (request.getTopic().isEmpty() && StoredLimits.isLimit(name)) {
+            if (request.getTopic().isEmpty() && name.equals(Sites.PRIMARY_RACK)) {
+                others.removeSet(name);
+                configs.put(name, value.strip());
+            } else if (request.getTopic().isEmpty() && StoredLimits.isLimit(name)) {
                 others.removeSet(name);
                 String stored = StoredLimits.canonical(name, value);
                 configs.put(name, stored);

@@ -60,7 +60,8 @@ final class TopicChanges {
             changes.add(new ClusterCommand.ReplicaChange(
                     new PartitionKey(id(image, change.getTopic()), change.getPartition()),
                     List.copyOf(change.getReplicasList()),
-                    change.getThrottleBytesPerS()));
+                    change.getThrottleBytesPerS(),
+                    change.getForce()));
         }
         return new ClusterCommand.ReassignPartitions(changes);
     }

@@ -4,6 +4,8 @@ package io.tidemark.engine.request.admin;
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.control.KafkaTopicConfigs;
 import io.tidemark.metadata.control.TopicConfigs;
+import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.ReplicaList;
 import java.util.ArrayList;
@@ -88,7 +90,9 @@ final class TopicCreation {
         if (!assignment.isEmpty()) {
             return assignment.get(0).size();
         }
-        int brokers = parts.metadata().image().brokers().size();
-        return Math.max(1, Math.min(parts.replicationFactor(), brokers));
+        ClusterImage image = parts.metadata().image();
+        return Sites.defaultFactor(
+                image,
+                Math.max(1, Math.min(parts.replicationFactor(), image.brokers().size())));
     }
 }

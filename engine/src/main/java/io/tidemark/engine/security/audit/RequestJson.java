@@ -14,6 +14,7 @@ import io.tidemark.metadata.control.ReplicationThrottles;
 import io.tidemark.metadata.control.internal.StoredLimits;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.metadata.image.internal.GroupConfigs;
+import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.text.ControlCharacters;
 import java.util.List;
 
@@ -64,6 +65,7 @@ final class RequestJson {
                     && !KafkaTopicConfigs.isKnown(String.valueOf(config.getKey()))
                     && GroupConfigs.named(String.valueOf(config.getKey())) == null
                     && !String.valueOf(config.getValue()).matches("FATAL|ERROR|WARN|INFO|DEBUG|TRACE")
+                    && !Sites.PRIMARY_RACK.equals(config.getKey())
                     && !StoredLimits.isLimit(String.valueOf(config.getKey()))
                     && !ReplicationThrottles.isRate(String.valueOf(config.getKey()));
         }

@@ -6,6 +6,7 @@ import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.v1.BalancerMode;
 import io.tidemark.v1.BalancerMoveRecord;
 import io.tidemark.v1.BalancerSettings;
@@ -82,7 +83,8 @@ public final class BalancerDuty {
         Plan plan = new Plan(image, settings, reports.values());
         nextMs += plan.partitions().size() / PARTITIONS_PER_MS;
         Set<Integer> lostIds = lost.find(plan, nowMs);
-        if (!new Emptying(plan, lostIds).plan() && settings.getMode() == BalancerMode.BALANCER_MODE_BALANCE) {
+        boolean isEmptying = new Emptying(plan, lostIds).plan();
+        if (!Adopting.plan(plan) && !isEmptying && settings.getMode() == BalancerMode.BALANCER_MODE_BALANCE) {
             new Spreading(plan, passes++).plan();
         }
         return step(image, plan);
@@ -115,7 +117,10 @@ public final class BalancerDuty {
         List<BalancerMoveRecord> moves = plan.finish();
         boolean hasEndedMoves = BalancerCommands.running(image).size()
                 < image.rows(BalancerCommands.MOVES).size();
-        if (moves.isEmpty() && !hasEndedMoves && status.build().equals(stored)) {
+        if (moves.isEmpty()
+                && !hasEndedMoves
+                && Sites.adopted(image).isEmpty()
+                && status.build().equals(stored)) {
             return Optional.empty();
         }
         return Optional.of(new BalancerCommands.Step(BalancerStep.newBuilder()

@@ -3,6 +3,7 @@ package io.tidemark.metadata.control.balance;
 
 import io.tidemark.metadata.control.balance.Plan.Partition;
 import io.tidemark.metadata.image.PartitionImage;
+import io.tidemark.metadata.image.internal.SiteLayout;
 import io.tidemark.v1.BalancerMode;
 import io.tidemark.v1.MoveGoal;
 import java.util.ArrayList;
@@ -19,7 +20,6 @@ final class Emptying {
     private final Set<Integer> lost;
     private final boolean repairs;
     private final boolean outage;
-    /** Redundancy matters more than the disk limit, but a move must not fill a disk. */
     private final int diskPercent;
 
     Emptying(Plan plan, Set<Integer> lost) {
@@ -27,7 +27,7 @@ final class Emptying {
         this.lost = lost;
         this.repairs = plan.settings().getMode() != BalancerMode.BALANCER_MODE_OFF;
         this.outage = plan.isOutage();
-        this.diskPercent = (plan.settings().getDiskMaxPercent() + 100) / 2;
+        this.diskPercent = plan.urgentDiskPercent();
     }
 
     /** Returns whether a replica has yet to leave such a broker, or a move is being cancelled. */
@@ -108,7 +108,7 @@ final class Emptying {
     private void replace(Partition partition, MoveGoal goal) {
         List<Integer> target = new ArrayList<>(partition.state().target());
         for (int place = 0; place < target.size(); place++) {
-            Integer successor = mustLeave(target.get(place)) ? successor(partition, target, goal) : null;
+            Integer successor = mustLeave(target.get(place)) ? successor(partition, target, place, goal) : null;
             if (successor != null
                     && !plan.canReceive(successor)
                     && !partition.state().replicas().contains(successor)) {
@@ -118,6 +118,11 @@ final class Emptying {
             if (successor != null) {
                 target.set(place, successor);
             }
+        }
+        SiteLayout sites = plan.sites();
+        if (sites != null && sites.isOrdered(partition.state().target())) {
+            // The site of an unregistered broker was not known.
+            target = sites.ordered(target);
         }
         if (target.equals(partition.state().target())) {
             explainNoSuccessor(partition, goal);
@@ -131,12 +136,14 @@ final class Emptying {
         }
     }
 
-    /** A repair takes any rack rather than none. A decommission can wait for a broker in the rack that it needs. */
-    private @Nullable Integer successor(Partition partition, List<Integer> target, MoveGoal goal) {
+    /** A repair takes any rack rather than none, but no other site. A decommission can wait for a broker in the rack that it needs. */
+    private @Nullable Integer successor(Partition partition, List<Integer> target, int place, MoveGoal goal) {
         List<Integer> staying = target.stream().filter(id -> !mustLeave(id)).toList();
-        Integer best = plan.best(plan.withRoom(partition, target, diskPercent), staying)
+        Integer best = plan.best(
+                        plan.inPlaceOf(target, target.get(place), plan.withRoom(partition, target, diskPercent)),
+                        staying)
                 .orElse(null);
-        if (best == null || goal == MoveGoal.MOVE_GOAL_REPAIR || addsRack(best, staying)) {
+        if (best == null || goal == MoveGoal.MOVE_GOAL_REPAIR || plan.sites() != null || addsRack(best, staying)) {
             return best;
         }
         boolean betterExists = plan.racks().keySet().stream()
@@ -154,7 +161,9 @@ final class Emptying {
         List<Integer> target = partition.state().target();
         List<Integer> others =
                 plan.receivers().stream().filter(id -> !target.contains(id)).toList();
-        if (others.isEmpty()) {
+        if (plan.sites() != null && others.stream().allMatch(plan.disks()::hasReported)) {
+            plan.block(goal, "the replica's site has no other available broker with room; start or add one there", 1);
+        } else if (others.isEmpty()) {
             plan.block(goal, "every available broker already has a replica; start or add a broker", 1);
         } else if (!others.stream().allMatch(plan.disks()::hasReported)) {
             plan.delay(goal, "a broker has not reported its disk use yet", 1);

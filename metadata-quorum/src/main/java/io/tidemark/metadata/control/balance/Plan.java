@@ -14,6 +14,8 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
+import io.tidemark.metadata.image.internal.SiteLayout;
+import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.v1.BalancerMoveRecord;
 import io.tidemark.v1.BalancerSettings;
 import io.tidemark.v1.BalancerWait;
@@ -46,6 +48,7 @@ final class Plan {
     private final ClusterImage image;
     private final BalancerSettings settings;
     private final Disks disks;
+    private final @Nullable SiteLayout sites;
     private final SortedMap<PartitionKey, MoveGoal> running;
     private final List<Partition> partitions = new ArrayList<>();
     private final SortedSet<Integer> receivers = new TreeSet<>();
@@ -67,6 +70,7 @@ final class Plan {
         this.image = image;
         this.settings = settings;
         this.disks = new Disks(image, reports);
+        this.sites = Sites.layout(image);
         this.running = BalancerCommands.running(image);
         for (BrokerImage broker : image.brokers().values()) {
             int id = broker.brokerId();
@@ -100,7 +104,12 @@ final class Plan {
 
     private void count(List<Integer> target, int sign) {
         target.forEach(id -> replicas.merge(id, sign, Integer::sum));
-        leaders.merge(target.get(0), sign, Integer::sum);
+        successions(target).forEach(order -> leaders.merge(order.get(0), sign, Integer::sum));
+    }
+
+    /** Views of the replicas among which leadership is spread. Each site has its own order, ready for a switchover. */
+    private List<List<Integer>> successions(List<Integer> target) {
+        return sites == null ? List.of(target) : sites.stretches(target);
     }
 
     private void occupy(int leader, int receiver) {
@@ -118,6 +127,24 @@ final class Plan {
 
     Disks disks() {
         return disks;
+    }
+
+    /** Null unless the cluster spans two sites. */
+    @Nullable
+    SiteLayout sites() {
+        return sites;
+    }
+
+    /** Those of the brokers that can take over one of these replicas: with two sites, those of its site. */
+    List<Integer> inPlaceOf(List<Integer> replicas, int leaving, Collection<Integer> brokerIds) {
+        return brokerIds.stream()
+                .filter(id -> sites == null || sites.canReplace(replicas, leaving, id))
+                .toList();
+    }
+
+    /** Redundancy matters more than the disk limit, but a move must not fill a disk. */
+    int urgentDiskPercent() {
+        return (settings.getDiskMaxPercent() + 100) / 2;
     }
 
     /** All partitions, including those of deleted topics. */
@@ -272,6 +299,7 @@ final class Plan {
                 changes.values().stream()
                         .map(Change::target)
                         .filter(target -> !target.isEmpty())
+                        .flatMap(target -> successions(target).stream())
                         .toList(),
                 receivers);
         return changes.values().stream()

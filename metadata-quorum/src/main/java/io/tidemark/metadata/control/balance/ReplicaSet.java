@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control.balance;
 
+import io.tidemark.metadata.image.internal.SiteLayout;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
 
 /** The planned replicas of one partition, and the constraints on changing them. */
 public final class ReplicaSet {
@@ -20,6 +22,7 @@ public final class ReplicaSet {
     private final int size;
     private final Map<Integer, String> racks;
     private final List<Integer> planned;
+    private @Nullable SiteLayout sites;
 
     /**
      * A partition.
@@ -57,6 +60,16 @@ public final class ReplicaSet {
         return subject;
     }
 
+    /**
+     * Plans half of the replicas in each site, the primary's first, and balances each site by itself.
+     *
+     * @param primary the cluster's {@code primary.rack}; null if it has none
+     */
+    public ReplicaSet acrossSites(@Nullable String primary) {
+        sites = primary == null ? null : new SiteLayout(primary, racks::get);
+        return this;
+    }
+
     /** Starts from the current replicas, whatever their racks. */
     ReplicaSet keepCurrent() {
         planned.clear();
@@ -73,12 +86,17 @@ public final class ReplicaSet {
         while (planned.size() < size) {
             planned.add(candidates.stream()
                     .filter(broker -> !planned.contains(broker))
-                    .min(Comparator.<Integer, Boolean>comparing(broker -> inRackOf(broker) > 0)
+                    .min(Comparator.<Integer, Boolean>comparing(this::isInCoveredRack)
                             .thenComparingInt(this::copies)
+                            .thenComparing(broker -> sites != null && !sites.isPrimary(broker))
                             .thenComparingInt(this::inRackOf)
                             .thenComparingInt(load))
                     .orElseThrow());
         }
+    }
+
+    private boolean isInCoveredRack(int broker) {
+        return sites == null ? inRackOf(broker) > 0 : 2 * inRackOf(broker) > planned.size();
     }
 
     boolean isPinned(int broker) {
@@ -90,7 +108,8 @@ public final class ReplicaSet {
         return !pinned.contains(from)
                 && !planned.contains(to)
                 && candidates.contains(to)
-                && (Objects.equals(racks.get(from), racks.get(to)) || inRackOf(to) == 0 || inRackOf(from) > 1);
+                && (Objects.equals(racks.get(from), racks.get(to))
+                        || (sites == null && (inRackOf(to) == 0 || inRackOf(from) > 1)));
     }
 
     void move(int from, int to) {
@@ -102,9 +121,11 @@ public final class ReplicaSet {
         return current.contains(broker) ? 0 : 1;
     }
 
-    /** Whether the plan adds or removes a replica. */
+    /** Whether the plan adds or removes a replica, or puts the primary site first. */
     public boolean isChanged() {
-        return planned.size() != current.size() || !planned.containsAll(current);
+        return planned.size() != current.size()
+                || !planned.containsAll(current)
+                || (sites != null && !sites.isOrdered(current));
     }
 
     /** Returns the planned replicas in the current order; a new replica takes the place of one that leaves. */
@@ -120,7 +141,7 @@ public final class ReplicaSet {
             }
         }
         ordered.addAll(added);
-        return ordered;
+        return sites == null ? ordered : new ArrayList<>(sites.ordered(ordered));
     }
 
     private int inRackOf(int broker) {

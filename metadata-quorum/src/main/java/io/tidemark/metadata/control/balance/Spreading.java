@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 import io.tidemark.metadata.control.balance.Plan.Partition;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.v1.MoveGoal;
 import io.tidemark.wire.ReservedNames;
 import java.util.Comparator;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Plans the moves of the mode {@code balance}, one goal at a time: racks, then disks, then replica counts. No move undoes an
  * earlier goal: none costs a partition a rack, and none fills a disk to near its limit. So the moves come to an end.
+ * With {@code primary.rack}, each site is balanced by itself.
  */
 final class Spreading {
     private static final double COUNT_TOLERANCE = 0.1;
@@ -50,7 +52,7 @@ final class Spreading {
 
     void plan() {
         long racks = plan.rackCount(plan.receivers());
-        List<Partition> narrow = racks < 2
+        List<Partition> narrow = racks < 2 || plan.sites() != null
                 ? List.of()
                 : movable.stream()
                         .filter(each -> lacksRacks(each.state().replicas(), racks))
@@ -96,10 +98,18 @@ final class Spreading {
     }
 
     private boolean isEven() {
-        IntSummaryStatistics counts =
-                plan.receivers().stream().mapToInt(plan::replicaCount).summaryStatistics();
-        return counts.getCount() == 0
-                || counts.getMax() - counts.getMin() <= 1
+        return plan.receivers().stream().allMatch(id -> isEven(countsAround(id)));
+    }
+
+    /** The replica counts of the brokers that can take over from this one, and its own. */
+    private IntSummaryStatistics countsAround(int brokerId) {
+        return plan.inPlaceOf(List.of(brokerId), brokerId, plan.receivers()).stream()
+                .mapToInt(plan::replicaCount)
+                .summaryStatistics();
+    }
+
+    private static boolean isEven(IntSummaryStatistics counts) {
+        return counts.getMax() - counts.getMin() <= 1
                 || (counts.getMin() >= counts.getAverage() * (1 - COUNT_TOLERANCE)
                         && counts.getMax() <= counts.getAverage() * (1 + COUNT_TOLERANCE));
     }
@@ -153,7 +163,9 @@ final class Spreading {
     /** The best broker to replace a replica so that the partition is in this many racks; null if there is none. */
     private @Nullable Integer successor(Partition partition, int from, long racks) {
         List<Integer> replicas = partition.state().replicas();
-        return plan.best(plan.withRoom(partition, replicas, fillPercent), without(replicas, from))
+        return plan.best(
+                        plan.inPlaceOf(replicas, from, plan.withRoom(partition, replicas, fillPercent)),
+                        without(replicas, from))
                 .filter(to -> plan.rackCount(replaced(replicas, from, to)) >= racks)
                 .orElse(null);
     }
@@ -175,10 +187,8 @@ final class Spreading {
         Map<ReplicaSet, Partition> sets = new LinkedHashMap<>();
         live.forEach(partition -> sets.put(constraints(partition, offered.contains(partition.key())), partition));
         new Balancer(List.copyOf(plan.receivers()), List.copyOf(sets.keySet())).run(chain -> admit(chain, sets));
-        double mean =
-                plan.receivers().stream().mapToInt(plan::replicaCount).average().orElse(0);
         plan.receivers().stream()
-                .filter(id -> plan.replicaCount(id) + 1 <= mean * (1 - COUNT_TOLERANCE))
+                .filter(id -> plan.replicaCount(id) + 1 <= countsAround(id).getAverage() * (1 - COUNT_TOLERANCE))
                 .filter(id -> !plan.disks().hasRoom(id, 0, fillPercent))
                 .forEach(id -> plan.block(
                         MoveGoal.MOVE_GOAL_COUNTS,
@@ -196,6 +206,7 @@ final class Spreading {
                         mayMove ? plan.withRoom(partition, replicas, fillPercent) : List.of(),
                         replicas.size(),
                         plan.racks())
+                .acrossSites(Sites.primary(plan.image()))
                 .keepCurrent();
     }
 

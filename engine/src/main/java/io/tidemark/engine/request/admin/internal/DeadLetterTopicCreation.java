@@ -7,6 +7,7 @@ import io.tidemark.engine.request.admin.AdminRequests;
 import io.tidemark.engine.request.admin.TopicRequests;
 import io.tidemark.engine.request.internal.share.ShareParts;
 import io.tidemark.metadata.image.internal.OwnedNames;
+import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.v1.CreateTopicRequest;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -35,7 +36,8 @@ public final class DeadLetterTopicCreation implements ShareParts.TopicCreation {
         if (refusal == null && isInFlight.compareAndSet(false, true)) {
             var unused = CompletableFuture.completedFuture(CreateTopicRequest.newBuilder()
                             .setName(name)
-                            .setReplicationFactor(replicationFactor)
+                            .setReplicationFactor(
+                                    Sites.defaultFactor(backend.metadata().image(), replicationFactor))
                             .putAllConfigs(configs)
                             .build())
                     .thenCompose(request -> topics.createTopic(author, request))

@@ -12,6 +12,8 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.SiteLayout;
+import io.tidemark.metadata.image.internal.Sites;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -145,6 +147,11 @@ public final class CoordinatorTopic {
             candidates.remove(next);
             usedRacks.add(next.rack());
             target.add(next.brokerId());
+        }
+        SiteLayout sites = Sites.layout(image);
+        if (sites != null) {
+            boolean isBalancers = image.rows(Sites.ADOPTIONS).containsKey(new PartitionKey(topicId, number));
+            return isBalancers || !sites.isHalved(target) ? partition.replicas() : sites.ordered(target);
         }
         // The controller would refuse a target in too few racks.
         int minRacks = Math.min(TopicConfigs.of(image, topicId).get(TopicConfigs.MIN_IN_SYNC_RACKS), target.size());
