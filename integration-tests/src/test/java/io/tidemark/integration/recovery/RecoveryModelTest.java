@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.assertj.core.util.Throwables;
@@ -71,17 +72,35 @@ class RecoveryModelTest {
     @Test
     @Tag("full")
     void newHistoriesKeepBareOffsetsValid() {
-        long first = Long.getLong("recovery.seed", new SplittableRandom().nextLong(1_000_000_000));
-        long count = Integer.getInteger("recovery.histories", 3);
-        for (long seed = first; seed < first + count && Instant.now().isBefore(end); seed++) {
-            System.out.println("history " + seed);
+        forEachSeed(seed -> {
             try (ReplicatedSite east = new ReplicatedSite();
                     ReplicatedSite west = new ReplicatedSite()) {
-                assertThatCode(new PositionHistory(seed, east, west)::play)
-                        .as("repeat it with -Drecovery.seed=%d -Drecovery.histories=1", seed)
-                        .doesNotThrowAnyException();
+                new PositionHistory(seed, east, west).play();
             }
-        }
+        });
+    }
+
+    @Test
+    @Tag("full")
+    void newHistoriesHideExactlyTheRetractedRecords() {
+        forEachSeed(seed -> {
+            try (RetractingSite east = new RetractingSite(directory);
+                    RetractingSite west = new RetractingSite(directory)) {
+                new RetractionHistory(seed, east, west).play();
+            }
+        });
+    }
+
+    private void forEachSeed(LongConsumer history) {
+        long first = Long.getLong("recovery.seed", new SplittableRandom().nextLong(1_000_000_000));
+        LongStream.range(first, first + Integer.getInteger("recovery.histories", 3))
+                .takeWhile(seed -> Instant.now().isBefore(end))
+                .forEach(seed -> {
+                    System.out.println("history " + seed);
+                    assertThatCode(() -> history.accept(seed))
+                            .as("repeat it with -Drecovery.seed=%d -Drecovery.histories=1", seed)
+                            .doesNotThrowAnyException();
+                });
     }
 
     @Test

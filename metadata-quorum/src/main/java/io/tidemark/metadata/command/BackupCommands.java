@@ -136,10 +136,8 @@ public final class BackupCommands {
                 row.getMirrorBuilder()
                         .setClusterId(copy.clusterId())
                         .setLink(copy.link())
-                        .setRecoveryPointMs(copy.recoveryPointMs());
-                if (copy.hidesRetractions()) {
-                    row.getMirrorBuilder().setHidesRetractions(true);
-                }
+                        .setRecoveryPointMs(copy.recoveryPointMs())
+                        .setHidesRetractions(copy.hidesRetractions());
             }
             return row.build();
         }

@@ -64,11 +64,16 @@ final class BackupRecording {
             row.setDrill(reported.getDrill().toBuilder().setTimeMs(nowMs));
         }
         if (reported.hasMirror()) {
-            MirrorReceipt.Builder dated = reported.getMirror().toBuilder().setTimeMs(nowMs);
-            MirrorReceipt receipt = featureLevel >= FeatureLevel.RETRACTIONS
-                    ? dated.setHidesRetractions(reported.getMirror().getHidesRetractions())
-                            .build()
-                    : dated.clearHidesRetractions().build();
+            boolean isStored = featureLevel >= FeatureLevel.RETRACTIONS;
+            MirrorReceipt receipt = reported.getMirror().toBuilder()
+                    .setTimeMs(nowMs)
+                    .setHidesRetractions(isStored && reported.getMirror().getHidesRetractions())
+                    .build();
+            if (isStored && !receipt.getHidesRetractions()) {
+                row.setShowingMirror(receipt);
+            } else if (isSameLink(receipt, before.getShowingMirror())) {
+                row.clearShowingMirror();
+            }
             if (!before.hasMirror() || supersedes(receipt, before.getMirror())) {
                 row.setMirror(receipt);
             }
@@ -131,8 +136,11 @@ final class BackupRecording {
 
     /** A link corrects its own receipt, but a lagging link does not hide a current one. */
     private static boolean supersedes(MirrorReceipt next, MirrorReceipt stored) {
-        return (next.getClusterId().equals(stored.getClusterId())
-                        && next.getLink().equals(stored.getLink()))
+        return isSameLink(next, stored)
                 || next.getTimeMs() - next.getRecoveryPointMs() > stored.getTimeMs() - stored.getRecoveryPointMs();
+    }
+
+    private static boolean isSameLink(MirrorReceipt one, MirrorReceipt other) {
+        return one.getClusterId().equals(other.getClusterId()) && one.getLink().equals(other.getLink());
     }
 }

@@ -132,14 +132,14 @@ class BackupRecordingTest {
     }
 
     @Test
-    void aReceiptOfAnOlderReleaseIsStoredAsOneThatCannotHideRecords() {
+    void aTargetThatCannotHideRecordsIsRememberedUntilItCan() {
         BackupCommands.Copy old = new BackupCommands.Copy("west", "dr", 10, false);
         apply(new BackupCommands.RecordBackups(List.of(new Result(topicId, 0, null, old, null, null, null, null))));
-        assertThat(row().getMirror().hasHidesRetractions()).isTrue();
-        assertThat(row().getMirror().getHidesRetractions()).isFalse();
+        recordCopy("north", 1);
+        assertThat(row().getShowingMirror().getClusterId()).isEqualTo("west");
 
         recordCopy("west", 10);
-        assertThat(row().getMirror().getHidesRetractions()).isTrue();
+        assertThat(row().hasShowingMirror()).isFalse();
     }
 
     @Test

@@ -23,8 +23,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Copies a source's retractions as {@link RetractionSync} decides. The link's version fences each change. Calls block. */
 record RetractionFollower(TargetCluster target, MirrorSource source) {
@@ -40,11 +43,25 @@ record RetractionFollower(TargetCluster target, MirrorSource source) {
         return source instanceof InspectedSource inspected ? inspected.retractions(request.build()) : List.of();
     }
 
+    /** Selects the ids of the source topics whose new copies must wait for their rows. */
+    Predicate<UUID> retracted(List<Retraction> listed) {
+        Set<UUID> ids = listed.stream().map(row -> Uuids.of(row.getTopicId())).collect(Collectors.toSet());
+        return id -> ids.contains(id) || isAwaiting(id);
+    }
+
+    /** Whether a source topic is itself a copy that lacked its rows at the last listing of topics, which precedes that of rows. */
+    private boolean isAwaiting(UUID sourceTopicId) {
+        return source instanceof InspectedSource inspected
+                && inspected.history(sourceTopicId).getAwaitsRetractions();
+    }
+
     /** Updates mirror topics, lets those that have waited for that be copied, and returns the remaining differences. */
     List<MirrorProblem> follow(MirrorLink link, List<TopicImage> copies, List<Retraction> listed) {
         Map<UUID, MirrorProblem> refused = merge(link, copies, listed);
         List<TopicAlteration> released = copies.stream()
-                .filter(copy -> copy.status().getAwaitsRetractions() && !refused.containsKey(copy.topicId()))
+                .filter(copy -> copy.status().getAwaitsRetractions()
+                        && !refused.containsKey(copy.topicId())
+                        && !isAwaiting(Uuids.of(RetractionSync.sourceId(copy))))
                 .map(copy -> TopicAlteration.newBuilder()
                         .setTopicId(Uuids.toBytes(copy.topicId()))
                         .setAwaitsRetractions(false)

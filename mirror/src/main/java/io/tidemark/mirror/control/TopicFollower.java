@@ -45,6 +45,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ExecutorService;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -108,7 +109,7 @@ final class TopicFollower {
             apply(link, link.getSpec().getName(), command).ifPresent(report::addProblems);
         }
         List<Retraction> listed = retractions.list();
-        addMissing(link, sync, listed, report);
+        addMissing(link, sync, retractions.retracted(listed), report);
         sync = sync.isComplete() ? sync : TopicSync.of(target.image(), link, topics);
         adoptForks(link, sync);
         List<MirrorProblem> differences = retractions.follow(
@@ -122,23 +123,22 @@ final class TopicFollower {
     }
 
     /** Creates and resumes copies, and adds partitions. The copy of a topic with retractions waits for those. */
-    private void addMissing(MirrorLink link, TopicSync sync, List<Retraction> listed, MirrorReport.Builder report) {
-        Set<UUID> retracted =
-                listed.stream().map(row -> Uuids.of(row.getTopicId())).collect(Collectors.toSet());
+    private void addMissing(MirrorLink link, TopicSync sync, Predicate<UUID> retracted, MirrorReport.Builder report) {
+
         for (TopicImage topic : sync.resumable()) {
             target.submit(Links.change(link)
                     .addTopics(TopicAlteration.newBuilder()
                             .setTopicId(Uuids.toBytes(topic.topicId()))
                             .setExpectedOwner(topic.status().getOwner())
                             .setState(TOPIC_STATE_MIRROR)
-                            .setAwaitsRetractions(retracted.contains(Uuids.of(RetractionSync.sourceId(topic))))
+                            .setAwaitsRetractions(retracted.test(Uuids.of(RetractionSync.sourceId(topic))))
                             .addAllSourceForkEpochs(topic.status().getSourceForkEpochsList())
                             .addAllForkOffsets(topic.status().getForkOffsetsList())));
         }
         NamedReads reads = new NamedReads(source);
         sync.missing().forEach((name, topic) -> reads.configs(topic)
                 .flatMap(effective ->
-                        apply(link, name, creation(link, name, topic, effective, retracted.contains(topic.topicId()))))
+                        apply(link, name, creation(link, name, topic, effective, retracted.test(topic.topicId()))))
                 .map(this::withPredecessor)
                 .ifPresent(report::addProblems));
         for (TopicSync.Pair pair : sync.followed()) {

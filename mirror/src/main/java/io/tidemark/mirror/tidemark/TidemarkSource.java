@@ -96,7 +96,8 @@ final class TidemarkSource implements MirrorSource, InspectedSource {
         List<TopicDescription> topics = call(() -> admin.describeTopics(List.of()));
         histories = topics.stream()
                 .filter(topic ->
-                        topic.getStatus().getForksCount() + topic.getStatus().getGapsCount() > 0)
+                        topic.getStatus().getForksCount() + topic.getStatus().getGapsCount() > 0
+                                || topic.getStatus().getAwaitsRetractions())
                 .collect(Collectors.toMap(
                         TopicDescription::getTopicId, TopicDescription::getStatus, (same, last) -> last));
         List<String> switched = topics.stream().anyMatch(topic -> isReadOnlyOfLink(topic.getStatus()))

@@ -9,12 +9,15 @@ import io.tidemark.cli.terminal.Printable;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.client.TopicPartition;
+import io.tidemark.client.admin.Admin;
 import io.tidemark.client.internal.RetractionClient;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.text.internal.Names;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.RetractionChange;
+import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicState;
 import io.tidemark.wire.internal.RetractedSpans;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +63,7 @@ public final class TopicReinstate implements Callable<Integer> {
         ClientConfig config = cluster.clientConfig(Map.of());
         try (RetractionClient retractions = new RetractionClient(config)) {
             List<Retraction> all = retractions.list(List.of());
-            List<Retraction> rows = Changes.find(all, id);
+            List<Retraction> rows = withoutMirrors(config, Changes.find(all, id));
             retractions.validate(RetractionChange.RETRACTION_CHANGE_REINSTATE, Changes.keys(rows));
             // A repetition changes nothing, but waits for the brokers.
             Changes.apply(retractions, RetractionChange.RETRACTION_CHANGE_REINSTATE, Changes.keys(rows));
@@ -72,6 +75,26 @@ public final class TopicReinstate implements Callable<Integer> {
                     groupsPast(config, rows)));
         }
         return ExitCode.OK;
+    }
+
+    /** After a failback, a mirror topic and its diverged records share a retraction, and only those can be reinstated here. */
+    private List<Retraction> withoutMirrors(ClientConfig config, List<Retraction> rows) {
+        try (Admin admin = session.clients().admin(config)) {
+            Set<String> mirrors = admin
+                    .describeTopics(rows.stream().map(Retraction::getTopic).toList())
+                    .stream()
+                    .filter(topic -> topic.getStatus().getState() == TopicState.TOPIC_STATE_MIRROR)
+                    .map(TopicDescription::getName)
+                    .collect(Collectors.toCollection(TreeSet::new));
+            if (mirrors.isEmpty() || mirrors.size() == rows.size()) {
+                return rows;
+            }
+            session.terminal()
+                    .warn("Mirror topics follow their source, so this leaves out " + Names.brief(mirrors) + ".");
+            return rows.stream()
+                    .filter(row -> !mirrors.contains(row.getTopic()))
+                    .toList();
+        }
     }
 
     /** The other retractions that can hide the same records. */

@@ -8,6 +8,7 @@ import io.tidemark.cli.terminal.ConsentOptions;
 import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.Json;
 import io.tidemark.cli.terminal.OutputOptions;
+import io.tidemark.cli.terminal.PlanWarnings;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.client.admin.Admin;
@@ -15,6 +16,7 @@ import io.tidemark.client.internal.RetractionClient;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.text.internal.Names;
+import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.RetractionChange;
@@ -72,7 +74,8 @@ public final class TopicRetract implements Callable<Integer> {
     private record Result(
             @Nullable String id,
             boolean retracted,
-            @Json.Inline PlanText.Plan plan) {}
+            @Json.Inline PlanText.Plan plan,
+            List<PlanWarnings.Entry> findings) {}
 
     /** The command in a session. */
     public TopicRetract(Session session) {
@@ -106,7 +109,15 @@ public final class TopicRetract implements Callable<Integer> {
                     .run(groups, options.allowsPartial());
             findings.warnings.addAll(warnings);
             requireChange(selection, partitions, findings);
-            return finish(retractions, selection, findings, findings.rows(partitions, id, reason));
+            Map<ByteString, String> names = partitions.stream()
+                    .collect(Collectors.toMap(
+                            TransferPartition::topicId, TransferPartition::topic, (first, same) -> first));
+            return finish(
+                    retractions,
+                    selection,
+                    findings,
+                    findings.rows(partitions, id, reason),
+                    OldStandbys.warnings(admin, names));
         }
     }
 
@@ -132,7 +143,12 @@ public final class TopicRetract implements Callable<Integer> {
         }
     }
 
-    private int finish(RetractionClient retractions, Selection selection, Findings findings, List<Retraction> rows) {
+    private int finish(
+            RetractionClient retractions,
+            Selection selection,
+            Findings findings,
+            List<Retraction> rows,
+            List<PlanWarning> standbys) {
         Terminal terminal = session.terminal();
         String id = rows.get(0).getId();
         if (!output.isJson()) {
@@ -142,8 +158,9 @@ public final class TopicRetract implements Callable<Integer> {
         }
         boolean isRefused = !options.allowsPartial() && !findings.doubts.isEmpty();
         if (output.isJson() && isRefused) {
-            terminal.json(new Result(null, false, PlanText.json(selection, findings)));
+            terminal.json(new Result(null, false, PlanText.json(selection, findings), PlanWarnings.entries(standbys)));
         }
+        PlanWarnings.print(terminal, standbys);
         PlanText.requireWhole(terminal, findings, options.allowsPartial());
         retractions.validate(RetractionChange.RETRACTION_CHANGE_RETRACT, rows);
         boolean isRetracted = consent.isConfirmed();
@@ -151,7 +168,11 @@ public final class TopicRetract implements Callable<Integer> {
             Changes.apply(retractions, RetractionChange.RETRACTION_CHANGE_RETRACT, rows);
         }
         if (output.isJson()) {
-            terminal.json(new Result(isRetracted ? id : null, isRetracted, PlanText.json(selection, findings)));
+            terminal.json(new Result(
+                    isRetracted ? id : null,
+                    isRetracted,
+                    PlanText.json(selection, findings),
+                    PlanWarnings.entries(standbys)));
         }
         if (!isRetracted) {
             terminal.news("Nothing was changed. To retract these records, pass "

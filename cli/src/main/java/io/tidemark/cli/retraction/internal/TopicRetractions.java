@@ -6,6 +6,7 @@ import io.tidemark.cli.terminal.ClusterOptions;
 import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.Json;
 import io.tidemark.cli.terminal.OutputOptions;
+import io.tidemark.cli.terminal.PlanWarnings;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Table;
 import io.tidemark.cli.terminal.Terminal;
@@ -13,6 +14,7 @@ import io.tidemark.client.admin.Admin;
 import io.tidemark.client.internal.RetractionClient;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.text.Times;
+import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.RetractionChange;
@@ -55,7 +57,7 @@ public final class TopicRetractions implements Callable<Integer> {
     private OutputOptions output = new OutputOptions();
 
     private record Result(
-            List<Row> retractions, @Json.OmitNull @Nullable List<Row> pruned) {}
+            List<Row> retractions, @Json.OmitNull @Nullable List<Row> pruned, List<PlanWarnings.Entry> findings) {}
 
     private record Row(
             String id,
@@ -118,9 +120,17 @@ public final class TopicRetractions implements Callable<Integer> {
             LogStarts starts = new LogStarts();
             List<Retraction> pruned = prune && !rows.isEmpty() ? prune(admin, retractions, rows, starts) : List.of();
             rows.removeAll(Set.copyOf(pruned));
+            List<PlanWarning> standbys = OldStandbys.warnings(
+                    admin,
+                    rows.stream()
+                            .filter(row -> !row.getReinstated())
+                            .collect(Collectors.toMap(
+                                    Retraction::getTopicId, Retraction::getTopic, (first, same) -> first)));
             print(
                     rows.stream().map(Row::of).toList(),
-                    pruned.stream().map(Row::of).toList());
+                    pruned.stream().map(Row::of).toList(),
+                    standbys);
+            PlanWarnings.print(session.terminal(), standbys);
             return starts.isComplete() ? ExitCode.OK : ExitCode.UNHEALTHY;
         }
     }
@@ -136,10 +146,10 @@ public final class TopicRetractions implements Callable<Integer> {
         return pruned;
     }
 
-    private void print(List<Row> rows, List<Row> pruned) {
+    private void print(List<Row> rows, List<Row> pruned, List<PlanWarning> standbys) {
         Terminal terminal = session.terminal();
         if (output.isJson()) {
-            terminal.json(new Result(rows, prune ? pruned : null));
+            terminal.json(new Result(rows, prune ? pruned : null, PlanWarnings.entries(standbys)));
             return;
         }
         pruned.forEach(row -> terminal.line("Pruned retraction " + row.id() + " of " + row.topic() + "."));

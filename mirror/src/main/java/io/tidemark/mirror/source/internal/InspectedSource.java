@@ -45,7 +45,7 @@ public interface InspectedSource {
         return Set.of();
     }
 
-    /** A status with the promotions and offset gaps of a topic as of the last listing. Kafka has none. */
+    /** A status with the promotions and offset gaps of a topic as of the last listing, and whether it awaited retractions. Kafka has none. */
     default TopicStatus history(UUID topicId) {
         return TopicStatus.getDefaultInstance();
     }

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.integration.mirror;
+
+import static io.tidemark.integration.mirror.LinkSite.eventually;
+import static io.tidemark.v1.MirrorProblemKind.MIRROR_PROBLEM_KIND_RETRACTIONS;
+import static io.tidemark.v1.RetractionChange.RETRACTION_CHANGE_FORGET;
+import static io.tidemark.v1.RetractionChange.RETRACTION_CHANGE_REINSTATE;
+import static io.tidemark.v1.RetractionChange.RETRACTION_CHANGE_RETRACT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.client.TopicPartition;
+import io.tidemark.client.consumer.Consumer;
+import io.tidemark.client.internal.RetractionClient;
+import io.tidemark.v1.RetractedSpan;
+import io.tidemark.v1.Retraction;
+import io.tidemark.v1.RetractionChange;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("ci")
+class RetractedCopiesTest {
+    private static final String NAME = "orders";
+
+    @Test
+    void aStandbyHidesWhatItsSourceHidesThroughAFailoverAndAFailback() {
+        try (LinkSite east = new LinkSite(1);
+                LinkSite west = new LinkSite(1)) {
+            east.admin.createTopic(NAME, 1, 0, Map.of("fork.offset.gap", "0"));
+            east.write(NAME, "a", "early", "undone", "b", "copied");
+            retract(east, "early", 1, 2);
+            retract(east, "undone", 2, 3);
+            west.mirrors.create(east.spec(NAME).build());
+            assertThat(read(west, NAME, 5)).containsExactly("a", "b", "copied");
+
+            change(east, RETRACTION_CHANGE_REINSTATE, Retraction.newBuilder().setId("undone"));
+            eventually(() -> assertThat(read(west, NAME, 5)).containsExactly("a", "undone", "b", "copied"));
+            assertThat(east.admin.describeBackups().getStatusesList())
+                    .allMatch(status -> status.getMirror().getHidesRetractions());
+
+            west.pause(NAME);
+            east.write(NAME, "uncopied", "tail");
+            retract(east, "late", 4, 6);
+            west.mirrors.failover(NAME);
+            west.write(NAME, "new", "wrong");
+            retract(west, "wrong", 6, 7);
+            eventually(() -> assertThat(read(west, NAME, 7)).containsExactly("a", "undone", "b", "new"));
+
+            assertThat(west.failBackIncrementally(NAME).getFullCopiesList()).isEmpty();
+            assertThat(read(east, NAME, 7)).containsExactly("a", "undone", "b", "new");
+            assertThat(read(east, NAME + ".diverged.1", 7)).containsExactly("tail");
+
+            change(west, RETRACTION_CHANGE_FORGET, Retraction.newBuilder().setId("early"));
+            east.awaitProblem(NAME, MIRROR_PROBLEM_KIND_RETRACTIONS);
+            assertThat(read(east, NAME, 7)).doesNotContain("early");
+            west.admin.deleteRecords(Map.of(new TopicPartition(NAME, 0), 2L));
+            eventually(() -> assertThat(east.mirrors.describe(NAME).getReport().getProblemsList())
+                    .isEmpty());
+        }
+    }
+
+    /** The bound admits every record, as that of a site whose clock is ahead does. */
+    private static void retract(LinkSite site, String id, long startOffset, long endOffset) {
+        RetractedSpan.Builder span = RetractedSpan.newBuilder()
+                .setStartOffset(startOffset)
+                .setEndOffset(endOffset)
+                .setArrivedUntilMs(Long.MAX_VALUE);
+        change(
+                site,
+                RETRACTION_CHANGE_RETRACT,
+                Retraction.newBuilder().setId(id).addSpans(span));
+    }
+
+    private static void change(LinkSite site, RetractionChange change, Retraction.Builder row) {
+        try (RetractionClient client = new RetractionClient(site.cluster.clientConfig())) {
+            client.change(
+                    change,
+                    List.of(row.setTopicId(site.topic(NAME).getTopicId()).build()));
+        }
+    }
+
+    /** Everything that a consumer gets on its way to an offset. */
+    private static List<String> read(LinkSite site, String topic, long endOffset) {
+        TopicPartition partition = new TopicPartition(topic, 0);
+        List<String> values = new ArrayList<>();
+        eventually(() -> site.topic(topic));
+        try (Consumer consumer = Consumer.create(site.cluster.clientConfig().with("auto.offset.reset", "earliest"))) {
+            consumer.assign(List.of(partition));
+            eventually(() -> {
+                consumer.poll(Duration.ofMillis(50)).forEach(record -> values.add(LinkSite.text(record)));
+                assertThat(consumer.position(partition)).isEqualTo(endOffset);
+            });
+        }
+        return values;
+    }
+}
