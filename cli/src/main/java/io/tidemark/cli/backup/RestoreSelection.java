@@ -24,7 +24,7 @@ public final class RestoreSelection {
     @Option(
             names = "--replication-factor",
             paramLabel = "N",
-            description = "Default: each topic's own, at most the number of brokers.")
+            description = "Default: each topic's own, at most the number of brokers; at least 4 with primary.rack.")
     private @Nullable Integer replicationFactor;
 
     @Option(names = "--skip-groups", description = "Do not restore consumer group offsets.")

@@ -35,7 +35,8 @@ final class TopicCreate implements Callable<Integer> {
     @Option(
             names = "--replication-factor",
             paramLabel = "N",
-            description = "Replicas of each partition. Default: 3, or the number of brokers when there are fewer.")
+            description =
+                    "Replicas of each partition. Default: 3, or the number of brokers when there are fewer; 4 with primary.rack.")
     private @Nullable Integer replicationFactor;
 
     @Option(
