@@ -51,10 +51,14 @@ public final class CommitTimes {
                         | (RecordBatch.baseSequence(batch) & Integer.MAX_VALUE);
     }
 
-    /** Whether a batch has records of a producer and no trace of a transaction, as compaction leaves a producer's last batches. */
+    /**
+     * Whether a batch has records of a producer and no trace of a transaction, as compaction leaves a producer's last batches. A restored
+     * batch without an epoch is meant to have no time.
+     */
     public static boolean mayBeLost(ByteBuffer batch) {
         return RecordBatch.count(batch) > 0
                 && RecordBatch.producerId(batch) >= 0
+                && RecordBatch.producerEpoch(batch) != -1
                 && !RecordBatch.isTransactional(batch)
                 && of(batch) == NONE;
     }

@@ -12,6 +12,7 @@ import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.catalog.internal.MergedGaps;
 import io.tidemark.backup.catalog.internal.MissedTopics;
+import io.tidemark.backup.catalog.internal.StoredRetractions;
 import io.tidemark.backup.format.Author;
 import io.tidemark.backup.format.Change;
 import io.tidemark.backup.format.Index;
@@ -22,6 +23,7 @@ import io.tidemark.text.internal.Names;
 import io.tidemark.text.internal.WarningCode;
 import io.tidemark.text.internal.Warnings;
 import io.tidemark.v1.PlanWarning;
+import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicDescription;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -46,6 +48,9 @@ public final class Capture {
 
     /** Limit on index objects, for the same reason. */
     public static final int INDEXES_MAX = 500_000;
+
+    /** Limit on the encoded retractions, which is three times what a cluster can have. */
+    private static final long RETRACTION_BYTES_MAX = 32 << 20;
 
     /** The gaps that a timeline keeps in the catalog. With many timelines it is fewer, so that all keep about {@link #ROWS_MAX}. */
     private static final int GAPS_MAX = 16;
@@ -171,6 +176,34 @@ public final class Capture {
         active.forEach((id, partitions) -> topics.apply(id)
                 .ifPresent(
                         topic -> partitions.forEach(partition -> partition.onDescribed(topic, firstOffsets, seenMs))));
+    }
+
+    /** Follows {@link #onListing} with the cluster's retractions. A topic that is no longer selected still has records to hide. */
+    public void onRetractions(List<Retraction> listed, long seenMs) {
+        Map<UUID, List<Retraction>> byTopic =
+                listed.stream().collect(Collectors.groupingBy(row -> TopicIds.of(row.getTopicId())));
+        Map<UUID, TopicHistory> topics = new HashMap<>(pending.topics);
+        catalog.topics().forEach(topic -> topics.putIfAbsent(topic.id(), topic));
+        for (TopicHistory topic : topics.values()) {
+            List<Retraction> rows = byTopic.getOrDefault(topic.id(), List.of());
+            if (rows.isEmpty() && topic.retractions() == null) {
+                continue;
+            }
+            StoredRetractions stored = new StoredRetractions(topic);
+            stored.add(rows, seenMs);
+            stored.forgetPruned(rows, catalog.timelines(topic));
+            TopicHistory next = new TopicHistory(
+                    topic.id(),
+                    topic.notBeforeMs(),
+                    topic.prunedBeforeMs(),
+                    topic.selected(),
+                    topic.versions(),
+                    topic.excluded(),
+                    stored.toEntries());
+            if (!next.equals(topic)) {
+                pending.topics.put(topic.id(), next);
+            }
+        }
     }
 
     /** The cluster has started from older data at one of these times. */
@@ -300,7 +333,8 @@ public final class Capture {
                 known.prunedBeforeMs(),
                 selected,
                 versions,
-                selected && !known.selected() ? excludedUntilNow(known) : known.excluded());
+                selected && !known.selected() ? excludedUntilNow(known) : known.excluded(),
+                known.retractions());
     }
 
     /** The earlier exclusions are forgotten if the backup has since read all of their times. */
@@ -360,6 +394,18 @@ public final class Capture {
     }
 
     private void requireRoom(RepositoryState state) {
+        // What is pending counts, because only a backup removes the retractions of pruned records.
+        long retractionBytes = Stream.concat(
+                        pending.topics.values().stream(),
+                        state.topics().stream().filter(topic -> !pending.topics.containsKey(topic.id())))
+                .mapToLong(StoredRetractions::sizeBytes)
+                .sum();
+        if (retractionBytes > RETRACTION_BYTES_MAX) {
+            throw new BackupException(
+                    BackupException.Kind.REFUSED,
+                    "The repository's catalog is full: its retractions exceed " + (RETRACTION_BYTES_MAX >> 20)
+                            + " MiB. Run 'tidemark backup prune', or back up to a new location.");
+        }
         long rows = state.timelines().stream()
                         .mapToLong(timeline ->
                                 1L + (mergesGaps ? 0 : timeline.gaps().size()))

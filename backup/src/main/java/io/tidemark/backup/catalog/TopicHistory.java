@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param versions at least one, oldest first
  * @param excluded the unread times that other topics reached while a filter left this one out, noted when it was selected
  *     again; null if there are none. A restore of all topics to such a time does not depend on this one.
+ * @param retractions each form in which a retraction was listed, as the time, a colon and the {@code Retraction} message in Base64;
+ *     null if there are none
  */
 public record TopicHistory(
         UUID id,
@@ -21,7 +23,8 @@ public record TopicHistory(
         long prunedBeforeMs,
         boolean selected,
         List<Version> versions,
-        @Nullable List<Window> excluded) {
+        @Nullable List<Window> excluded,
+        @Nullable List<String> retractions) {
     /**
      * The topic as the backup saw it from {@code seenMs} on.
      *
@@ -46,6 +49,18 @@ public record TopicHistory(
     public TopicHistory {
         versions = List.copyOf(versions);
         excluded = excluded == null || excluded.isEmpty() ? null : List.copyOf(excluded);
+        retractions = retractions == null || retractions.isEmpty() ? null : List.copyOf(retractions);
+    }
+
+    /** Without retractions. */
+    public TopicHistory(
+            UUID id,
+            long notBeforeMs,
+            long prunedBeforeMs,
+            boolean selected,
+            List<Version> versions,
+            @Nullable List<Window> excluded) {
+        this(id, notBeforeMs, prunedBeforeMs, selected, versions, excluded, null);
     }
 
     /** Without excluded times. */
@@ -89,7 +104,8 @@ public record TopicHistory(
                         versions.subList(positionAt(beforeMs), versions.size()),
                         excludedTimes().stream()
                                 .filter(window -> window.lastMs() >= beforeMs)
-                                .toList());
+                                .toList(),
+                        retractions);
     }
 
     private int positionAt(long timeMs) {

@@ -82,7 +82,8 @@ public final class DocumentCodec {
         }
         boolean allowsVersion4 = authors.stream()
                 .anyMatch(author -> author.cluster() != null && author.cluster().allowsVersion4());
-        if (hasOffsetGaps(topics) || (allowsVersion4 && hasPossibleLosses(timelines, missed))) {
+        boolean hasRetractions = topics.stream().anyMatch(topic -> topic.retractions() != null);
+        if (hasRetractions || hasOffsetGaps(topics) || (allowsVersion4 && hasPossibleLosses(timelines, missed))) {
             return Frame.POSSIBLE_LOSSES_VERSION;
         }
         boolean lacksTopics =

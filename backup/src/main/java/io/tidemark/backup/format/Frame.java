@@ -19,8 +19,8 @@ final class Frame {
     static final int INTERLUDES_VERSION = 3;
 
     /**
-     * Adds offset gaps, and the times at which the cluster may have lost records unread. An older release would drop both, and call the
-     * times exact.
+     * Adds offset gaps, retractions, and the times at which the cluster may have lost records unread. An older release would drop them,
+     * restore retracted records as visible, and call the times exact.
      */
     static final int POSSIBLE_LOSSES_VERSION = 4;
 

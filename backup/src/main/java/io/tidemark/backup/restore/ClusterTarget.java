@@ -11,6 +11,7 @@ import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.OffsetAndMetadata;
+import io.tidemark.client.internal.RetractionClient;
 import io.tidemark.client.internal.TierClient;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
@@ -33,6 +34,10 @@ import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeReplicasResponse;
 import io.tidemark.v1.DescribeTierResponse;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.ListRetractionsRequest;
+import io.tidemark.v1.ListRetractionsResponse;
+import io.tidemark.v1.Retraction;
+import io.tidemark.v1.RetractionChange;
 import io.tidemark.v1.TakeOverTierRequest;
 import io.tidemark.v1.TierOffer;
 import io.tidemark.v1.TopicAlteration;
@@ -64,6 +69,7 @@ final class ClusterTarget implements RestoreTarget, GroupTarget {
     private final GroupAdmin groups;
     private final TransferClient transfer;
     private final TierClient tier;
+    private final RetractionClient retractions;
     private final int stallTimeoutMs;
     private final ClientConfig staying;
 
@@ -74,6 +80,7 @@ final class ClusterTarget implements RestoreTarget, GroupTarget {
         this.groups = GroupAdmin.create(staying);
         this.transfer = TransferClient.create(staying);
         this.tier = new TierClient(config);
+        this.retractions = new RetractionClient(staying);
     }
 
     @Override
@@ -137,6 +144,16 @@ final class ClusterTarget implements RestoreTarget, GroupTarget {
     @Override
     public List<TierOffer> takeOverTier(TakeOverTierRequest request) {
         return tier.takeOver(request);
+    }
+
+    @Override
+    public ListRetractionsResponse retractions() {
+        return retractions.list(ListRetractionsRequest.getDefaultInstance());
+    }
+
+    @Override
+    public void copyRetractions(List<Retraction> rows) {
+        retractions.change(RetractionChange.RETRACTION_CHANGE_COPY, rows);
     }
 
     @Override
@@ -292,6 +309,7 @@ final class ClusterTarget implements RestoreTarget, GroupTarget {
 
     @Override
     public void close() {
+        retractions.close();
         tier.close();
         transfer.close();
         groups.close();

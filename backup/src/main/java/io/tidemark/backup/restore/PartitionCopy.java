@@ -26,6 +26,7 @@ final class PartitionCopy {
 
     private long logStartOffset;
     private final long approximateEndOffset;
+    private final boolean keepsProducerIds;
     private final ContentHash expected = new ContentHash();
     private final ContentHash actual = new ContentHash();
     private List<ArrivedBatch> waiting = new ArrayList<>();
@@ -37,7 +38,8 @@ final class PartitionCopy {
     private long discardedFromOffset;
     private long filteredFromOffset = Long.MAX_VALUE;
 
-    PartitionCopy(TransferPartition partition, LogRange range, long approximateEndOffset) {
+    PartitionCopy(TransferPartition partition, LogRange range, long approximateEndOffset, boolean keepsProducerIds) {
+        this.keepsProducerIds = keepsProducerIds;
         this.partition = partition;
         this.range = range;
         this.logStartOffset = range.startOffset();
@@ -76,6 +78,7 @@ final class PartitionCopy {
                 filteredFromOffset = Math.min(filteredFromOffset, RecordBatch.baseOffset(arrived.batch()));
             }
             if (batch != null) {
+                setProducerId(arrived.batch(), batch);
                 expected.add(batch);
                 records += RecordBatch.count(batch);
                 bytes += batch.remaining();
@@ -91,6 +94,17 @@ final class PartitionCopy {
         if (waiting.size() > before) {
             // A single batch keeps its whole chunk in memory.
             waitingBytes += chunk.plainBytes() + (long) BATCH_OVERHEAD_BYTES * (waiting.size() - before);
+        }
+    }
+
+    /**
+     * A batch that has lost its commit time or its sequence is a copy. Retractions select by its producer id. On a target without them it
+     * has none, as in release 0.4.0, whose interrupted restores can then be resumed.
+     */
+    private void setProducerId(ByteBuffer stored, ByteBuffer selected) {
+        if (RecordBatch.producerEpoch(selected) != RecordBatch.producerEpoch(stored)) {
+            long producerId = keepsProducerIds ? RecordBatch.producerId(stored) : RecordBatch.NO_PRODUCER_ID;
+            RecordBatch.setProducer(selected, producerId, (short) -1, -1);
         }
     }
 

@@ -75,6 +75,7 @@ public final class Restore {
     private final TierTakeover tier;
     private final MissingOffsets missing;
     private final RestoredGaps gaps;
+    private final RestoredRetractions retractions;
     private final Map<UUID, ByteString> targetIds = new HashMap<>();
     private boolean started;
 
@@ -97,7 +98,8 @@ public final class Restore {
                                     repository, cluster.describeCluster(), options.has(Flag.OLD_CLUSTER_STOPPED))
                             : Optional.empty());
         }
-        planned = tier.complete(planned);
+        this.retractions = new RestoredRetractions(contents, target, planned.timeMs(), tier::retractions);
+        planned = retractions.complete(tier.complete(planned), state);
         List<PlanWarning> refusals = planned.refusals();
         if (refusals.isEmpty() && options.scratchPrefix().isEmpty() && target instanceof ClusterTarget cluster) {
             refusals = FencedNames.refusals(planned.pending(), cluster);
@@ -240,6 +242,7 @@ public final class Restore {
                                 + " differ from those just restored. Stop whatever changes this group, then resume the restore.");
             }
         }
+        retractions.installLatest(plan.pending(), targetIds);
         return new RestoreResult(plan, Collections.unmodifiableSortedMap(topics));
     }
 
@@ -253,8 +256,10 @@ public final class Restore {
             Timeline timeline = backup.catalog().timeline(range.timelineId()).orElseThrow();
             TransferPartition partition =
                     new TransferPartition(destination.workingName(), id, timeline.partition(), destination.owner());
-            copies.add(new PartitionCopy(partition, range, timeline.approximateEndOffset()));
+            copies.add(new PartitionCopy(partition, range, timeline.approximateEndOffset(), retractions.isSupported()));
         }
+        // A resumed restore does not ask the tier again about what it has adopted.
+        retractions.install(List.of(topic), targetIds);
         tier.adopt(topic, id, copies);
         gaps.onOpened(topic, copies);
         return copies;

@@ -11,6 +11,8 @@ import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.DescribeBackupsResponse;
+import io.tidemark.v1.ListRetractionsResponse;
+import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TakeOverTierRequest;
 import io.tidemark.v1.TierOffer;
 import io.tidemark.v1.TopicAlteration;
@@ -48,6 +50,16 @@ public interface RestoreTarget extends AutoCloseable {
     /** Finds the tiered records of a lost topic, and gives them to a restoring topic if the request names one. */
     default List<TierOffer> takeOverTier(TakeOverTierRequest request) {
         throw new UnsupportedOperationException("this target has no tiered storage");
+    }
+
+    /** The retractions of all topics; not {@code supported} if the target cannot hide records. */
+    default ListRetractionsResponse retractions() {
+        return ListRetractionsResponse.getDefaultInstance();
+    }
+
+    /** Stores retractions of topics that are being restored, unless the target has the same or a later version. */
+    default void copyRetractions(List<Retraction> retractions) {
+        throw new UnsupportedOperationException("this target has no retractions");
     }
 
     /** The committed log end. */

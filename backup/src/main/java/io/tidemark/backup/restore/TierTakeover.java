@@ -24,11 +24,13 @@ import io.tidemark.record.RecordBatch;
 import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.PlanWarning;
+import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TakeOverTierRequest;
 import io.tidemark.v1.TierOffer;
 import io.tidemark.v1.TierRange;
 import io.tidemark.v1.TierRecord;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.wire.internal.RetractionParts;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -65,6 +67,7 @@ final class TierTakeover {
     private final Map<Integer, TierOffer> offers = new HashMap<>();
 
     private final Map<Integer, TierRecord> adopted = new HashMap<>();
+    private final Map<UUID, List<Retraction>> retractions = new HashMap<>();
     private final LaterStarts laterStarts = new LaterStarts();
     private final boolean isOldClusterStopped;
     private long bytes;
@@ -109,6 +112,7 @@ final class TierTakeover {
                     LogRange::endOffset);
             ask(topic, ByteString.EMPTY, wanted).forEach((partition, offer) -> {
                 int timelineId = topic.partitions().get(partition).timelineId();
+                retractions.merge(topic.sourceId(), offer.getRetractionsList(), RetractionParts::merge);
                 names.put(timelineId, topic.sourceName() + "-" + partition);
                 String obstacle = obstacle(topic, partition, offer, restored);
                 if (obstacle.isEmpty()) {
@@ -222,6 +226,11 @@ final class TierTakeover {
         return offer != null
                 && chunk.startOffset() <= offer.getLastBatchOffset()
                 && offer.getLastBatchOffset() < chunk.endOffset();
+    }
+
+    /** Those that the store had of a source topic when the restore was planned. They can be newer than the backup's. */
+    List<Retraction> retractions(UUID sourceId) {
+        return retractions.getOrDefault(sourceId, List.of());
     }
 
     /** The size of what has been adopted so far. */

@@ -20,6 +20,7 @@ import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.client.transfer.ReadThrottle;
 import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicState;
 import java.util.List;
 import java.util.Map;
@@ -274,6 +275,7 @@ final class BackupLoop implements AutoCloseable {
             requireSameHistory(topics.keySet());
             witness.check(topics.keySet(), capture);
             List<MissedTopic> found = findMissed(topics, afterMs);
+            List<Retraction> retractions = source.retractions();
             groupConfigs.save(beforeMs);
             topics = hidden.onListing(capture.catalog(), topics);
             source.acls().ifPresent(current -> acls.save(beforeMs, current));
@@ -281,6 +283,7 @@ final class BackupLoop implements AutoCloseable {
             capture.setMergesGaps(source.allowsMergedGaps());
             capture.onListing(topics, new Window(Math.min(beforeMs, afterMs), afterMs));
             capture.onDescribed(source::description, found, afterMs);
+            capture.onRetractions(retractions, beforeMs);
             missed = found;
             listingProblem = null;
             isListingDenied = false;

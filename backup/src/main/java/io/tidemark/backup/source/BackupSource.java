@@ -11,6 +11,7 @@ import io.tidemark.v1.HistoryPosition;
 import io.tidemark.v1.ListGroupConfigsResponse;
 import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.Quota;
+import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicLifetimes;
 import io.tidemark.v1.UserRecord;
@@ -164,6 +165,11 @@ public interface BackupSource extends AutoCloseable {
 
     /** The addresses of the brokers as of the last call of {@link #topics}, as {@code HOST:PORT}. */
     default List<String> brokers() {
+        return List.of();
+    }
+
+    /** The retractions of all readable topics, with the reinstated ones. */
+    default List<Retraction> retractions() {
         return List.of();
     }
 

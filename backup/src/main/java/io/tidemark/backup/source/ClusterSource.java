@@ -10,6 +10,7 @@ import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupAdmin;
+import io.tidemark.client.internal.RetractionClient;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.client.metadata.NodeAddress;
@@ -29,6 +30,7 @@ import io.tidemark.v1.HistoryPosition;
 import io.tidemark.v1.ListGroupConfigsResponse;
 import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.Quota;
+import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicLifetimes;
 import io.tidemark.v1.TopicListing;
@@ -60,6 +62,7 @@ public final class ClusterSource implements BackupSource {
 
     private final Admin admin;
     private final GroupAdmin groups;
+    private final RetractionClient retractions;
     private final LeaderReads reads;
     private @Nullable String clusterId;
     private int brokerCount = 1;
@@ -84,6 +87,7 @@ public final class ClusterSource implements BackupSource {
         ClientConfig staying = config.with("follow.redirects", "false");
         this.admin = Admin.create(staying);
         this.groups = GroupAdmin.create(staying);
+        this.retractions = new RetractionClient(staying);
         this.reads = new LeaderReads(TransferClient.create(staying));
     }
 
@@ -110,6 +114,11 @@ public final class ClusterSource implements BackupSource {
     @Override
     public ListGroupConfigsResponse groupConfigs() {
         return groups.listGroupConfigs();
+    }
+
+    @Override
+    public List<Retraction> retractions() {
+        return retractions.list(List.of());
     }
 
     @Override
@@ -342,6 +351,7 @@ public final class ClusterSource implements BackupSource {
     @Override
     public void close() {
         reads.close();
+        retractions.close();
         groups.close();
         admin.close();
     }

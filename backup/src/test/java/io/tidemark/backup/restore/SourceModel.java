@@ -19,6 +19,7 @@ import io.tidemark.record.RecordView;
 import io.tidemark.v1.GroupOffsetKey;
 import io.tidemark.v1.GroupOffsetValue;
 import io.tidemark.v1.GroupRecordKey;
+import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicLifetimes;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -38,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 /** A source cluster in memory, with its own clock and a repository. It is the oracle of the restore tests. */
 final class SourceModel implements BackupSource {
     final MemoryStore store = new MemoryStore();
+    final List<Retraction> retractions = new ArrayList<>();
     private final Map<UUID, Topic> topics = new LinkedHashMap<>();
     private final Random random;
     boolean hidesGroups;
@@ -240,6 +242,11 @@ final class SourceModel implements BackupSource {
         byte[] bytes = new byte[size];
         random.nextBytes(bytes);
         return bytes;
+    }
+
+    @Override
+    public List<Retraction> retractions() {
+        return List.copyOf(retractions);
     }
 
     @Override

@@ -18,7 +18,9 @@ import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.DescribeBackupsResponse;
+import io.tidemark.v1.ListRetractionsResponse;
 import io.tidemark.v1.PartitionRecord;
+import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicState;
@@ -37,6 +39,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.ToLongBiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -50,10 +53,12 @@ class TargetModel implements RestoreTarget {
     final Map<String, String> defaults = new TreeMap<>();
     final List<BackupStatus> reports = new ArrayList<>();
     final DescribeBackupsResponse.Builder recorded = DescribeBackupsResponse.newBuilder();
+    final List<Retraction> retractions = new ArrayList<>();
     int brokerCount = 3;
     long usableBytes = Long.MAX_VALUE;
     int imports;
     boolean hasOffsetGaps;
+    boolean hasRetractions;
     /** The end that a topic reports, given its name and its real end; -1 if it is offline. */
     ToLongBiFunction<String, Long> reportedEnd = (name, end) -> end;
 
@@ -122,6 +127,29 @@ class TargetModel implements RestoreTarget {
                 1,
                 false,
                 hasOffsetGaps);
+    }
+
+    @Override
+    public ListRetractionsResponse retractions() {
+        return ListRetractionsResponse.newBuilder()
+                .setSupported(hasRetractions)
+                .addAllRetractions(retractions)
+                .build();
+    }
+
+    @Override
+    public void copyRetractions(List<Retraction> rows) {
+        for (Retraction row : rows) {
+            assertThat(topics)
+                    .anyMatch(topic -> topic.description.getTopicId().equals(row.getTopicId())
+                            && topic.status().getState() == TopicState.TOPIC_STATE_RESTORING);
+            Predicate<Retraction> isSame =
+                    old -> old.getId().equals(row.getId()) && old.getTopicId().equals(row.getTopicId());
+            retractions.removeIf(isSame.and(old -> old.getVersion() < row.getVersion()));
+            if (retractions.stream().noneMatch(isSame)) {
+                retractions.add(row);
+            }
+        }
     }
 
     @Override

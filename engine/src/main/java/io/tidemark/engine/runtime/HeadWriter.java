@@ -6,13 +6,20 @@ import io.tidemark.engine.runtime.internal.tier.TierService;
 import io.tidemark.engine.tier.internal.Head;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierKey;
+import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.internal.ControllerTerms;
+import io.tidemark.metadata.image.internal.Retractions;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.HistoryPosition;
+import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TierContent;
+import io.tidemark.wire.internal.RetractionParts;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps a leader's {@link Head} equal to its row. No upload waits for it. Shard thread only. */
+/** Keeps a leader's {@link Head} equal to its row and its retractions. No upload waits for it. Shard thread only. */
 final class HeadWriter {
     /** Google Cloud Storage accepts one write a second to the same key. */
     private static final long PAUSE_MS = 1_000;
@@ -22,6 +29,16 @@ final class HeadWriter {
     private final PartitionHost host;
     private final TierService service;
     private @Nullable TierContent published;
+
+    /** The table from which {@link #retractions} was taken. Images share it until a retraction changes. */
+    private Map<String, Retraction> table = Map.of();
+
+    private List<Retraction> retractions = List.of();
+    private List<Retraction> publishedRetractions = List.of();
+
+    /** Whether the head is known to have no retraction, so that a write need not read it first. */
+    private boolean isPlain;
+
     private long dueMs = Long.MIN_VALUE;
     private long trimDueMs = Long.MIN_VALUE;
     private long pauseMs = PAUSE_MS;
@@ -43,26 +60,58 @@ final class HeadWriter {
         if (wasShared && !isShared) {
             // A copy of the cluster may have overwritten the head, and mounts will now follow it again.
             published = null;
+            isPlain = false;
         }
         wasShared = isShared;
-        if (nowMs < dueMs || content.equals(published)) {
+        if (nowMs < dueMs) {
             return;
         }
-        if (published != null && isOnlyTrimmed(published, content)) {
+        List<Retraction> own = retractions(host.ports.image().get());
+        boolean hasSameRetractions = own.equals(publishedRetractions);
+        if (hasSameRetractions && content.equals(published)) {
+            return;
+        }
+        if (hasSameRetractions && published != null && isOnlyTrimmed(published, content)) {
             if (nowMs < trimDueMs) {
                 return;
             }
             trimDueMs = nowMs + service.paceMs();
         }
-        String prefix = TierKey.prefix(Tiers.id(host.ports.image().get()), host.key);
-        HistoryPosition position = new ControllerTerms(host.ports.image().get()).position();
+        publish(content, own, nowMs);
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private List<Retraction> retractions(ClusterImage image) {
+        if (image.rows(Retractions.TABLE) != table) {
+            table = image.rows(Retractions.TABLE);
+            retractions = RetractionParts.of(Retractions.of(image, host.key.topicId()), host.key.partition());
+        }
+        return retractions;
+    }
+
+    private void publish(TierContent content, List<Retraction> own, long nowMs) {
+        ClusterImage image = host.ports.image().get();
+        String prefix = TierKey.prefix(Tiers.id(image), host.key);
+        HistoryPosition position = new ControllerTerms(image).position();
+        boolean readsFirst = !isPlain;
+        AtomicBoolean isLeftPlain = new AtomicBoolean();
         TierJob job = tier -> {
-            new Head(tier.store(), prefix).publish(content, position);
+            Head head = new Head(tier.store(), prefix);
+            List<Retraction> all = Head.merge(readsFirst ? head.retractions() : List.of(), own, content);
+            head.publish(content, position, all);
+            isLeftPlain.set(all.isEmpty());
             return new TierJob.Done(null, null);
         };
         dueMs = Long.MAX_VALUE;
+        publishedRetractions = own;
         try {
-            service.attached().run(job, step -> host.log.deliver((same, endedMs) -> onEnd(content, step, endedMs)));
+            service.attached()
+                    .run(
+                            job,
+                            step -> host.log.deliver((same, endedMs) -> {
+                                isPlain = isLeftPlain.get();
+                                onEnd(content, step, endedMs);
+                            }));
         } catch (TierException detached) {
             onEnd(content, new TierJob.Failed(detached), nowMs);
         }
@@ -76,7 +125,8 @@ final class HeadWriter {
 
     private void onEnd(TierContent content, TierJob.Step step, long nowMs) {
         error = step instanceof TierJob.Failed failed
-                ? "mounts do not get the latest uploads: " + failed.cause().getMessage()
+                ? "mounts do not get the latest uploads" + (publishedRetractions.isEmpty() ? "" : " and retractions")
+                        + ": " + failed.cause().getMessage()
                 : "";
         published = error.isEmpty() ? content : null;
         pauseMs = error.isEmpty() ? PAUSE_MS : Math.min(RETRY_MAX_MS, 2 * pauseMs);

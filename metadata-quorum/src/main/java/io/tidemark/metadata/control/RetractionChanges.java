@@ -2,6 +2,7 @@
 package io.tidemark.metadata.control;
 
 import static io.tidemark.v1.RetractionChange.RETRACTION_CHANGE_COPY;
+import static io.tidemark.v1.RetractionChange.RETRACTION_CHANGE_COPY_PARTS;
 import static io.tidemark.v1.RetractionChange.RETRACTION_CHANGE_FORGET;
 
 import io.tidemark.metadata.command.internal.AlterRetractions;
@@ -18,6 +19,7 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
 import io.tidemark.wire.internal.RetractedSpans;
+import io.tidemark.wire.internal.RetractionParts;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -93,8 +95,9 @@ final class RetractionChanges {
     }
 
     private @Nullable String apply(TopicImage topic, Retraction given, @Nullable Retraction stored) {
-        boolean isLocal =
-                change.getChange() != RETRACTION_CHANGE_COPY && change.getChange() != RETRACTION_CHANGE_FORGET;
+        boolean isLocal = change.getChange() != RETRACTION_CHANGE_COPY_PARTS
+                && change.getChange() != RETRACTION_CHANGE_COPY
+                && change.getChange() != RETRACTION_CHANGE_FORGET;
         if (isLocal && TopicStates.isCopy(topic.state())) {
             return "its state is " + TopicStates.label(topic.state())
                     + ", so it takes its retractions from its original; change them there, or once it is writable";
@@ -104,6 +107,7 @@ final class RetractionChanges {
             case RETRACTION_CHANGE_REINSTATE -> reinstate(given, stored);
             case RETRACTION_CHANGE_COPY ->
                 stored != null && stored.getVersion() >= given.getVersion() ? null : put(given);
+            case RETRACTION_CHANGE_COPY_PARTS -> put(RetractionParts.apply(stored, given));
             case RETRACTION_CHANGE_FORGET -> forget(stored);
             default -> "the kind of change is missing or unknown";
         };

@@ -196,6 +196,10 @@ public enum WarningCode {
     // ## Records and topics in a restore
     /** With {@code --replace}, these topics lose what they got after the restored time. It stays readable in the renamed topics. */
     RECORDS_DISCARDED(WARNING_SEVERITY_LOSS),
+    /** The restored topic hides the records of this retraction, even if it was made after the restored time. */
+    RETRACTION_RESTORED(WARNING_SEVERITY_INFO),
+    /** The topic would be compacted, but has retracted records, so it gets {@code cleanup.policy=delete}. Check its retention. */
+    RETRACTION_ENDS_COMPACTION(WARNING_SEVERITY_WARNING),
     /** The backup lacks records or group offsets of that time, and you passed {@code --allow-gaps}. Transactions can be partial too. Choose another time. */
     BACKUP_INCOMPLETE(WARNING_SEVERITY_ERROR),
     /** A pack is missing or no index lists these offsets, and you passed {@code --allow-gaps}. Recover the object. */
@@ -307,6 +311,8 @@ public enum WarningCode {
     TOPIC_IS_MIRROR(WARNING_SEVERITY_ERROR),
     /** A link keeps this name read-only here. Restore on the active site, or under a name that it does not select. */
     NAME_RESERVED_BY_LINK(WARNING_SEVERITY_ERROR),
+    /** The topic has retracted records, which a cluster below feature level 12 would deliver. Upgrade it, or restore an earlier time. */
+    RETRACTIONS_UNSUPPORTED(WARNING_SEVERITY_ERROR),
     /** {@code --replication-factor} exceeds the number of brokers. */
     TOO_FEW_BROKERS(WARNING_SEVERITY_ERROR),
     /** Add space, select fewer topics or lower {@code --replication-factor}. */

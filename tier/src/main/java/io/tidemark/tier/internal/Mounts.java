@@ -11,18 +11,27 @@ import io.tidemark.engine.tier.internal.HeldRoot;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierKey;
 import io.tidemark.engine.tier.internal.TierTree;
+import io.tidemark.metadata.command.internal.AlterRetractions;
 import io.tidemark.metadata.command.internal.TierCommands;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
+import io.tidemark.metadata.image.internal.Retractions;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.AdoptTier;
 import io.tidemark.v1.AdoptedPartition;
+import io.tidemark.v1.ChangeRetractions;
+import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.MountTierRequest;
+import io.tidemark.v1.Retraction;
+import io.tidemark.v1.RetractionChange;
 import io.tidemark.v1.TierContent;
 import io.tidemark.v1.TierRecord;
+import io.tidemark.v1.TierRoot;
+import io.tidemark.wire.internal.RetractionParts;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -71,6 +80,7 @@ final class Mounts {
             throw sharedTier(request.getSourceTierId());
         }
         List<AdoptedPartition> changed = new ArrayList<>();
+        List<Retraction> parts = new ArrayList<>();
         List<String> doubts = new ArrayList<>();
         for (int partition = 0; partition < topic.partitions().size(); partition++) {
             TierRecord row = Tiers.row(
@@ -84,6 +94,7 @@ final class Mounts {
             List<HeldRoot> held = HeldRoot.read(store, prefix);
             if (request.getHeldRoot() != 0) {
                 heldPart(held, request.getHeldRoot(), partition, followed).ifPresent(changed::add);
+                parts.addAll(new Head(store, prefix).retractions());
                 continue;
             }
             String doubt = held.isEmpty()
@@ -92,13 +103,13 @@ final class Mounts {
             if (!doubt.isEmpty()) {
                 doubts.add("in partition " + partition + ", " + doubt);
             }
-            next(row, prefix).ifPresent(changed::add);
+            next(row, prefix, parts).ifPresent(changed::add);
         }
         if (request.getHeldRoot() != 0 && changed.isEmpty()) {
             throw new Commands.Refused("no partition of the source has preserved records with the number "
                     + request.getHeldRoot() + "; 'tidemark doctor' on the source names them");
         }
-        adopt(request.getTopicId(), changed);
+        adopt(request.getTopicId(), changed, parts);
         if (!doubts.isEmpty()) {
             throw new Commands.Refused("topic " + topic.name() + " is mounted, but lacks records of " + doubts.size()
                     + " of its partitions: " + doubts.get(0) + "; run 'tidemark doctor' on the source, or restore a"
@@ -152,12 +163,13 @@ final class Mounts {
 
     private void follow(ByteString topicId, List<TierRecord> rows) throws TierException, InterruptedException {
         List<AdoptedPartition> changed = new ArrayList<>();
+        List<Retraction> parts = new ArrayList<>();
         try {
             for (TierRecord row : rows) {
-                next(row, row.getAdoptedPrefixes(0)).ifPresent(changed::add);
+                next(row, row.getAdoptedPrefixes(0), parts).ifPresent(changed::add);
             }
         } finally {
-            adopt(topicId, changed);
+            adopt(topicId, changed, parts);
         }
     }
 
@@ -178,11 +190,20 @@ final class Mounts {
         return partition != null && partition.leader() == broker.config().nodeId();
     }
 
-    /** Empty if the row is current. A source without a head has committed nothing, or has deleted everything. */
-    private Optional<AdoptedPartition> next(TierRecord row, String prefix) throws TierException {
+    /** Empty if the row is current. Adds the head's retractions. A source without a head has committed nothing, or has deleted everything. */
+    private Optional<AdoptedPartition> next(TierRecord row, String prefix, List<Retraction> parts)
+            throws TierException {
         TierContent current = row.getContent();
-        TierContent content = new Head(store, prefix).read();
-        if (content == null) {
+        TierRoot head = new Head(store, prefix).readAll();
+        TierContent content;
+        if (head != null) {
+            content = head.getContent();
+            // A failback cuts spans with the source's end, while the mount keeps the records that were there.
+            boolean isCut = content.getEndOffset() < current.getEndOffset();
+            head.getRetractionsList().stream()
+                    .filter(part -> !isCut || part.getVersion() == 1 || part.getReinstated())
+                    .forEach(parts::add);
+        } else {
             boolean hasRoot = !current.getRootKey().isEmpty() && store.find(current.getRootKey()) != null;
             content = hasRoot ? current : Tiers.emptyAt(current.getEndOffset());
         }
@@ -199,7 +220,40 @@ final class Mounts {
                 .build());
     }
 
-    private void adopt(ByteString topicId, List<AdoptedPartition> partitions) throws InterruptedException {
+    /** Copies the parts that the mounted topic lacks. One that the heads lack stays, because that is no reinstatement. */
+    private void hide(ByteString topicId, List<Retraction> parts) throws InterruptedException {
+        ClusterImage image = broker.metadata().image();
+        if (image.featureLevel() < FeatureLevel.RETRACTIONS) {
+            if (parts.stream().noneMatch(RetractionParts::isInForce)) {
+                return;
+            }
+            throw new Commands.Refused(
+                    ErrorCode.ERROR_CODE_UNSUPPORTED_FEATURE_LEVEL,
+                    "the source has retracted records, which this cluster would deliver, because it is below feature level"
+                            + " 12; upgrade every node, and run 'tidemark features upgrade'");
+        }
+        List<Retraction> changed = new ArrayList<>();
+        for (Retraction merged : RetractionParts.merge(List.of(), parts)) {
+            Retraction part = merged.toBuilder().setTopicId(topicId).build();
+            Retraction stored = image.rows(Retractions.TABLE).get(Retractions.key(part));
+            if (!RetractionParts.apply(stored, part).equals(stored)) {
+                changed.add(part);
+            }
+        }
+        for (List<Retraction> batch : RetractionParts.batches(changed)) {
+            Commands.submit(
+                    broker,
+                    new AlterRetractions(ChangeRetractions.newBuilder()
+                            .setChange(RetractionChange.RETRACTION_CHANGE_COPY_PARTS)
+                            .addAllRetractions(batch)
+                            .build()));
+        }
+    }
+
+    /** The retractions precede the records in the metadata log, so no broker serves those without them. */
+    private void adopt(ByteString topicId, List<AdoptedPartition> partitions, List<Retraction> parts)
+            throws InterruptedException {
+        hide(topicId, parts);
         for (int from = 0; from < partitions.size(); from += PARTITIONS_PER_COMMAND) {
             AdoptTier adoption = AdoptTier.newBuilder()
                     .setTopicId(topicId)

@@ -2,6 +2,7 @@
 package io.tidemark.tier.internal;
 
 import io.tidemark.client.internal.TierClient;
+import io.tidemark.engine.tier.internal.Head;
 import io.tidemark.engine.tier.internal.Heartbeat;
 import io.tidemark.engine.tier.internal.IndexCache;
 import io.tidemark.engine.tier.internal.Owner;
@@ -15,10 +16,12 @@ import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.AdoptTier;
 import io.tidemark.v1.AdoptedPartition;
+import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TakeOverTierRequest;
 import io.tidemark.v1.TierContent;
 import io.tidemark.v1.TierOffer;
 import io.tidemark.v1.TierRange;
+import io.tidemark.wire.internal.RetractionParts;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -52,6 +55,7 @@ final class Takeover {
     private final Map<String, Optional<Heartbeat>> heartbeats = new HashMap<>();
     private final TierTree tree;
     private final AdoptTier.Builder adoption = AdoptTier.newBuilder();
+    private List<Retraction> retractions = List.of();
 
     Takeover(MarkedStore store, ClusterImage image, TakeOverTierRequest request, OtherClusters others) {
         this.store = store;
@@ -69,6 +73,10 @@ final class Takeover {
         for (TierRange range : request.getRangesList()) {
             offers.add(offer(tierIds, range));
         }
+        if (!retractions.isEmpty()) {
+            offers.set(
+                    0, offers.get(0).toBuilder().addAllRetractions(retractions).build());
+        }
         return offers;
     }
 
@@ -82,6 +90,8 @@ final class Takeover {
         for (String tierId : tierIds) {
             List<TierKey> roots = tree.roots(TierKey.prefix(tierId, source));
             if (!roots.isEmpty()) {
+                retractions = RetractionParts.merge(
+                        retractions, new Head(store, TierKey.prefix(tierId, source)).retractions());
                 return offer(tierId, roots.subList(0, Math.min(roots.size(), ROOTS_TRIED_MAX)), range);
             }
         }

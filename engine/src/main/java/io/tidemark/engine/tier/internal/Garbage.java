@@ -2,9 +2,11 @@
 package io.tidemark.engine.tier.internal;
 
 import io.tidemark.metadata.image.internal.Tiers;
+import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TierContent;
 import io.tidemark.v1.TierExtent;
 import io.tidemark.v1.TierRecord;
+import io.tidemark.v1.TierRoot;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -21,11 +23,11 @@ public record Garbage(TierStore store, TierTree tree, String tierId, Deletions d
 
     /** Deletes what the row does not need. Nothing is deleted unless its root and pages can be read. */
     public void collect(TierRecord row) throws TierException {
-        String unused = collect(row, row);
+        String unused = collect(row, row, List.of());
     }
 
     /** Also keeps what the current row needs, because the root of a lost commit lists objects of earlier versions. Returns why objects stay for another history; empty if none do. */
-    public String collect(TierRecord row, TierRecord current) throws TierException {
+    public String collect(TierRecord row, TierRecord current, List<Retraction> retractions) throws TierException {
         String unchecked = laterCommit(current);
         if (!unchecked.isEmpty()) {
             return unchecked;
@@ -42,7 +44,7 @@ public record Garbage(TierStore store, TierTree tree, String tierId, Deletions d
         }
         if (owns(row)) {
             Predicate<TierKey> isGarbage = key -> isReleased(key, row) && !reached.contains(key.toString());
-            repairHead(current, isGarbage);
+            repairHead(current, retractions, isGarbage);
             delete(prefix(row), isGarbage);
         }
         deleteAdopted(row, held.isEmpty() ? startOffset : 0);
@@ -87,12 +89,24 @@ public record Garbage(TierStore store, TierTree tree, String tierId, Deletions d
     }
 
     /** A deposed leader's write can arrive late, and a closed row has no leader that writes its head. */
-    private void repairHead(TierRecord current, Predicate<TierKey> isGarbage) throws TierException {
+    private void repairHead(TierRecord current, List<Retraction> own, Predicate<TierKey> isGarbage)
+            throws TierException {
         Head head = new Head(store, prefix(current));
+        List<Retraction> retractions = own;
         try {
-            TierContent published = head.read();
-            TierKey root = published == null ? null : TierKey.parse(published.getRootKey());
-            if (published == null || (root != null && root.prefix().equals(head.prefix()) && !isGarbage.test(root))) {
+            TierRoot published = head.readAll();
+            if (published == null) {
+                return;
+            }
+            retractions = Head.merge(published.getRetractionsList(), own, current.getContent());
+            TierKey root = TierKey.parse(published.getContent().getRootKey());
+            if (root != null && root.prefix().equals(head.prefix()) && !isGarbage.test(root)) {
+                if (!published.getRetractionsList().containsAll(retractions)) {
+                    head.publish(
+                            published.getContent(),
+                            published.hasPosition() ? published.getPosition() : null,
+                            retractions);
+                }
                 return;
             }
         } catch (TierException failed) {
@@ -103,7 +117,7 @@ public record Garbage(TierStore store, TierTree tree, String tierId, Deletions d
         if (current.getContent().getRootKey().isEmpty()) {
             deletions.delete(store, head.key());
         } else {
-            head.publish(current.getContent());
+            head.publish(current.getContent(), null, retractions);
         }
     }
 

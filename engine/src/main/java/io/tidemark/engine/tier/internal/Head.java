@@ -2,13 +2,16 @@
 package io.tidemark.engine.tier.internal;
 
 import io.tidemark.v1.HistoryPosition;
+import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TierContent;
 import io.tidemark.v1.TierRoot;
+import io.tidemark.wire.internal.RetractionParts;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The object {@code head} in a partition's prefix, which copies the content of its row for other clusters. A root alone proves nothing,
- * because it is written before its commit. Every call blocks.
+ * The object {@code head} in a partition's prefix, which copies the content of its row and its retractions for other clusters. A root alone
+ * proves nothing, because it is written before its commit. Every call blocks.
  */
 public record Head(TierStore store, String prefix) {
     public String key() {
@@ -17,14 +20,39 @@ public record Head(TierStore store, String prefix) {
 
     /** Null before the first commit, and once all objects are deleted. */
     public @Nullable TierContent read() throws TierException {
-        TierRoot head = readWithPosition();
+        TierRoot head = readAll();
         return head == null ? null : head.getContent();
     }
 
-    @Nullable
-    TierRoot readWithPosition() throws TierException {
+    /** As {@link #read}, with the position and the retractions. */
+    public @Nullable TierRoot readAll() throws TierException {
         byte[] bytes = store.find(key());
         return bytes == null ? null : TierFormat.root(key(), bytes);
+    }
+
+    /** Those in the head; none if it is missing or corrupt. */
+    public List<Retraction> retractions() throws TierException {
+        try {
+            TierRoot head = readAll();
+            return head == null ? List.of() : head.getRetractionsList();
+        } catch (TierException failed) {
+            if (failed.kind() != TierException.Kind.CORRUPT) {
+                throw failed;
+            }
+            return List.of();
+        }
+    }
+
+    /**
+     * What to publish: the cluster's parts, and those that only the head has until their records are deleted. A cluster that has
+     * lost metadata therefore reveals nothing to its mounts.
+     */
+    public static List<Retraction> merge(List<Retraction> published, List<Retraction> own, TierContent content) {
+        List<Retraction> kept = published.stream()
+                .filter(part ->
+                        part.getSpansList().stream().anyMatch(span -> span.getEndOffset() > content.getStartOffset()))
+                .toList();
+        return RetractionParts.merge(kept, own);
     }
 
     /** Whether the head names a commit after that version of the row. */
@@ -81,7 +109,7 @@ public record Head(TierStore store, String prefix) {
     }
 
     public void publish(TierContent content) throws TierException {
-        publish(content, null);
+        publish(content, null, List.of());
     }
 
     /**
@@ -89,9 +117,10 @@ public record Head(TierStore store, String prefix) {
      *
      * @param position of an image that has the content's commit
      */
-    public void publish(TierContent content, @Nullable HistoryPosition position) throws TierException {
+    public void publish(TierContent content, @Nullable HistoryPosition position, List<Retraction> retractions)
+            throws TierException {
         if (!content.getRootKey().isEmpty() || store.find(key()) != null) {
-            TierRoot.Builder head = TierRoot.newBuilder().setContent(content);
+            TierRoot.Builder head = TierRoot.newBuilder().setContent(content).addAllRetractions(retractions);
             store.replace(key(), TierFormat.encode((position == null ? head : head.setPosition(position)).build()));
         }
     }

@@ -32,7 +32,7 @@ public record RootOrigins(ControllerTerms terms) {
     public @Nullable TierKey lostCommit(Head head, TierTree tree) throws TierException {
         TierRoot published;
         try {
-            published = terms.last() == null ? null : head.readWithPosition();
+            published = terms.last() == null ? null : head.readAll();
         } catch (TierException failed) {
             if (failed.kind() != TierException.Kind.CORRUPT) {
                 throw failed;

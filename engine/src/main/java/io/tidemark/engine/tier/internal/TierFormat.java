@@ -6,6 +6,7 @@ import com.google.protobuf.Parser;
 import io.tidemark.v1.TierExtent;
 import io.tidemark.v1.TierIndex;
 import io.tidemark.v1.TierRoot;
+import io.tidemark.wire.internal.RetractionParts;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -15,6 +16,9 @@ public final class TierFormat {
     /** "TMT" and the format's version. */
     private static final int ROOT_MAGIC = 0x544D5401;
 
+    /** The version of a head with a retraction in force. Release 0.4.0 refuses it, and would otherwise deliver those records. */
+    private static final int RETRACTING_MAGIC = 0x544D5402;
+
     private static final int ROOT_HEADER_BYTES = 2 * Integer.BYTES;
 
     private TierFormat() {}
@@ -22,7 +26,10 @@ public final class TierFormat {
     public static byte[] encode(TierRoot root) {
         byte[] body = root.toByteArray();
         return ByteBuffer.allocate(ROOT_HEADER_BYTES + body.length)
-                .putInt(ROOT_MAGIC)
+                .putInt(
+                        root.getRetractionsList().stream().noneMatch(RetractionParts::isInForce)
+                                ? ROOT_MAGIC
+                                : RETRACTING_MAGIC)
                 .putInt(crc(body, 0, body.length))
                 .put(body)
                 .array();
@@ -30,7 +37,8 @@ public final class TierFormat {
 
     public static TierRoot root(String key, byte[] bytes) throws TierException {
         ByteBuffer in = ByteBuffer.wrap(bytes);
-        if (bytes.length < ROOT_HEADER_BYTES || in.getInt() != ROOT_MAGIC) {
+        int magic = bytes.length < ROOT_HEADER_BYTES ? 0 : in.getInt();
+        if (magic != ROOT_MAGIC && magic != RETRACTING_MAGIC) {
             throw TierException.corrupt(key, "it is not a root in a format that this version knows");
         }
         if (in.getInt() != crc(bytes, ROOT_HEADER_BYTES, bytes.length - ROOT_HEADER_BYTES)) {

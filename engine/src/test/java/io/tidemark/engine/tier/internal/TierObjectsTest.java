@@ -19,6 +19,8 @@ import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordView;
 import io.tidemark.record.StampedBatch;
 import io.tidemark.record.TransactionMarker;
+import io.tidemark.v1.RetractedSpan;
+import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TierChange;
 import io.tidemark.v1.TierContent;
 import io.tidemark.v1.TierExtent;
@@ -254,6 +256,23 @@ class TierObjectsTest {
         garbage.collect(row);
 
         assertThat(head.read()).isEqualTo(row.getContent());
+    }
+
+    @Test
+    void aHeadThatArrivesLateGetsItsRetractionsBackAndKeepsThoseThatTheClusterLacks() throws TierException {
+        Head head = new Head(store, PREFIX);
+        commit(1);
+        Retraction lost = Retraction.newBuilder()
+                .setId("lost")
+                .setVersion(1)
+                .addSpans(RetractedSpan.newBuilder().setEndOffset(2))
+                .build();
+        Retraction own = lost.toBuilder().setId("own").build();
+        head.publish(row.getContent(), null, List.of(lost));
+
+        assertThat(garbage.collect(row, row, List.of(own))).isEmpty();
+
+        assertThat(head.retractions()).containsExactly(lost, own);
     }
 
     @Test

@@ -28,6 +28,7 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ListRetractionsRequest;
 import io.tidemark.v1.ListRetractionsResponse;
 import io.tidemark.v1.Retraction;
+import io.tidemark.v1.RetractionChange;
 import io.tidemark.v1.TopicState;
 import io.tidemark.wire.internal.RetractedSpans;
 import java.util.Map;
@@ -92,6 +93,9 @@ public final class RetractionRequests {
         ControlLimits.check(request.getSerializedSize(), RetractedSpans.REQUEST_MAX_BYTES, "bytes");
         if (request.getRetractionsCount() == 0) {
             throw RejectedRequestException.invalid("NO_RETRACTIONS", "the request has no retraction");
+        }
+        if (request.getChange() == RetractionChange.RETRACTION_CHANGE_COPY_PARTS) {
+            throw RejectedRequestException.invalid("BROKERS_ONLY", "only a broker copies the parts of retractions");
         }
         return submit(context, request).thenApply(answer -> ChangeRetractionsResponse.newBuilder()
                 .setError(answer.error())

@@ -16,9 +16,11 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.metadata.image.internal.ControllerTerms;
+import io.tidemark.metadata.image.internal.Retractions;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.ForgetTiers;
 import io.tidemark.v1.TierRecord;
+import io.tidemark.wire.internal.RetractionParts;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -130,7 +132,10 @@ final class TierSweeper implements Runnable {
             // After a failure, the next sweep starts over with the row of that time.
             sweeps.remove(key);
             attempt(image, key, garbage -> {
-                String spared = garbage.collect(planned.row, row);
+                String spared = garbage.collect(
+                        planned.row,
+                        row,
+                        RetractionParts.of(Retractions.of(metadata.image(), key.topicId()), key.partition()));
                 String hold = garbage.hold(planned.row);
                 tier.holds.put(key, hold);
                 sweeps.put(

@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore;
+
+import com.google.protobuf.ByteString;
+import io.tidemark.backup.catalog.BackupException;
+import io.tidemark.backup.catalog.Catalog;
+import io.tidemark.backup.catalog.internal.StoredRetractions;
+import io.tidemark.backup.restore.plan.BackupContents;
+import io.tidemark.backup.restore.plan.Destination;
+import io.tidemark.backup.restore.plan.LogRange;
+import io.tidemark.backup.restore.plan.RestorePlan;
+import io.tidemark.backup.restore.plan.TargetState;
+import io.tidemark.backup.restore.plan.TopicPlan;
+import io.tidemark.backup.source.TopicIds;
+import io.tidemark.text.Times;
+import io.tidemark.text.internal.WarningCode;
+import io.tidemark.v1.ListRetractionsResponse;
+import io.tidemark.v1.PlanWarning;
+import io.tidemark.v1.Retraction;
+import io.tidemark.wire.internal.RetractionParts;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Gives restored topics the newest retractions of their originals, whatever the restored time. They come from the backup, from the tier
+ * in a takeover, and from the target if that still has the original. Their spans end with the restored logs.
+ */
+final class RestoredRetractions {
+    private static final String CLEANUP_POLICY = "cleanup.policy";
+
+    private final Catalog catalog;
+    private final SharedRecords shared;
+    private final RestoreTarget target;
+    private final long timeMs;
+    private final Function<UUID, List<Retraction>> inTier;
+    private final Set<Retraction> installed = new HashSet<>();
+    private Map<UUID, List<Retraction>> live = Map.of();
+    private boolean isSupported;
+
+    RestoredRetractions(
+            BackupContents backup, RestoreTarget target, long timeMs, Function<UUID, List<Retraction>> inTier) {
+        this.catalog = backup.catalog();
+        this.shared = new SharedRecords(backup);
+        this.target = target;
+        this.timeMs = timeMs;
+        this.inTier = inTier;
+    }
+
+    /** Whether the target could hide records when it was last asked. */
+    boolean isSupported() {
+        return isSupported;
+    }
+
+    private void refresh() {
+        ListRetractionsResponse listed = target.retractions();
+        isSupported = listed.getSupported();
+        live = listed.getRetractionsList().stream()
+                .collect(Collectors.groupingBy(row -> TopicIds.of(row.getTopicId())));
+    }
+
+    /** The plan with a finding for each retraction that hides restored records, or with a refusal if the target cannot hide them. */
+    RestorePlan complete(RestorePlan plan, TargetState state) {
+        refresh();
+        List<TopicPlan> topics = new ArrayList<>();
+        List<PlanWarning> findings = new ArrayList<>(plan.findings());
+        List<PlanWarning> refusals = new ArrayList<>(plan.refusals());
+        for (TopicPlan topic : plan.topics()) {
+            List<Retraction> hiding =
+                    topic.destination().action() == Destination.Action.DONE ? List.of() : hiding(of(topic));
+            hiding.forEach(row -> findings.add(describe(topic, row)));
+            if (!hiding.isEmpty() && !isSupported) {
+                refusals.add(unsupported(topic));
+            }
+            topics.add(hiding.isEmpty() ? topic : uncompacted(topic, state, findings));
+        }
+        return new RestorePlan(
+                plan.timeMs(),
+                List.copyOf(topics),
+                plan.groups(),
+                refusals,
+                findings,
+                plan.shareStates(),
+                plan.groupConfigs());
+    }
+
+    private List<Retraction> of(TopicPlan topic) {
+        StoredRetractions known =
+                new StoredRetractions(catalog.topic(topic.sourceId()).orElseThrow());
+        known.add(live.getOrDefault(topic.sourceId(), List.of()), Long.MAX_VALUE);
+        known.add(inTier.apply(topic.sourceId()), Long.MAX_VALUE);
+        return known.at(timeMs).stream()
+                .map(row -> RetractionParts.below(row, partition -> endOffset(topic, partition, row)))
+                .filter(row -> row.getSpansCount() > 0)
+                .toList();
+    }
+
+    private long endOffset(TopicPlan topic, int partition, Retraction row) {
+        if (partition >= topic.partitions().size()) {
+            return 0;
+        }
+        LogRange range = topic.partitions().get(partition);
+        return row.getReinstated() ? range.endOffset() : shared.endOffset(range, row.getTimeMs());
+    }
+
+    private static List<Retraction> hiding(List<Retraction> rows) {
+        return rows.stream().filter(row -> !row.getReinstated()).toList();
+    }
+
+    private static PlanWarning describe(TopicPlan topic, Retraction row) {
+        String name = topic.destination().name();
+        return WarningCode.RETRACTION_RESTORED.of(
+                name,
+                "Retraction " + row.getId() + " of " + Times.format(row.getTimeMs())
+                        + (row.getReason().isEmpty() ? "" : " (" + row.getReason() + ")")
+                        + " also hides its records in "
+                        + name + ". 'tidemark topic reinstate " + row.getId() + "' shows them again.");
+    }
+
+    private static PlanWarning unsupported(TopicPlan topic) {
+        return WarningCode.RETRACTIONS_UNSUPPORTED.of(
+                topic.sourceName(),
+                "Topic " + topic.sourceName()
+                        + " has retracted records, which this cluster would deliver, because it is"
+                        + " below feature level 12. Upgrade every node and run 'tidemark features upgrade', or restore a"
+                        + " time before those records.");
+    }
+
+    /** Compaction would let a hidden record replace the visible value of its key. The original was not compacted when it was retracted. */
+    private static TopicPlan uncompacted(TopicPlan topic, TargetState state, List<PlanWarning> findings) {
+        String policy =
+                topic.configs().getOrDefault(CLEANUP_POLICY, state.defaults().getOrDefault(CLEANUP_POLICY, ""));
+        if (!policy.contains("compact") || topic.destination().action() != Destination.Action.CREATE) {
+            return topic;
+        }
+        String name = topic.destination().name();
+        findings.add(WarningCode.RETRACTION_ENDS_COMPACTION.of(
+                name,
+                "Topic " + name + " gets cleanup.policy=delete instead of " + policy
+                        + ", because it has retracted records. Check its retention before you release its hold."));
+        Map<String, String> configs = new TreeMap<>(topic.configs());
+        configs.put(CLEANUP_POLICY, "delete");
+        return new TopicPlan(
+                topic.sourceId(),
+                topic.sourceName(),
+                topic.destination(),
+                topic.replicationFactor(),
+                Collections.unmodifiableMap(configs),
+                topic.partitions(),
+                topic.readOnly(),
+                topic.offsetGaps(),
+                topic.gapSize());
+    }
+
+    /** Installs what has changed since the plan, which may be hours old. {@code targetIds} are by source id. */
+    void installLatest(List<TopicPlan> topics, Map<UUID, ByteString> targetIds) {
+        refresh();
+        install(topics, targetIds);
+    }
+
+    /** Reinstated ones count too, because an earlier attempt may have installed them while they were in force. */
+    void install(List<TopicPlan> topics, Map<UUID, ByteString> targetIds) {
+        List<Retraction> missing = new ArrayList<>();
+        for (TopicPlan topic : topics) {
+            List<Retraction> rows = of(topic);
+            if (isSupported) {
+                ByteString id = Objects.requireNonNull(targetIds.get(topic.sourceId()));
+                rows.forEach(row -> missing.add(row.toBuilder().setTopicId(id).build()));
+            } else if (!hiding(rows).isEmpty()) {
+                throw new BackupException(
+                        BackupException.Kind.REFUSED, unsupported(topic).getMessage());
+            }
+        }
+        missing.removeIf(installed::contains);
+        RetractionParts.batches(missing).forEach(target::copyRetractions);
+        installed.addAll(missing);
+    }
+}

@@ -1,0 +1,273 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.backup.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.tidemark.backup.catalog.ArrivedBatch;
+import io.tidemark.backup.format.Layout;
+import io.tidemark.backup.repository.Prune;
+import io.tidemark.backup.restore.plan.RestoreOptions;
+import io.tidemark.backup.restore.plan.RestoreOptions.TimeBasis;
+import io.tidemark.backup.restore.plan.RestorePlan;
+import io.tidemark.backup.source.TopicIds;
+import io.tidemark.record.ArrivalStamp;
+import io.tidemark.record.BatchRecords;
+import io.tidemark.record.CommitTimes;
+import io.tidemark.record.RecordBatch;
+import io.tidemark.record.RecordView;
+import io.tidemark.v1.PlanWarning;
+import io.tidemark.v1.RetractedSpan;
+import io.tidemark.v1.Retraction;
+import io.tidemark.wire.internal.RetractedSpans;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+class RestoreRetractionsTest extends TransactionalSource {
+    private static final RestoreOptions LATEST = RestoreOptions.defaults();
+
+    private TargetModel target = newTarget();
+
+    RestoreRetractionsTest() {
+        source.backUp();
+    }
+
+    @Test
+    void aRestoreToAnyTimeHidesTheRecordsAndNoLaterOffset() {
+        long beforeMs = writePlain(0);
+        long insideMs = writePlain(1);
+        writePlain(2);
+        long afterMs = writePlain(3);
+        source.backUp();
+        source.retractions.add(retraction(1, 3));
+        source.backUp();
+
+        assertThat(visibleAfter(LATEST.withTime(beforeMs))).containsExactly(0L);
+        assertThat(target.retractions).isEmpty();
+        assertThat(visibleAfter(LATEST.withTime(insideMs))).containsExactly(0L);
+        assertThat(target.retractions.get(0).getSpans(0).getEndOffset()).isEqualTo(2);
+        assertThat(visibleAfter(LATEST.withTime(afterMs))).containsExactly(0L, 3L);
+    }
+
+    @Test
+    void onlyAHigherVersionReinstates() {
+        writePlain(0);
+        Retraction row = retraction(0, 1);
+        long retractedMs = list(row);
+        list();
+        assertThat(visibleAfter(LATEST)).isEmpty();
+
+        list(reinstated(row));
+        list(row);
+        assertThat(visibleAfter(LATEST.withTime(retractedMs))).containsExactly(0L);
+    }
+
+    @Test
+    void theRowsOfAnOriginalThatStillExistsCountUntilTheTopicOpens() {
+        writePlain(0);
+        writePlain(1);
+        Retraction first = retraction(0, 1);
+        list(first);
+        Restore restore = Restore.prepare(source.repository(), target, LATEST);
+        target.retractions.addAll(List.of(reinstated(first), retraction(1, 2)));
+
+        restore.run();
+
+        assertThat(visible()).containsExactly(0L);
+    }
+
+    @Test
+    void aResumedRestoreTakesALaterReinstatement() {
+        long timeMs = writePlain(0);
+        Retraction row = retraction(0, 1);
+        list(row);
+        Restore.prepare(source.repository(), target, LATEST.withTime(timeMs)).stage(RestoreProgress.NONE);
+        assertThat(visible()).isEmpty();
+        list(reinstated(row));
+
+        Restore.prepare(source.repository(), target, LATEST.withTime(timeMs)).run();
+
+        assertThat(visible()).containsExactly(0L);
+    }
+
+    @Test
+    void transactionsAndPartsOfBatchesKeepTheirProducers() {
+        debits.write(0, 1, 2);
+        debits.write(0, 3, 4_000_000_000_000L);
+        debits.logs.get(0).batches.forEach(each -> RecordBatch.setProducer(each.batch(), 7, (short) 0, 0));
+        source.backUp();
+        debits.logs.get(0).start = 1;
+        source.backUp();
+        commit(begin(7), source.nowMs());
+        commit(begin(8), source.nowMs());
+        writePlain(0);
+        source.shiftClock(1_000);
+        Retraction all = retraction(0, 7);
+        long timeMs = list(ofProducer(all, 7), ofProducer(all, -1));
+
+        assertThat(visibleAfter(LATEST)).containsExactly(5L);
+        assertThat(target.topic("credits").logs().get(0).batches)
+                .allMatch(each ->
+                        CommitTimes.of(each.batch()) == CommitTimes.NONE && !CommitTimes.mayBeLost(each.batch()));
+        assertThat(visibleAfter(LATEST.withTime(timeMs - 500, TimeBasis.RECORD_TIME)))
+                .containsExactly(5L);
+    }
+
+    @Test
+    void aRetractionDoesNotHideTheLostRecordsThatHadItsOffsets() {
+        writePlain(0);
+        long lostMs = writePlain(1);
+        source.backUp();
+        debits.truncate();
+        source.backUp();
+        writePlain(2);
+        list(retraction(0, 2));
+
+        assertThat(visibleAfter(LATEST)).isEmpty();
+        assertThat(visibleAfter(LATEST.withTime(lostMs))).containsExactly(1L);
+    }
+
+    @Test
+    void aTimeBeforeAFailbackGetsTheUncutSpans() {
+        writePlain(0);
+        writePlain(1);
+        Retraction uncut = retraction(0, 2);
+        long beforeMs = list(uncut);
+        list(uncut.toBuilder()
+                .setVersion(2)
+                .setSpans(0, uncut.getSpans(0).toBuilder().setEndOffset(1))
+                .build());
+
+        assertThat(visibleAfter(LATEST)).containsExactly(1L);
+        assertThat(visibleAfter(LATEST.withTime(beforeMs))).isEmpty();
+    }
+
+    @Test
+    void aPruneKeepsARetractionWhileItsRecordsCanBeRestored() {
+        writePlain(0);
+        list(retraction(0, 1));
+        writePlain(1);
+        list();
+        Prune.run(source.repository(), Long.MAX_VALUE, Duration.ZERO);
+        list();
+        assertThat(visibleAfter(LATEST)).containsExactly(1L);
+
+        debits.logs.get(0).start = 1;
+        list();
+        Prune.run(source.repository(), Long.MAX_VALUE, Duration.ZERO);
+        list();
+        assertThat(source.repository().catalog().topic(debits.id).orElseThrow().retractions())
+                .isNull();
+    }
+
+    @Test
+    void theJournalHasFormatVersion4OnceItHasARetraction() {
+        writePlain(0);
+        list();
+        assertThat(formatVersions(Layout.COMMITS)).doesNotContain(4);
+
+        list(retraction(0, 1));
+
+        assertThat(formatVersions(Layout.COMMITS)).contains(4);
+        assertThat(formatVersions(Layout.CHECKPOINTS)).endsWith(4);
+    }
+
+    @Test
+    void aTargetThatCannotHideRecordsIsRefusedOnlyIfItWouldGetSome() {
+        long beforeMs = writePlain(0);
+        writePlain(1);
+        list(retraction(1, 2));
+        target.hasRetractions = false;
+        Restore restore = Restore.prepare(source.repository(), target, LATEST);
+
+        assertThat(restore.plan().refusals())
+                .extracting(PlanWarning::getCode)
+                .containsExactly("RETRACTIONS_UNSUPPORTED");
+        assertThatThrownBy(restore::run).hasMessageContaining("feature level 12");
+        Restore.prepare(source.repository(), target, LATEST.withTime(beforeMs)).run();
+        assertThat(visible()).containsExactly(0L);
+    }
+
+    @Test
+    void aTopicWithHiddenRecordsIsNotCompacted() {
+        writePlain(0);
+        list(retraction(0, 1));
+        target.defaults.put("cleanup.policy", "compact");
+
+        RestorePlan plan =
+                Restore.prepare(source.repository(), target, LATEST).run().plan();
+
+        assertThat(target.topic("debits").view().configs()).containsEntry("cleanup.policy", "delete");
+        assertThat(plan.findings())
+                .extracting(PlanWarning::getCode)
+                .contains("RETRACTION_RESTORED", "RETRACTION_ENDS_COMPACTION");
+    }
+
+    private static TargetModel newTarget() {
+        TargetModel fresh = new TargetModel();
+        fresh.hasRetractions = true;
+        return fresh;
+    }
+
+    private Retraction retraction(long startOffset, long endOffset) {
+        return Retraction.newBuilder()
+                .setId("r" + startOffset)
+                .setTopicId(TopicIds.bytes(debits.id))
+                .setVersion(1)
+                .setTimeMs(source.nowMs())
+                .addSpans(RetractedSpan.newBuilder()
+                        .setStartOffset(startOffset)
+                        .setEndOffset(endOffset)
+                        .setArrivedUntilMs(source.nowMs()))
+                .build();
+    }
+
+    private static Retraction ofProducer(Retraction row, long producerId) {
+        return row.toBuilder()
+                .setId("p" + producerId)
+                .setSpans(0, row.getSpans(0).toBuilder().setProducerId(producerId))
+                .build();
+    }
+
+    private static Retraction reinstated(Retraction row) {
+        return row.toBuilder().setVersion(2).setReinstated(true).build();
+    }
+
+    /** Backs up while the source has exactly these. */
+    private long list(Retraction... rows) {
+        source.retractions.clear();
+        source.retractions.addAll(List.of(rows));
+        return source.backUp();
+    }
+
+    private List<Long> visibleAfter(RestoreOptions options) {
+        target = newTarget();
+        Restore.prepare(source.repository(), target, options).run();
+        return visible();
+    }
+
+    private List<Long> visible() {
+        TargetModel.Topic topic = target.topic("debits");
+        List<RetractedSpan> spans = target.retractions.stream()
+                .filter(row -> !row.getReinstated()
+                        && Objects.equals(row.getTopicId(), topic.description().getTopicId()))
+                .flatMap(row -> row.getSpansList().stream())
+                .toList();
+        List<Long> offsets = new ArrayList<>();
+        for (ArrivedBatch each : topic.logs().get(0).batches) {
+            long stamp = ArrivalStamp.of(each.arrivalMs(), ArrivalStamp.EXACT);
+            for (RecordView record : BatchRecords.of(each.batch())) {
+                if (spans.stream()
+                        .noneMatch(span -> span.getStartOffset() <= record.offset()
+                                && record.offset() < span.getEndOffset()
+                                && RetractedSpans.selects(span, RecordBatch.producerId(each.batch()), stamp))) {
+                    offsets.add(record.offset());
+                }
+            }
+        }
+        return offsets;
+    }
+}
