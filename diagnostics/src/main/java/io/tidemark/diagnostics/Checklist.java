@@ -34,6 +34,25 @@ record Checklist(
             new Answer(Verdict.UNKNOWN, "the cluster keeps no such record of this topic");
 
     TopicSafety answer() {
+        return answer(withAcks(weakest(replicas::rack)), site());
+    }
+
+    /** For a cluster across two sites, whose racks are its sites. A mirror or a backup may still be the better protection. */
+    TopicSafety answer(SiteSafety sites) {
+        Answer within = withAcks(sites.of(topic));
+        Answer beyond = site();
+        if (beyond.verdict().compareTo(within.verdict()) < 0 && beyond.verdict() != Verdict.UNKNOWN) {
+            return answer(
+                    within, new Answer(beyond.verdict(), beyond.reason() + "; within the cluster, " + within.reason()));
+        }
+        return answer(
+                within,
+                mirror().verdict() == Verdict.YES
+                        ? within
+                        : new Answer(within.verdict(), within.reason() + "; a lost cluster is not covered"));
+    }
+
+    private TopicSafety answer(Answer rack, Answer site) {
         Map<Drill, DrillTimes> drills = new EnumMap<>(Drill.class);
         drills.put(Drill.LEADER_LOSS, times(recorded.getLeaderLossDrill()));
         drills.put(Drill.FAILOVER, times(recorded.getFailoverDrill()));
@@ -42,8 +61,8 @@ record Checklist(
         Map<Failure, Answer> survives = new EnumMap<>(Failure.class);
         survives.put(Failure.DISK, withAcks(weakest(replicas::disk)));
         survives.put(Failure.BROKER, withAcks(weakest(replicas::broker)));
-        survives.put(Failure.RACK, withAcks(weakest(replicas::rack)));
-        survives.put(Failure.SITE, site());
+        survives.put(Failure.RACK, rack);
+        survives.put(Failure.SITE, site);
         survives.put(Failure.BAD_WRITE, backup());
 
         Map<Point, Answer> points = new EnumMap<>(Point.class);

@@ -5,7 +5,6 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.DrillTopics;
 import io.tidemark.client.metadata.NodeAddress;
-import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.TopicDescription;
@@ -41,12 +40,12 @@ public final class Diagnostics {
     public List<Finding> health() {
         QuorumHealth quorum = QuorumHealth.check(admin);
         DescribeClusterResponse cluster = admin.describeCluster();
-        List<Finding> findings =
-                new ArrayList<>(ClusterHealth.problems(quorum, cluster, describe(quorum, cluster, List.of())));
+        List<TopicDescription> topics = describe(quorum, cluster, List.of());
+        List<Finding> findings = new ArrayList<>(ClusterHealth.problems(quorum, cluster, topics));
         findings.addAll(quorum.cutOff(cluster, admin::lacksController));
         findings.addAll(quorum.nonVoters(cluster, this::hasQuorumRole));
         findings.addAll(DiskCheckup.problems(admin, cluster));
-        return findings;
+        return SiteHealth.summarize(findings, cluster, topics);
     }
 
     /** A node that started without a quorum cannot list topics, which must not hide the findings about the quorum. */
@@ -89,7 +88,7 @@ public final class Diagnostics {
         findings.addAll(quorum.cutOff(cluster, admin::lacksController));
         findings.addAll(quorum.nonVoters(cluster, this::hasQuorumRole));
         findings.addAll(BrokerCheckup.run(admin, cluster, topics));
-        Map<Integer, String> racks = racks(cluster);
+        BrokerSites layout = BrokerSites.of(cluster);
         DescribeBackupsResponse recorded = admin.describeBackups();
         long nowMs = recorded.getWallTimeMs() > 0 ? recorded.getWallTimeMs() : System.currentTimeMillis();
         findings.addAll(SecurityCheckup.run(admin, cluster, quorum, nowMs));
@@ -104,47 +103,62 @@ public final class Diagnostics {
         Map<List<String>, Map<String, String>> configsByOverrides = new HashMap<>();
         Function<TopicDescription, Map<String, String>> configsOf = topic ->
                 configsByOverrides.computeIfAbsent(TopicCheckup.overrides(topic), unused -> configs(topic.getName()));
-        Function<TopicDescription, Optional<Finding>> groups =
-                groupsCheck(backups, topics.isEmpty() ? described : describe(quorum, cluster, List.of()));
+        List<TopicDescription> all = topics.isEmpty() ? described : describe(quorum, cluster, List.of());
+        Function<TopicDescription, Optional<Finding>> groups = groupsCheck(backups, all);
         Set<Resource> fullBrokers = DiskCheckup.fullBrokers(findings);
         for (TopicDescription topic : described) {
-            findings.addAll(new TopicCheckup(topic, configsOf.apply(topic), racks).run(fullBrokers));
+            findings.addAll(new TopicCheckup(topic, configsOf.apply(topic), layout.racks())
+                    .run(fullBrokers, layout.spansSites()));
             findings.addAll(backups.run(topic));
             groups.apply(topic).ifPresent(findings::add);
-            findings.addAll(sites.run(topic));
+            findings.addAll(sites.run(topic, layout));
         }
         TransactionCheckup.durability(described, configsOf).ifPresent(findings::add);
         // The listings would wait for a broker that does not respond.
         if (findings.stream().noneMatch(finding -> finding.code() == FindingCode.BROKER_UNREACHABLE)) {
-            Set<String> names =
-                    described.stream().map(TopicDescription::getName).collect(Collectors.toSet());
-            if (names.contains(ReservedNames.TRANSACTION_TOPIC)) {
-                TransactionCheckup.oldTransactions(admin, nowMs).ifPresent(findings::add);
-            }
-            if (topics.isEmpty() || names.contains(ReservedNames.OFFSETS_TOPIC)) {
-                findings.addAll(DeadLetterCheckup.run(admin));
-            }
+            findings.addAll(coordinators(described, topics.isEmpty(), nowMs));
         }
+        Optional<SiteSafety> twoSites = Optional.of(layout)
+                .filter(BrokerSites::spansSites)
+                .map(unused -> new SiteSafety(
+                        layout,
+                        quorum,
+                        all,
+                        name -> quorum.isDown() || admin.security().mayDescribeTopic(name)));
+        twoSites.ifPresent(each -> findings.addAll(each.findings(described)));
         Map<Resource, List<Finding>> byResource = findings.stream().collect(Collectors.groupingBy(Finding::resource));
-        ReplicaSafety replicas = new ReplicaSafety(racks, quorum);
+        ReplicaSafety replicas = new ReplicaSafety(quorum.withVoters(layout.racks()), quorum);
         List<TopicSafety> safety = described.stream()
                 .filter(topic -> !topics.isEmpty() || !ReservedNames.isInternalTopic(topic.getName()))
                 .sorted(Comparator.comparing(TopicDescription::getName))
                 .map(topic -> new Checklist(
-                                topic,
-                                byResource.getOrDefault(Resource.topic(topic.getName()), List.of()),
-                                backups.status(topic),
-                                replicas,
-                                nowMs)
-                        .answer())
+                        topic,
+                        byResource.getOrDefault(Resource.topic(topic.getName()), List.of()),
+                        backups.status(topic),
+                        replicas,
+                        nowMs))
+                .map(checklist -> twoSites.map(checklist::answer).orElseGet(checklist::answer))
                 .toList();
-        return new DoctorReport(nowMs, quorum.isDown(), findings, safety);
+        return new DoctorReport(nowMs, quorum.isDown(), SiteHealth.summarize(findings, cluster, described), safety);
     }
 
-    /** The reasons not to stop a node now; empty if reads, writes with acks=all and the quorum would continue. */
+    private List<Finding> coordinators(List<TopicDescription> described, boolean isAll, long nowMs) {
+        List<Finding> findings = new ArrayList<>();
+        Set<String> names = described.stream().map(TopicDescription::getName).collect(Collectors.toSet());
+        if (names.contains(ReservedNames.TRANSACTION_TOPIC)) {
+            TransactionCheckup.oldTransactions(admin, nowMs).ifPresent(findings::add);
+        }
+        if (isAll || names.contains(ReservedNames.OFFSETS_TOPIC)) {
+            findings.addAll(DeadLetterCheckup.run(admin));
+        }
+        return findings;
+    }
+
+    /** The reasons not to stop a node now; empty if reads, writes with acks=all, the quorum and both sites would continue. */
     public List<Finding> stopBlockers(int nodeId) {
         QuorumHealth quorum = QuorumHealth.check(admin);
-        return StopCheck.blockers(nodeId, describe(quorum, admin.describeCluster(), List.of()), quorum);
+        DescribeClusterResponse cluster = admin.describeCluster();
+        return StopCheck.blockers(nodeId, describe(quorum, cluster, List.of()), quorum, BrokerSites.of(cluster));
     }
 
     /** The topic of group offsets is not listed if the cluster has had no group, or if the caller may not see it. */
@@ -158,12 +172,6 @@ public final class Diagnostics {
         boolean isHidden = all.stream().anyMatch(backups::isRecent)
                 && !admin.security().mayDescribeTopic(BackupCheckup.GROUP_OFFSETS);
         return isHidden ? backups::hiddenGroups : topic -> Optional.empty();
-    }
-
-    private static Map<Integer, String> racks(DescribeClusterResponse cluster) {
-        return cluster.getBrokersList().stream()
-                .filter(broker -> !broker.getRack().isEmpty())
-                .collect(Collectors.toMap(BrokerDescription::getBrokerId, BrokerDescription::getRack));
     }
 
     private Map<String, String> configs(String topic) {

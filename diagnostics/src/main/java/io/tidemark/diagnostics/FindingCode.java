@@ -130,7 +130,21 @@ public enum FindingCode {
     /** A replica has corrupt or missing records that its broker has failed to repair. */
     PARTITION_CORRUPT(Severity.ERROR),
     /** A replica lost records, no complete one could replace it, and no operator has acknowledged that. */
-    PARTITION_RECORDS_LOST(Severity.ERROR);
+    PARTITION_RECORDS_LOST(Severity.ERROR),
+    /** Every broker of one of the cluster's two sites is fenced. */
+    SITE_DOWN(Severity.WARNING),
+    /** One of the two sites runs, but has no in-sync replica of some partitions. */
+    SITE_OUT_OF_SYNC(Severity.WARNING),
+    /** Partitions refuse writes with acks=all, because they are in sync in only one of the two sites. */
+    SITE_BLOCKS_WRITES(Severity.ERROR),
+    /** The cluster spans two sites, which does not protect against the loss of the whole cluster. */
+    SITE_FAULT_TOLERANCE(Severity.INFO),
+    /** The quorum needs the voters of one of the two sites, or the racks of its voters are unknown. */
+    QUORUM_NEEDS_SITE(Severity.WARNING),
+    /** A topic has too few replicas in one of the two sites to accept writes with acks=all without the other. */
+    TOPIC_NEEDS_SITE(Severity.WARNING),
+    /** The broker to stop has its site's last in-sync replica of a partition. */
+    STOP_LEAVES_ONE_SITE(Severity.ERROR);
 
     private final Severity severity;
 

@@ -10,6 +10,7 @@ import io.tidemark.v1.DescribeQuorumResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.QuorumVoter;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -99,6 +100,15 @@ record QuorumHealth(boolean hasLeader, List<QuorumVoter> voters, Set<Integer> li
                                 + " but cannot reach the quorum, which has a leader",
                         "check the network between this node and the others; do not restart the others"))
                 .toList();
+    }
+
+    /** The racks of the brokers and of the voters, by node id. */
+    Map<Integer, String> withVoters(Map<Integer, String> brokerRacks) {
+        Map<Integer, String> racks = new HashMap<>(brokerRacks);
+        voters.stream()
+                .filter(voter -> !voter.getRack().isEmpty())
+                .forEach(voter -> racks.putIfAbsent(voter.getNodeId(), voter.getRack()));
+        return racks;
     }
 
     int majority() {

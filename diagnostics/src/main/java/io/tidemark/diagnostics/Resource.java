@@ -18,6 +18,9 @@ public record Resource(
     /** The clocks of all brokers. */
     public static final Resource CLOCKS = new Resource(Type.CLOCKS, null, null);
 
+    /** The cluster as a whole. */
+    public static final Resource CLUSTER = new Resource(Type.CLUSTER, null, null);
+
     /** Kinds of resources. */
     public enum Type {
         /** The metadata quorum. */
@@ -31,7 +34,9 @@ public record Resource(
         /** One topic. */
         TOPIC,
         /** One partition. */
-        PARTITION
+        PARTITION,
+        /** The cluster as a whole. */
+        CLUSTER
     }
 
     /** A voter of the metadata quorum. */
@@ -60,6 +65,7 @@ public record Resource(
             case QUORUM -> "quorum";
             case VOTER -> "voter " + id;
             case BROKER -> "broker " + id;
+            case CLUSTER -> "cluster";
             case CLOCKS -> "clocks";
             case TOPIC -> "topic " + topic;
             case PARTITION -> "partition " + topic + "-" + id;

@@ -68,12 +68,16 @@ final class SiteCheckup {
     }
 
     List<Finding> run(TopicDescription topic) {
+        return run(topic, BrokerSites.NONE);
+    }
+
+    List<Finding> run(TopicDescription topic, BrokerSites sites) {
         if (!recorded.getSupported() || ReservedNames.isInternalTopic(topic.getName())) {
             return List.of();
         }
         Finding finding = topic.getStatus().getState() == TopicState.TOPIC_STATE_MIRROR
                 ? asTarget(topic.getName(), topic.getStatus().getOriginsCount() > 1)
-                : asSource(topic);
+                : asSource(topic, sites.spansSites() ? "this cluster" : "this site");
         String blocked = clashes.get(topic.getName());
         return blocked == null
                 ? List.of(finding)
@@ -110,7 +114,7 @@ final class SiteCheckup {
                 describe(link.getSpec().getName()));
     }
 
-    private Finding asSource(TopicDescription topic) {
+    private Finding asSource(TopicDescription topic, String here) {
         // Its last receipt predates the failover, and so the records that only this topic has.
         if (topic.getStatus().getOwner().equals(ReservedNames.DIVERGED_OWNER)) {
             return new Finding(
@@ -144,7 +148,7 @@ final class SiteCheckup {
             return new Finding(
                     FindingCode.TOPIC_NOT_MIRRORED,
                     Resource.topic(topic.getName()),
-                    "has no reported mirror, so it would not survive the loss of this site without a backup",
+                    "has no reported mirror, so it would not survive the loss of " + here + " without a backup",
                     "run 'tidemark mirror create' on a cluster at another site");
         }
         if (StoredTimes.isInFuture(receipt.getTimeMs(), recorded.getWallTimeMs())) {
@@ -160,7 +164,7 @@ final class SiteCheckup {
                 ? survives(topic.getName(), "this cluster: " + report)
                 : behind(
                         topic.getName(),
-                        "would lose recent writes with this site: " + report,
+                        "would lose recent writes with " + here + ": " + report,
                         describe(receipt.getLink()) + " on that cluster");
     }
 

@@ -14,14 +14,32 @@ final class StopCheck {
     private StopCheck() {}
 
     static List<Finding> blockers(int nodeId, List<TopicDescription> topics, QuorumHealth quorum) {
+        return blockers(nodeId, topics, quorum, BrokerSites.NONE);
+    }
+
+    static List<Finding> blockers(int nodeId, List<TopicDescription> topics, QuorumHealth quorum, BrokerSites sites) {
         List<Finding> findings = new ArrayList<>();
         for (TopicDescription topic : topics) {
             for (PartitionRecord partition : topic.getPartitionsList()) {
-                blocker(nodeId, topic.getName(), partition).ifPresent(findings::add);
+                blocker(nodeId, topic.getName(), partition)
+                        .or(() -> siteBlocker(nodeId, topic.getName(), partition, sites))
+                        .ifPresent(findings::add);
             }
         }
         blocker(nodeId, quorum).ifPresent(findings::add);
         return findings;
+    }
+
+    private static Optional<Finding> siteBlocker(
+            int brokerId, String topic, PartitionRecord partition, BrokerSites sites) {
+        if (!sites.isLastInSite(brokerId, partition)) {
+            return Optional.empty();
+        }
+        return Optional.of(new Finding(
+                FindingCode.STOP_LEAVES_ONE_SITE,
+                Resource.partition(topic, partition.getPartition()),
+                "would have no in-sync replica in site " + sites.racks().get(brokerId),
+                "wait until another replica in that site is in sync"));
     }
 
     private static Optional<Finding> blocker(int nodeId, QuorumHealth quorum) {

@@ -40,16 +40,16 @@ final class TopicCheckup {
     }
 
     List<Finding> run() {
-        return run(Set.of());
+        return run(Set.of(), false);
     }
 
     /** @param fullBrokers the brokers whose disks reject writes */
-    List<Finding> run(Set<Resource> fullBrokers) {
+    List<Finding> run(Set<Resource> fullBrokers, boolean spansSites) {
         int replicas = fewestReplicas();
         int minIsr = Math.min(replicas, fewestMinIsr());
         checkReplicas(replicas, minIsr);
         checkRacks();
-        checkMinRacks();
+        checkMinRacks(spansSites);
         if (configs.getOrDefault(UNCLEAN_ELECTION, "false").equals("true")) {
             add(
                     FindingCode.TOPIC_UNCLEAN_ELECTION_ENABLED,
@@ -102,7 +102,7 @@ final class TopicCheckup {
         }
     }
 
-    private void checkMinRacks() {
+    private void checkMinRacks(boolean spansSites) {
         List<Integer> withoutSpare = topic.getPartitionsList().stream()
                 .filter(partition -> partition.getMinRacks() > 1
                         && new PartitionHealth(partition).racksOf(partition.getReplicasList())
@@ -114,7 +114,9 @@ final class TopicCheckup {
                     FindingCode.TOPIC_MIN_RACKS_ALL,
                     "has min.insync.racks equal to the racks of partition(s) " + withoutSpare
                             + ": writes with acks=all fail if any of them is down",
-                    "place a replica in another rack");
+                    spansSites
+                            ? "set it to 1 if writes should continue on one site"
+                            : "place a replica in another rack");
         }
     }
 

@@ -19,7 +19,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "can-stop",
         description =
-                "Check whether a node can stop now without interrupting reads, writes with acks=all or the quorum."
+                "Check whether a node can stop now without interrupting reads, writes with acks=all or the quorum,"
+                        + " and without leaving a partition in one of two sites."
                         + " Exits with 3 if it cannot.",
         footer = {"", "Example, a rolling restart:", "  until tidemark broker can-stop 2; do sleep 1; done"})
 final class BrokerCanStop implements Callable<Integer> {
