@@ -8,6 +8,7 @@ import io.tidemark.client.admin.Admin;
 import io.tidemark.v1.ChangeDrillRequest;
 import io.tidemark.v1.DrillAction;
 import java.security.SecureRandom;
+import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -23,14 +24,16 @@ final class DrillClaim implements AutoCloseable {
     private final String topic;
     private final ScheduledExecutorService renewals = Executors.newSingleThreadScheduledExecutor();
 
-    DrillClaim(Admin admin, Terminal terminal, int brokerId, int outageMs) {
+    DrillClaim(Admin admin, Terminal terminal, DrillTarget target, int outageMs) {
         this.admin = admin;
         this.terminal = terminal;
         byte[] id = new byte[16];
         new SecureRandom().nextBytes(id);
         drill = ChangeDrillRequest.newBuilder()
                 .setDrillId(ByteString.copyFrom(id))
-                .setBrokerId(brokerId)
+                // A node that does not know the rack field must refuse the drill, and not silence one broker.
+                .setBrokerId(target.rack() == null ? target.id() : -1)
+                .setRack(Objects.requireNonNullElse(target.rack(), ""))
                 .setOutageMs(outageMs)
                 .build();
         topic = step(DrillAction.DRILL_ACTION_PREPARE);

@@ -27,12 +27,13 @@ import picocli.CommandLine.Option;
 @Command(
         name = "leader-loss",
         description =
-                "Make one broker stop responding without warning, and measure the pause, errors and losses of a canary producer and consumer. Applications pause too. Without --stop-command the outage ends by itself, even if this command dies. Exits with 3 if a limit is exceeded, and with 1 if the drill is unsafe or records are lost.",
+                "Make one broker, or all of a rack, stop responding without warning, and measure the pause, errors and losses of a canary producer and consumer. Applications pause too. Without --stop-command the outage ends by itself, even if this command dies. Exits with 3 if a limit is exceeded, and with 1 if the drill is unsafe or records are lost.",
         footer = {
             "",
             "Examples:",
             "  tidemark drill leader-loss --dry-run",
-            "  tidemark drill leader-loss --broker 2 --max-pause 2s --yes"
+            "  tidemark drill leader-loss --broker 2 --max-pause 2s --yes",
+            "  tidemark drill leader-loss --rack west --yes"
         })
 final class DrillLeaderLoss implements Callable<Integer> {
     private final Session session;
@@ -43,6 +44,9 @@ final class DrillLeaderLoss implements Callable<Integer> {
             description =
                     "The broker to lose. Default: of those that can be spared, the one that leads most partitions.")
     private @Nullable Integer brokerId;
+
+    @Option(names = "--rack", paramLabel = "RACK", description = "Lose every broker of this rack or site at once.")
+    private @Nullable String rack;
 
     @Option(
             names = "--max-pause",
@@ -91,17 +95,22 @@ final class DrillLeaderLoss implements Callable<Integer> {
         requireRange("--duration", outageMs, 2);
         requireRange("--rejoin-timeout", rejoinTimeoutMs, 30);
         boolean stops = commands.isGiven();
+        if (rack != null && (brokerId != null || stops)) {
+            throw CommandException.usage("--rack cannot be combined with --broker or --stop-command");
+        }
         ClientConfig config = cluster.clientConfig(Map.of());
         DrillTarget target;
         try (Admin admin = session.clients().admin(config)) {
-            target = DrillTarget.choose(admin, brokerId, acceptRisk);
+            target = rack == null
+                    ? DrillTarget.choose(admin, brokerId, acceptRisk)
+                    : DrillTarget.ofRack(admin, rack, acceptRisk);
             if (stops) {
                 StopCommands.requireStoppable(admin, target);
             }
         }
         if (!consent.isGiven(
                 session.terminal(),
-                (stops ? "stop" : "silence") + " broker " + target.id() + " for " + outageMs
+                (stops ? "stop" : "silence") + " " + target.label() + " for " + outageMs
                         + " ms and pause the clients of " + target.topics().size() + " topic(s) until it is fenced")) {
             return ExitCode.OK;
         }
@@ -130,7 +139,7 @@ final class DrillLeaderLoss implements Callable<Integer> {
     }
 
     private LeaderLossReport run(Admin admin, ClientConfig config, DrillTarget target) throws InterruptedException {
-        try (DrillClaim claim = new DrillClaim(admin, session.terminal(), target.id(), (int) outageMs);
+        try (DrillClaim claim = new DrillClaim(admin, session.terminal(), target, (int) outageMs);
                 Canary canary = new Canary(
                         session.clients(),
                         config,

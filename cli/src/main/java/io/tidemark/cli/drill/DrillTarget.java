@@ -15,6 +15,7 @@ import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.TopicDescription;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
@@ -23,14 +24,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The broker that a leader-loss drill takes away.
+ * The broker or rack that a leader-loss drill takes away.
  *
+ * @param rack null unless the target is a whole rack
  * @param topics the topics with a replica on it
  * @param ledPartitions how many partitions it leads
  * @param otherBrokers the addresses of all other brokers
  */
 record DrillTarget(
-        BrokerDescription broker,
+        List<BrokerDescription> brokers,
+        @Nullable String rack,
         List<TopicDescription> topics,
         int ledPartitions,
         boolean isController,
@@ -47,7 +50,7 @@ record DrillTarget(
         List<TopicDescription> topics = admin.describeTopics(List.of());
         List<DrillTarget> candidates = cluster.getBrokersList().stream()
                 .filter(broker -> wanted == null ? !broker.getDraining() : wanted == broker.getBrokerId())
-                .map(broker -> of(broker, cluster, topics))
+                .map(broker -> of(List.of(broker), null, cluster, topics))
                 .sorted(Comparator.comparing(DrillTarget::ledPartitions)
                         .reversed()
                         .thenComparing(DrillTarget::isController))
@@ -56,6 +59,25 @@ record DrillTarget(
             throw CommandException.failed((wanted == null ? "every broker is draining" : "there is no broker " + wanted)
                     + "; see 'tidemark broker list'");
         }
+        return firstSafe(admin, candidates, acceptRisk);
+    }
+
+    /** Returns all brokers of the rack. Throws if losing them is unsafe. */
+    static DrillTarget ofRack(Admin admin, String rack, boolean acceptRisk) {
+        DescribeClusterResponse cluster = admin.describeCluster();
+        List<BrokerDescription> brokers = cluster.getBrokersList().stream()
+                .filter(broker -> !rack.isEmpty() && broker.getRack().equals(rack))
+                .toList();
+        if (brokers.isEmpty()) {
+            throw CommandException.failed("no broker is in rack '" + rack + "'; see 'tidemark broker list'");
+        }
+        if (brokers.size() == cluster.getBrokersCount()) {
+            throw unsafe(List.of("no other broker can take over"), "add brokers in another rack");
+        }
+        return firstSafe(admin, List.of(of(brokers, rack, cluster, admin.describeTopics(List.of()))), acceptRisk);
+    }
+
+    private static DrillTarget firstSafe(Admin admin, List<DrillTarget> candidates, boolean acceptRisk) {
         List<Finding> problems = new Diagnostics(admin).health();
         if (!problems.isEmpty()) {
             throw unsafe(Findings.summaries(problems), "wait until 'tidemark cluster health' passes");
@@ -72,43 +94,63 @@ record DrillTarget(
     }
 
     private static DrillTarget of(
-            BrokerDescription broker, DescribeClusterResponse cluster, List<TopicDescription> topics) {
-        int id = broker.getBrokerId();
+            List<BrokerDescription> brokers,
+            @Nullable String rack,
+            DescribeClusterResponse cluster,
+            List<TopicDescription> topics) {
+        List<Integer> ids = idsOf(brokers);
         List<TopicDescription> hosted = topics.stream()
-                .filter(topic -> hosted(topic, id).findAny().isPresent())
+                .filter(topic -> hosted(topic, ids).findAny().isPresent())
                 .toList();
         long led = hosted.stream()
-                .flatMap(topic -> hosted(topic, id))
-                .filter(partition -> partition.getLeader() == id)
+                .flatMap(topic -> hosted(topic, ids))
+                .filter(partition -> ids.contains(partition.getLeader()))
                 .count();
         String others = cluster.getBrokersList().stream()
-                .filter(other -> other.getBrokerId() != id)
+                .filter(other -> !ids.contains(other.getBrokerId()))
                 .map(other -> NodeAddress.of(other.getEndpoint()).toString())
                 .collect(Collectors.joining(","));
-        return new DrillTarget(broker, hosted, (int) led, cluster.getControllerId() == id, others);
+        return new DrillTarget(brokers, rack, hosted, (int) led, ids.contains(cluster.getControllerId()), others);
+    }
+
+    /** The only broker, or the first of the rack. */
+    BrokerDescription broker() {
+        return brokers.get(0);
     }
 
     int id() {
-        return broker.getBrokerId();
+        return broker().getBrokerId();
     }
 
-    /** Whether the broker is in every ISR that it belongs in. */
+    List<Integer> ids() {
+        return idsOf(brokers);
+    }
+
+    String label() {
+        return rack == null ? "broker " + id() : "rack " + rack;
+    }
+
+    /** Whether each broker is in every ISR that it belongs in. */
     boolean isInSync(List<TopicDescription> current) {
-        return current.stream()
-                .flatMap(topic -> hosted(topic, id()))
-                .allMatch(partition -> partition.getIsrList().contains(id())
-                        || partition.getAddingList().contains(id()));
+        return ids().stream().allMatch(id -> current.stream()
+                .flatMap(topic -> hosted(topic, List.of(id)))
+                .allMatch(partition -> partition.getIsrList().contains(id)
+                        || partition.getAddingList().contains(id)));
     }
 
     private @Nullable CommandException objection(Admin admin, boolean acceptRisk) {
         List<String> blockers = topicsWhere(
-                partition -> !new PartitionHealth(partition).keepsMinimumWithout(id()), "would refuse writes");
+                partition -> new PartitionHealth(remainder(partition)).isUnderMinIsr(), "would refuse writes");
         if (!blockers.isEmpty()) {
-            return unsafe(blockers, "add replicas with 'tidemark topic alter NAME --replication-factor N'");
+            return unsafe(
+                    blockers,
+                    "add replicas with 'tidemark topic alter NAME --replication-factor N'"
+                            + (rack == null ? "" : ", or lower min.insync.racks"));
         }
         List<String> risks = new ArrayList<>(
-                topicsWhere(partition -> othersInSync(partition) < 2, "would keep new records on one disk"));
-        admin.describeReplicas(broker, List.of()).getReplicasList().stream()
+                topicsWhere(partition -> remainder(partition).getIsrCount() < 2, "would keep new records on one disk"));
+        brokers.stream()
+                .flatMap(broker -> admin.describeReplicas(broker, List.of()).getReplicasList().stream())
                 .filter(replica -> replica.hasSinceWeakWriteMs() && replica.getSinceWeakWriteMs() <= WEAK_WRITE_MS)
                 .map(replica -> "topic " + replica.getTopic()
                         + " was written without acks=all in the last hour, and such records can be lost")
@@ -119,20 +161,25 @@ record DrillTarget(
 
     private List<String> topicsWhere(Predicate<PartitionRecord> condition, String consequence) {
         return topics.stream()
-                .filter(topic -> hosted(topic, id()).anyMatch(condition))
-                .map(topic -> "topic " + topic.getName() + " " + consequence + " without broker " + id())
+                .filter(topic -> hosted(topic, ids()).anyMatch(condition))
+                .map(topic -> "topic " + topic.getName() + " " + consequence + " without " + label())
                 .toList();
     }
 
-    private long othersInSync(PartitionRecord partition) {
-        return partition.getIsrList().stream()
-                .filter(replica -> replica != id())
-                .count();
+    /** The partition as it would be during the outage. */
+    private PartitionRecord remainder(PartitionRecord partition) {
+        List<Integer> isr = new ArrayList<>(partition.getIsrList());
+        isr.removeAll(ids());
+        return partition.toBuilder().clearIsr().addAllIsr(isr).build();
     }
 
-    private static Stream<PartitionRecord> hosted(TopicDescription topic, int brokerId) {
+    private static List<Integer> idsOf(List<BrokerDescription> brokers) {
+        return brokers.stream().map(BrokerDescription::getBrokerId).toList();
+    }
+
+    private static Stream<PartitionRecord> hosted(TopicDescription topic, List<Integer> brokerIds) {
         return topic.getPartitionsList().stream()
-                .filter(partition -> partition.getReplicasList().contains(brokerId));
+                .filter(partition -> !Collections.disjoint(partition.getReplicasList(), brokerIds));
     }
 
     static CommandException unsafe(List<String> reasons, String remedy) {

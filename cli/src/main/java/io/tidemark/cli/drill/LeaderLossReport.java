@@ -18,7 +18,9 @@ record LeaderLossReport(
         @Json.Inline OutageWatch.Timeline timeline,
         @Json.Inline CanaryLoad.Result canary,
         List<String> problems,
-        @Nullable Boolean restarted) {
+        @Nullable Boolean restarted,
+        @Json.OmitNull @Nullable String rack,
+        List<Integer> brokers) {
     static LeaderLossReport of(
             DrillTarget target, OutageWatch.Timeline timeline, CanaryLoad.Result canary, long pauseMaxMs) {
         List<String> problems = new ArrayList<>();
@@ -53,7 +55,9 @@ record LeaderLossReport(
                 timeline,
                 canary,
                 problems,
-                null);
+                null,
+                target.rack(),
+                target.ids());
     }
 
     /** The result of a drill with a real stop, which only a new broker epoch confirms. */
@@ -63,7 +67,17 @@ record LeaderLossReport(
             all.add(0, "broker " + broker + " did not restart; check that the commands act on that broker");
         }
         return new LeaderLossReport(
-                all.isEmpty(), broker, ledPartitions, activeController, pauseMs, timeline, canary, all, hasRestarted);
+                all.isEmpty(),
+                broker,
+                ledPartitions,
+                activeController,
+                pauseMs,
+                timeline,
+                canary,
+                all,
+                hasRestarted,
+                rack,
+                brokers);
     }
 
     int exitCode() {
@@ -74,7 +88,8 @@ record LeaderLossReport(
     }
 
     void print(Terminal terminal) {
-        terminal.line("Broker:    " + broker + ", which led " + ledPartitions + " partition(s)");
+        terminal.line((rack == null ? "Broker:    " + broker : "Rack:      " + rack + " with the brokers " + brokers)
+                + ", which led " + ledPartitions + " partition(s)");
         if (restarted != null) {
             terminal.line("Restart:   " + (restarted ? "confirmed by a new broker epoch" : "none"));
         }
@@ -87,7 +102,10 @@ record LeaderLossReport(
         terminal.line("Full ISR:  "
                 + (timeline.fullIsrMs() == null ? "not reached" : timeline.fullIsrMs() + " ms after the outage"));
         terminal.line("Result:    " + (passed ? "passed" : "failed"));
-        if (activeController && restarted == null) {
+        if (rack != null) {
+            terminal.news(
+                    "note: the rack's voters kept running; 'tidemark doctor' checks that the quorum outlasts them");
+        } else if (activeController && restarted == null) {
             terminal.news("note: node " + broker
                     + " stayed the active controller; losing the whole node would add a quorum election to the pause");
         }

@@ -31,7 +31,7 @@ record OutageWatch(Admin admin, Terminal terminal, DrillTarget target, CanaryLoa
 
     Timeline run(DrillClaim claim, long outageMs, long rejoinTimeoutMs) throws InterruptedException {
         warmUp();
-        terminal.news("outage: broker " + target.id() + " is silent for " + outageMs + " ms");
+        terminal.news("outage: " + target.label() + " is silent for " + outageMs + " ms");
         long startMs = MonotonicClock.nowMs();
         long plannedEndMs = startMs + outageMs;
         claim.startOutage();
@@ -46,7 +46,7 @@ record OutageWatch(Admin admin, Terminal terminal, DrillTarget target, CanaryLoa
             endedEarly = await(plannedEndMs, () -> !isFenced()) && MonotonicClock.nowMs() < plannedEndMs;
         }
         long endMs = Math.min(plannedEndMs, MonotonicClock.nowMs());
-        terminal.news("rejoin: waiting for broker " + target.id() + " to catch up");
+        terminal.news("rejoin: waiting for " + target.label() + " to catch up");
         boolean rejoined = awaitRejoin(rejoinTimeoutMs);
         return new Timeline(fencedMs, recovered, endedEarly, rejoined ? MonotonicClock.nowMs() - endMs : null);
     }
@@ -85,7 +85,7 @@ record OutageWatch(Admin admin, Terminal terminal, DrillTarget target, CanaryLoa
     private boolean awaitRejoin(long timeoutMs) throws InterruptedException {
         return await(
                 MonotonicClock.nowMs() + timeoutMs,
-                () -> !isFenced() && target.isInSync(admin.describeTopics(List.of())));
+                () -> unfenced() == target.brokers().size() && target.isInSync(admin.describeTopics(List.of())));
     }
 
     /** A supervisor may restart the broker between two checks. */
@@ -121,8 +121,13 @@ record OutageWatch(Admin admin, Terminal terminal, DrillTarget target, CanaryLoa
     }
 
     private boolean isFenced() {
+        return unfenced() == 0;
+    }
+
+    private long unfenced() {
         return admin.describeCluster().getBrokersList().stream()
-                .noneMatch(broker -> broker.getBrokerId() == target.id() && !broker.getFenced());
+                .filter(broker -> target.ids().contains(broker.getBrokerId()) && !broker.getFenced())
+                .count();
     }
 
     private static boolean await(long deadlineMs, BooleanSupplier condition) throws InterruptedException {

@@ -24,6 +24,8 @@ class DrillTargetTest {
         assertThat(run(2, "--broker 1")).contains("--yes");
         assertThat(run(2, "--duration 1h --yes")).contains("1s to 2m");
         assertThat(run(1, "--broker 9 --yes")).contains("no broker 9");
+        assertThat(run(1, "--rack north --yes")).contains("no broker is in rack 'north'");
+        assertThat(run(2, "--rack north --broker 1 --yes")).contains("cannot be combined");
         cluster.fenced.add(2);
         assertThat(run(1, "--yes --accept-risk")).contains("broker 2 is down");
     }

@@ -9,6 +9,7 @@ import io.tidemark.metadata.control.DrillRules;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.v1.DrillRecord;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -52,14 +53,13 @@ public final class BrokerOutage {
         DrillRecord drill = DrillCommands.current(image);
         if (drill == null
                 || !drill.getStarted()
-                || drill.getBrokerId() != identity.brokerId()
-                || drill.getBrokerEpoch() != identity.brokerEpoch()) {
+                || !Objects.equals(DrillCommands.failing(drill).get(identity.brokerId()), identity.brokerEpoch())) {
             end("the drill was finished");
             return;
         }
         UUID previous = drillId;
         drillId = DrillCommands.TABLE.keyOf(drill);
-        String blocker = DrillRules.blocker(image, identity.brokerId());
+        String blocker = DrillRules.blocker(image, DrillCommands.failing(drill).keySet());
         if (blocker != null) {
             end(blocker);
         } else if (!drillId.equals(previous)) {

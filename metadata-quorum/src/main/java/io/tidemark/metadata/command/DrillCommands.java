@@ -10,6 +10,8 @@ import io.tidemark.v1.DrillAction;
 import io.tidemark.v1.DrillRecord;
 import io.tidemark.wire.ReservedNames;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -32,15 +34,26 @@ public final class DrillCommands {
                             .setAction(command.action())
                             .setDrillId(IdCodec.write(command.drillId()))
                             .setBrokerId(command.brokerId())
-                            .setOutageMs(command.outageMs())),
+                            .setOutageMs(command.outageMs())
+                            .setRack(command.rack())),
                     entry -> read(entry.getChangeDrill())))
             .withTables(TABLE, USED_IDS);
 
     private DrillCommands() {}
 
     /** One step of a drill; see {@link ChangeDrillRequest}. */
-    public record ChangeDrill(DrillAction action, UUID drillId, int brokerId, int outageMs)
+    public record ChangeDrill(DrillAction action, UUID drillId, int brokerId, int outageMs, String rack)
             implements ClusterCommand.Extension {
+        /** A step of the drill of one broker. */
+        public ChangeDrill(DrillAction action, UUID drillId, int brokerId, int outageMs) {
+            this(action, drillId, brokerId, outageMs, "");
+        }
+
+        @Override
+        public int requiredLevel() {
+            return rack.isEmpty() ? FeatureLevel.DRILLS : FeatureLevel.TWO_SITES;
+        }
+
         /** The name of the drill's canary topic. */
         public String canaryTopic() {
             return ReservedNames.DRILL_PREFIX + drillId.toString().substring(24);
@@ -64,13 +77,23 @@ public final class DrillCommands {
                 request.getAction(),
                 IdCodec.read(request.getDrillId(), "drill id"),
                 request.getBrokerId(),
-                request.getOutageMs());
+                request.getOutageMs(),
+                request.getRack());
     }
 
     /** The drill in progress; null if there is none. */
     public static @Nullable DrillRecord current(ClusterImage image) {
         Map<UUID, DrillRecord> rows = image.rows(TABLE);
         return rows.isEmpty() ? null : rows.values().iterator().next();
+    }
+
+    /** The broker epochs of the brokers that fail in a drill, by broker id. */
+    public static SortedMap<Integer, Long> failing(DrillRecord drill) {
+        SortedMap<Integer, Long> epochs = new TreeMap<>(Map.of(drill.getBrokerId(), drill.getBrokerEpoch()));
+        for (int i = 0; i < drill.getOtherBrokerIdsCount(); i++) {
+            epochs.put(drill.getOtherBrokerIds(i), drill.getOtherBrokerEpochs(i));
+        }
+        return epochs;
     }
 
     private static UUID id(DrillRecord row) {

@@ -21,9 +21,12 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,24 +40,33 @@ public final class DrillRules {
 
     private static final int OUTAGE_MIN_MS = 1_000;
     private static final int OUTAGE_MAX_MS = 120_000;
-    private static final int CANARY_REPLICAS = 3;
+    private static final int CANARY_SIDE = 2;
 
     private DrillRules() {}
 
     /** Why the cluster cannot do without this broker now; null if it can. */
     public static @Nullable String blocker(ClusterImage image, int brokerId) {
+        return blocker(image, List.of(brokerId));
+    }
+
+    /** Why the cluster cannot do without all of these brokers now; null if it can. */
+    public static @Nullable String blocker(ClusterImage image, Collection<Integer> brokerIds) {
+        String lost = brokerIds.size() == 1 ? "broker " + brokerIds.iterator().next() : "brokers " + brokerIds;
         for (TopicImage topic : image.topics().values()) {
             for (int number = 0; number < topic.partitions().size() && !topic.isDeleted(); number++) {
                 PartitionImage partition = topic.partitions().get(number);
-                int others = partition.isr().size() - (partition.isr().contains(brokerId) ? 1 : 0);
-                if (partition.replicas().contains(brokerId) && others < partition.minIsr()) {
-                    return "partition " + topic.name() + "-" + number + " has " + others
-                            + " in-sync replica(s) without broker " + brokerId + " and needs " + partition.minIsr();
+                if (Collections.disjoint(partition.replicas(), brokerIds)) {
+                    continue;
                 }
-                int racks = partition.racksCovered(BrokerIds.without(partition.isr(), List.of(brokerId)));
-                if (partition.replicas().contains(brokerId) && racks < partition.minRacks()) {
-                    return "partition " + topic.name() + "-" + number + " is in sync in " + racks
-                            + " rack(s) without broker " + brokerId + " and needs " + partition.minRacks();
+                List<Integer> others = BrokerIds.without(partition.isr(), List.copyOf(brokerIds));
+                if (others.size() < partition.minIsr()) {
+                    return "partition " + topic.name() + "-" + number + " has " + others.size()
+                            + " in-sync replica(s) without " + lost + " and needs " + partition.minIsr();
+                }
+                int racks = partition.racksCovered(others);
+                if (racks < partition.minRacks()) {
+                    return "partition " + topic.name() + "-" + number + " is in sync in " + racks + " rack(s) without "
+                            + lost + " and needs " + partition.minRacks();
                 }
             }
         }
@@ -97,36 +109,28 @@ public final class DrillRules {
                 || command.drillId().equals(new UUID(0, 0))) {
             return refuse(cluster, "the drill id is reserved or in use; generate a new one");
         }
-        BrokerImage broker = cluster.broker(command.brokerId());
-        if (broker == null || !cluster.takesLeaders(command.brokerId())) {
-            return refuse(
-                    cluster,
-                    "broker " + command.brokerId() + " is unknown, fenced, draining or demoted; choose another");
+        List<Integer> lost = failing(cluster, command);
+        String objection = objection(cluster, command, lost);
+        if (objection != null) {
+            return refuse(cluster, objection);
         }
-        String blocker = blocker(cluster.before(), command.brokerId());
-        if (blocker != null) {
-            return refuse(cluster, blocker);
-        }
-        List<List<Integer>> assignment = canaryAssignment(cluster, command.brokerId());
-        if (assignment.size() < 2) {
+        List<Integer> replicas = canaryReplicas(cluster, lost);
+        long remaining = replicas.stream().filter(id -> !lost.contains(id)).count();
+        if (remaining == 0) {
             return refuse(cluster, "no other broker can take over; start one");
         }
         // A broker that missed the deletion would take its old logs and epochs for those of the new topic.
         if (cluster.rows(DrillCommands.USED_IDS).containsKey(command.drillId())) {
             return ended(cluster);
         }
-        SortedMap<String, String> configs = new TreeMap<>();
-        configs.put("min.insync.replicas", String.valueOf(assignment.size() - 1));
-        if (cluster.clusterConfigs().containsKey(RackMinimum.KEY)) {
-            // The canary's replicas are chosen without regard to racks.
-            configs.put(RackMinimum.KEY, "1");
-        }
-        configs.put("cleanup.policy", "delete");
-        configs.put("retention.ms", "-1");
-        configs.put("retention.bytes", "-1");
-        configs.put("delete.grace.ms", "0");
+        List<Long> epochs = lost.stream()
+                .map(id -> Objects.requireNonNull(cluster.broker(id)).brokerEpoch())
+                .toList();
         DrillRecord drill = command.toRow()
-                .setBrokerEpoch(broker.brokerEpoch())
+                .setBrokerId(lost.get(0))
+                .setBrokerEpoch(epochs.get(0))
+                .addAllOtherBrokerIds(lost.subList(1, lost.size()))
+                .addAllOtherBrokerEpochs(epochs.subList(1, lost.size()))
                 .setExpiresAtMs(cluster.timeMs() + EXPIRY_MS)
                 .build();
         cluster.put(DrillCommands.TABLE, drill);
@@ -138,10 +142,48 @@ public final class DrillRules {
                 new ClusterCommand.CreateTopic(
                         command.canaryTopic(),
                         command.drillId(),
-                        assignment.size(),
-                        assignment.size(),
-                        configs,
-                        assignment));
+                        replicas.size(),
+                        replicas.size(),
+                        canaryConfigs(cluster, remaining),
+                        rotations(replicas)));
+    }
+
+    private static List<Integer> failing(ClusterDraft cluster, ChangeDrill command) {
+        return command.rack().isEmpty()
+                ? List.of(command.brokerId())
+                : cluster.before().brokers().values().stream()
+                        .filter(broker -> broker.rack().equals(command.rack()))
+                        .map(BrokerImage::brokerId)
+                        .toList();
+    }
+
+    private static @Nullable String objection(ClusterDraft cluster, ChangeDrill command, List<Integer> lost) {
+        if (!command.rack().isEmpty() && command.brokerId() != -1) {
+            return "the request names both a broker and a rack; set the broker to -1";
+        }
+        if (lost.isEmpty()) {
+            return "no broker is in that rack; see 'tidemark broker list'";
+        }
+        for (int id : lost) {
+            if (cluster.broker(id) == null || !cluster.takesLeaders(id)) {
+                return "broker " + id + " is unknown, fenced, draining or demoted; choose another";
+            }
+        }
+        return blocker(cluster.before(), lost);
+    }
+
+    private static SortedMap<String, String> canaryConfigs(ClusterDraft cluster, long remaining) {
+        SortedMap<String, String> configs = new TreeMap<>();
+        configs.put("min.insync.replicas", String.valueOf(remaining));
+        if (cluster.clusterConfigs().containsKey(RackMinimum.KEY)) {
+            // The canary's replicas are chosen without regard to racks.
+            configs.put(RackMinimum.KEY, "1");
+        }
+        configs.put("cleanup.policy", "delete");
+        configs.put("retention.ms", "-1");
+        configs.put("retention.bytes", "-1");
+        configs.put("delete.grace.ms", "0");
+        return configs;
     }
 
     private static void markUsed(ClusterDraft cluster, DrillRecord drill) {
@@ -153,14 +195,18 @@ public final class DrillRules {
         cluster.put(DrillCommands.USED_IDS, drill);
     }
 
-    /** The broker leads the first partition and follows the others, whose writes also wait for it. */
-    private static List<List<Integer>> canaryAssignment(ClusterDraft cluster, int brokerId) {
-        List<Integer> replicas = new ArrayList<>(List.of(brokerId));
-        cluster.before().brokers().keySet().stream()
+    /** Up to two of the failing brokers, and up to two others. */
+    private static List<Integer> canaryReplicas(ClusterDraft cluster, List<Integer> lost) {
+        Stream<Integer> others = cluster.before().brokers().keySet().stream()
                 .filter(id -> !BalancerCommands.isDecommissioned(cluster.before(), id))
-                .filter(id -> id != brokerId && cluster.takesLeaders(id))
-                .limit(CANARY_REPLICAS - 1)
-                .forEach(replicas::add);
+                .filter(id -> !lost.contains(id) && cluster.takesLeaders(id));
+        return Stream.concat(lost.stream().limit(CANARY_SIDE), others.limit(CANARY_SIDE))
+                .toList();
+    }
+
+    /** Each broker leads one partition and follows the others, whose writes also wait for it. */
+    private static List<List<Integer>> rotations(List<Integer> brokerIds) {
+        List<Integer> replicas = new ArrayList<>(brokerIds);
         List<List<Integer>> assignment = new ArrayList<>();
         while (assignment.size() < replicas.size()) {
             assignment.add(List.copyOf(replicas));
@@ -173,18 +219,21 @@ public final class DrillRules {
         if (drill.getStarted()) {
             return cluster.done();
         }
-        BrokerImage broker = cluster.broker(drill.getBrokerId());
+        SortedMap<Integer, Long> failing = DrillCommands.failing(drill);
         PartitionImage canary = cluster.partition(new PartitionKey(DrillCommands.TABLE.keyOf(drill), 0));
-        if (broker == null
-                || broker.brokerEpoch() != drill.getBrokerEpoch()
-                || canary == null
-                || canary.leader() != drill.getBrokerId()) {
-            return refuse(
-                    cluster,
-                    "broker " + drill.getBrokerId()
-                            + " restarted or lost its leadership before the outage; repeat the drill");
+        for (Map.Entry<Integer, Long> each : failing.entrySet()) {
+            BrokerImage broker = cluster.broker(each.getKey());
+            if (broker == null
+                    || broker.brokerEpoch() != each.getValue()
+                    || canary == null
+                    || canary.leader() != drill.getBrokerId()) {
+                return refuse(
+                        cluster,
+                        "broker " + each.getKey()
+                                + " restarted or lost its leadership before the outage; repeat the drill");
+            }
         }
-        String blocker = blocker(cluster.before(), drill.getBrokerId());
+        String blocker = blocker(cluster.before(), failing.keySet());
         return blocker == null ? renew(cluster, drill.toBuilder().setStarted(true)) : refuse(cluster, blocker);
     }
 
@@ -202,10 +251,11 @@ public final class DrillRules {
             return;
         }
         cluster.delete(drillId);
+        SortedMap<Integer, Long> failed = DrillCommands.failing(drill);
         cluster.forEachPartition((key, partition) -> {
             if (drill.getStarted()
                     && !key.topicId().equals(drillId)
-                    && partition.replicas().get(0) == drill.getBrokerId()) {
+                    && failed.containsKey(partition.replicas().get(0))) {
                 PartitionDraft draft = new PartitionDraft(partition);
                 LeaderElection.electPreferred(cluster, draft);
                 cluster.put(key, draft);

@@ -7,7 +7,6 @@ import io.tidemark.engine.request.RequestContext;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.DrillCommands;
 import io.tidemark.metadata.command.MetadataFormatException;
-import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.v1.ChangeDrillRequest;
 import io.tidemark.v1.ChangeDrillResponse;
 import io.tidemark.v1.DrillAction;
@@ -32,7 +31,7 @@ public final class DrillRequests {
             DrillCommands.ChangeDrill command = DrillCommands.read(request);
             response.setCanaryTopic(command.canaryTopic());
             // Below the feature level, the controller may be too old to explain its refusal.
-            done = backend.submit(command, backend.metadata().image().featureLevel() < FeatureLevel.DRILLS);
+            done = backend.submit(command, backend.metadata().image().featureLevel() < command.requiredLevel());
             if (command.action() != DrillAction.DRILL_ACTION_RENEW) {
                 done = backend.audited(context, request, done, false);
             }
