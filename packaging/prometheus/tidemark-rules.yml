@@ -66,6 +66,15 @@ groups:
           summary: "{{ $value }} partitions are under-replicated"
           runbook_url: docs/operations/alerts.md#tidemarkpartitionsunderreplicated
 
+      - alert: TidemarkPartitionsInOneSite
+        expr: max by (cluster) (tidemark_cluster_partitions_one_site) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} partitions are in sync in one site only"
+          runbook_url: docs/operations/alerts.md#tidemarkpartitionsinonesite
+
       - alert: TidemarkNodeDown
         expr: up{job="tidemark"} == 0
         for: 5m

@@ -14,8 +14,10 @@ import { href } from "./location.js";
  *   replicas: number[], isr: number[], adding: number[], minIsr: number}} Partition
  * @typedef {{id: number, address: string, rack: string, state: string, leaders: number, replicas: number,
  *   inSync: number}} Broker
+ * @typedef {{rack: string, primary: boolean, brokers: number, brokersUp: number, leaders: number, partitions: number,
+ *   inSync: number}} Site
  * @typedef {{id: string, controller: number, brokers: Broker[], topics: number, partitions: number,
- *   states: Record<PartitionState, number>}} Cluster
+ *   states: Record<PartitionState, number>, sites: Site[]}} Cluster
  */
 
 export const PARTITION_STATES = /** @type {const} */ ({

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 import { brokerBadge, clusterStats } from "../lib/cluster.js";
-import { bar, card, notice, table, tag } from "../lib/components.js";
+import { badge, bar, card, notice, table, tag } from "../lib/components.js";
 import { h } from "../lib/dom.js";
 import { findingGroup } from "../lib/findings.js";
 import { UNKNOWN, bytes, count } from "../lib/format.js";
 import { href } from "../lib/location.js";
 import { panel } from "../lib/panel.js";
-/** @import { Cluster } from "../lib/cluster.js" */
+/** @import { Cluster, Site } from "../lib/cluster.js" */
 /** @import { FindingGroup } from "../lib/findings.js" */
 /** @import { Long } from "../lib/format.js" */
 /** @import { View } from "../lib/panel.js" */
@@ -15,7 +15,7 @@ import { panel } from "../lib/panel.js";
 export const overview = () => [
   panel({ route: "cluster", everyMs: 1000 }, clusterStats),
   panel({ route: "health", everyMs: 3000 }, health),
-  panel({ route: "cluster", everyMs: 1000 }, brokerTable),
+  panel({ route: "cluster", everyMs: 1000 }, (cluster) => [siteTable(cluster), brokerTable(cluster)]),
   panel({ route: "disks", everyMs: 10_000 }, diskTable),
 ];
 
@@ -26,6 +26,26 @@ function health(groups) {
     "The quorum, brokers and partitions have no problems. ",
     h("a", { href: href("protection") }, "See which failures each topic would survive."),
   ]);
+}
+
+/** @param {Cluster} cluster */
+function siteTable({ sites, controller, partitions }) {
+  if (!sites.length) return false;
+  const rows = table(sites, "", [
+    ["Site", ({ rack, primary }) => [h("strong", {}, rack), primary && tag("primary")]],
+    // Without a controller no failure is recorded.
+    ["State", (site) => (controller < 0 ? UNKNOWN : siteBadge(site))],
+    ["Brokers up", ({ brokersUp, brokers }) => `${brokersUp} of ${brokers}`, "number"],
+    ["Leaders", ({ leaders }) => bar(count(leaders), leaders, partitions), "number"],
+    ["In sync", ({ inSync, partitions: all }) => bar(`${count(inSync)} of ${count(all)}`, inSync, all), "number"],
+  ]);
+  return card("Sites", rows);
+}
+
+/** @param {Site} site */
+function siteBadge({ brokersUp, inSync, partitions }) {
+  if (brokersUp === 0) return badge("bad", "down");
+  return inSync < partitions ? badge("warn", "out of sync") : badge("good", "in sync");
 }
 
 /** @param {Cluster} cluster */

@@ -66,7 +66,8 @@ class AlertRulesTest {
     @Test
     void everyAlertHasAFaultInThePrometheusTest() throws IOException {
         String test = Packaged.read("system-tests/src/test/java/io/tidemark/monitoring/PrometheusAlertsTest.java")
-                + Packaged.read("system-tests/src/test/java/io/tidemark/monitoring/QueueAlertsTest.java");
+                + Packaged.read("system-tests/src/test/java/io/tidemark/monitoring/QueueAlertsTest.java")
+                + Packaged.read("system-tests/src/test/java/io/tidemark/monitoring/SiteAlertsTest.java");
         String awaited = String.join(",", find("awaitFiring\\(([^)]+)\\)", test));
 
         assertThat(find("\"(\\w+)\"", awaited))

@@ -7,16 +7,19 @@ import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.PartitionRecord;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
  * The brokers and partition counts that every page shows.
  *
  * @param states the number of partitions in each state; each partition counts once, by its worst problem
+ * @param sites the primary first; empty unless the cluster spans two sites
  */
 record ClusterTotals(
         String id,
@@ -24,7 +27,11 @@ record ClusterTotals(
         List<Broker> brokers,
         int topics,
         int partitions,
-        Map<PartitionRow.State, Integer> states) {
+        Map<PartitionRow.State, Integer> states,
+        List<Site> sites) {
+    /** {@code inSync} of the {@code partitions} with a replica in the site have an in-sync one there. */
+    record Site(String rack, boolean primary, int brokers, int brokersUp, int leaders, int partitions, int inSync) {}
+
     record Broker(int id, String address, String rack, String state, int leaders, int replicas, int inSync) {}
 
     static ClusterTotals of(Topology topology) {
@@ -56,7 +63,40 @@ record ClusterTotals(
                 brokers,
                 topology.topics().size(),
                 partitions.size(),
-                states);
+                states,
+                sites(cluster, partitions));
+    }
+
+    private static List<Site> sites(DescribeClusterResponse cluster, List<PartitionRecord> partitions) {
+        if (cluster.getPrimaryRack().isEmpty()) {
+            return List.of();
+        }
+        Stream<String> racks = cluster.getBrokersList().stream()
+                .map(BrokerDescription::getRack)
+                .sorted();
+        return Stream.concat(Stream.of(cluster.getPrimaryRack()), racks)
+                .filter(rack -> !rack.isEmpty())
+                .distinct()
+                .map(rack -> site(rack, cluster, partitions))
+                .toList();
+    }
+
+    private static Site site(String rack, DescribeClusterResponse cluster, List<PartitionRecord> partitions) {
+        List<BrokerDescription> brokers = cluster.getBrokersList().stream()
+                .filter(broker -> broker.getRack().equals(rack))
+                .toList();
+        List<Integer> ids = brokers.stream().map(BrokerDescription::getBrokerId).toList();
+        ToIntFunction<Function<PartitionRecord, List<Integer>>> having = role -> (int) partitions.stream()
+                .filter(partition -> !Collections.disjoint(role.apply(partition), ids))
+                .count();
+        return new Site(
+                rack,
+                rack.equals(cluster.getPrimaryRack()),
+                brokers.size(),
+                (int) brokers.stream().filter(broker -> !broker.getFenced()).count(),
+                having.applyAsInt(partition -> List.of(partition.getLeader())),
+                having.applyAsInt(PartitionRecord::getReplicasList),
+                having.applyAsInt(PartitionRecord::getIsrList));
     }
 
     private static <K> Map<K, Integer> count(

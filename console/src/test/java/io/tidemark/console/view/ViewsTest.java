@@ -47,6 +47,27 @@ class ViewsTest {
     }
 
     @Test
+    void theSitesAreListedWithThePrimaryFirst() {
+        DescribeClusterResponse.Builder cluster = DescribeClusterResponse.newBuilder();
+        cluster.addBrokersBuilder().setBrokerId(1).setRack("east");
+        cluster.addBrokersBuilder().setBrokerId(2).setRack("west").setFenced(true);
+        cluster.getBrokersBuilderList()
+                .forEach(broker ->
+                        broker.getEndpointBuilder().setHost("localhost").setPort(1));
+        TopicDescription.Builder topic = TopicDescription.newBuilder().setName("orders");
+        topic.addPartitionsBuilder().addReplicas(2).addReplicas(1).addIsr(1).setLeader(1);
+        List<TopicDescription> topics = List.of(topic.build());
+
+        assertThat(ClusterTotals.of(Topology.of(cluster.build(), topics)).sites())
+                .isEmpty();
+        assertThat(ClusterTotals.of(Topology.of(cluster.setPrimaryRack("west").build(), topics))
+                        .sites())
+                .containsExactly(
+                        new ClusterTotals.Site("west", true, 1, 0, 0, 1, 0),
+                        new ClusterTotals.Site("east", false, 1, 1, 1, 1, 1));
+    }
+
+    @Test
     void aTimeInTheFutureHasNoAgeAndIsNotRecent() {
         assertThat(recordedAt(1_000, 2_000).backup()).isEqualTo(new BackupsView.Backup(1_000, 1_000L, true));
         assertThat(recordedAt(3_000, 2_000).backup()).isEqualTo(new BackupsView.Backup(3_000, 0L, true));

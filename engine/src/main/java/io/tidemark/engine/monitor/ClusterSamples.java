@@ -12,6 +12,7 @@ import io.tidemark.metadata.image.Demotion;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.BalancerWait;
 import io.tidemark.v1.RestoreDrillResult;
@@ -43,6 +44,9 @@ public final class ClusterSamples {
                                 < each.replicas().size() - each.adding().size()));
         out.add(Metric.CLUSTER_PARTITIONS_AT_MIN_ISR, count(all, ClusterSamples::isAtMinimum));
         out.add(Metric.CLUSTER_PARTITIONS_UNDER_MIN_ISR, count(all, each -> !acceptsWrites(each)));
+        out.add(
+                Metric.CLUSTER_PARTITIONS_ONE_SITE,
+                Sites.primary(image) == null ? 0 : count(all, each -> isInOneSite(image, each)));
         out.add(
                 Metric.CLUSTER_PARTITIONS_REASSIGNING,
                 count(all, each -> !each.adding().isEmpty() || !each.removing().isEmpty()));
@@ -129,6 +133,22 @@ public final class ClusterSamples {
                 && isr.stream()
                         .anyMatch(lost -> !partition.meetsMinimum(
                                 isr.stream().filter(id -> !id.equals(lost)).toList()));
+    }
+
+    /** A partition that was placed in one site has lost nothing; {@link Metric#PARTITIONS_RACK_BROKEN} and the doctor cover it. */
+    private static boolean isInOneSite(ClusterImage image, PartitionImage partition) {
+        Stream<Integer> settled =
+                partition.replicas().stream().filter(id -> !partition.adding().contains(id));
+        return partition.hasLeader() && sitesOf(image, partition.isr().stream()) < 2 && sitesOf(image, settled) > 1;
+    }
+
+    private static long sitesOf(ClusterImage image, Stream<Integer> brokerIds) {
+        return brokerIds
+                .flatMap(id -> Stream.ofNullable(image.brokers().get(id)))
+                .map(BrokerImage::rack)
+                .filter(rack -> !rack.isEmpty())
+                .distinct()
+                .count();
     }
 
     private static int inSync(PartitionImage partition) {

@@ -31,6 +31,8 @@ public enum Metric {
             Section.CLUSTER,
             "tidemark_cluster_partitions_under_min_isr",
             "Partitions that reject acks=all writes, including leaderless ones"),
+    CLUSTER_PARTITIONS_ONE_SITE(
+            Section.CLUSTER, "tidemark_cluster_partitions_one_site", "Partitions in sync in only one of two sites"),
     CLUSTER_PARTITIONS_REASSIGNING(
             Section.CLUSTER, "tidemark_cluster_partitions_reassigning", "Partitions with a reassignment in progress"),
     PARTITIONS_RACK_BROKEN(

@@ -47,6 +47,30 @@ class ClusterSamplesTest {
     }
 
     @Test
+    void countsThePartitionsThatASiteHasLeft() throws IOException {
+        ClusterImage racks = image(
+                broker(1, "east"),
+                topic(
+                        inSync(1, 2),
+                        inSync(2, 3),
+                        inSync(1),
+                        inSync(),
+                        Fixtures.partition(List.of(2, 3), List.of(1), -1)));
+        var sites = new ClusterImage(
+                9,
+                "cluster",
+                racks.brokers().plus(2, broker(2, "west")).plus(3, broker(3, "west")),
+                racks.topics(),
+                racks.topicIds(),
+                TreePMap.singleton("primary.rack", "east"),
+                0,
+                racks.featureLevel());
+
+        assertThat(series(ClusterSamples.of(sites, 0, 10))).contains("cluster_partitions_one_site 2.0");
+        assertThat(series(ClusterSamples.of(racks, 0, 10))).contains("cluster_partitions_one_site 0.0");
+    }
+
+    @Test
     void theLimitHidesNeitherTheOldestBackupNorAFailedDrill() throws IOException {
         var users = new TopicImage(new UUID(2, 2), "users", List.of(inSync(1)), new TreeMap<>());
         var oldest = new BackupCommands.Result(

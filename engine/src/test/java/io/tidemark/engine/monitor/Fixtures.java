@@ -26,12 +26,16 @@ final class Fixtures {
     private Fixtures() {}
 
     static BrokerImage broker(int id) {
+        return broker(id, "");
+    }
+
+    static BrokerImage broker(int id, String rack) {
         return new BrokerImage(
                 id,
                 BROKER_EPOCH,
                 TOPIC,
                 new Endpoint("localhost", id),
-                "",
+                rack,
                 TOPIC,
                 false,
                 false,
