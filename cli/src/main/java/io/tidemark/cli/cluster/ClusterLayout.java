@@ -28,8 +28,15 @@ import org.jspecify.annotations.Nullable;
  * @param clusterId cluster id
  * @param nodes nodes by id
  * @param isSecure whether it was created with TLS and ACLs
+ * @param hasTwoSites whether it was created across two sites
  */
-public record ClusterLayout(Path directory, String clusterId, List<LocalNode> nodes, boolean isSecure) {
+public record ClusterLayout(
+        Path directory, String clusterId, List<LocalNode> nodes, boolean isSecure, boolean hasTwoSites) {
+    /** A cluster in one site. */
+    public ClusterLayout(Path directory, String clusterId, List<LocalNode> nodes, boolean isSecure) {
+        this(directory, clusterId, nodes, isSecure, false);
+    }
+
     /** Plans a new cluster; nothing is written yet. */
     static ClusterLayout plan(Path directory, String clusterId, PortPlan ports) {
         Path absolute = directory.toAbsolutePath().normalize();
@@ -48,7 +55,30 @@ public record ClusterLayout(Path directory, String clusterId, List<LocalNode> no
 
     /** The same plan with TLS and ACLs. */
     ClusterLayout secured() {
-        return new ClusterLayout(directory, clusterId, nodes, true);
+        return new ClusterLayout(directory, clusterId, nodes, true, hasTwoSites);
+    }
+
+    /** The same plan with the racks and roles of {@link LocalSites}. */
+    ClusterLayout acrossTwoSites() {
+        return new ClusterLayout(directory, clusterId, nodes, isSecure, true);
+    }
+
+    /** The nodes of a site; none unless the cluster has two. */
+    public List<LocalNode> site(String rack) {
+        return nodes.stream().filter(node -> rack.equals(rackOf(node))).toList();
+    }
+
+    @Nullable
+    String rackOf(LocalNode node) {
+        return hasTwoSites ? LocalSites.rackOf(node) : null;
+    }
+
+    boolean isBroker(LocalNode node) {
+        return !hasTwoSites || LocalSites.isBroker(node);
+    }
+
+    List<LocalNode> brokers() {
+        return nodes.stream().filter(this::isBroker).toList();
     }
 
     /** Whether a directory holds a cluster. */
@@ -71,7 +101,13 @@ public record ClusterLayout(Path directory, String clusterId, List<LocalNode> no
             }
             boolean isSecure =
                     json.has("secure") && json.getAsJsonPrimitive("secure").getAsBoolean();
-            return new ClusterLayout(absolute, json.get("clusterId").getAsString(), List.copyOf(nodes), isSecure);
+            boolean hasTwoSites =
+                    json.has("twoSites") && json.getAsJsonPrimitive("twoSites").getAsBoolean();
+            if (hasTwoSites && nodes.size() != LocalSites.NODE_COUNT) {
+                throw new IllegalStateException("two sites have five nodes");
+            }
+            return new ClusterLayout(
+                    absolute, json.get("clusterId").getAsString(), List.copyOf(nodes), isSecure, hasTwoSites);
         } catch (NullPointerException | ClassCastException | IllegalStateException | NumberFormatException e) {
             throw CommandException.failed(ClusterDirectory.file(absolute) + " is damaged: restore it, or start a new"
                     + " cluster in another directory");
@@ -107,12 +143,12 @@ public record ClusterLayout(Path directory, String clusterId, List<LocalNode> no
 
     /** Where clients find the cluster. */
     public String bootstrap() {
-        return nodes.stream().map(LocalNode::address).collect(Collectors.joining(","));
+        return brokers().stream().map(LocalNode::address).collect(Collectors.joining(","));
     }
 
     /** Where Kafka clients find the cluster; null if no node serves them. */
     public @Nullable String kafkaBootstrap() {
-        List<String> addresses = nodes.stream()
+        List<String> addresses = brokers().stream()
                 .map(LocalNode::kafkaAddress)
                 .filter(Objects::nonNull)
                 .toList();
@@ -133,13 +169,16 @@ public record ClusterLayout(Path directory, String clusterId, List<LocalNode> no
                 clusterId,
                 bootstrap(),
                 isSecure,
+                hasTwoSites,
                 nodes.stream().map(LocalNode::toJson).toList());
     }
 
-    private record Stored(String clusterId, String bootstrap, boolean secure, List<LocalNode.Stored> nodes) {}
+    private record Stored(
+            String clusterId, String bootstrap, boolean secure, boolean twoSites, List<LocalNode.Stored> nodes) {}
 
     private String properties(LocalNode node) {
         List<VoterAddress> voters = nodes.stream()
+                .filter(each -> !hasTwoSites || LocalSites.isVoter(each))
                 .map(each -> NodeLayout.voter(each.nodeId(), LocalNode.HOST, each.quorumPort(), each.clientPort()))
                 .toList();
         Map<String, String> settings = new NodeLayout(node.nodeId(), node.address(), node.dataDirectory(), voters)
@@ -148,7 +187,12 @@ public record ClusterLayout(Path directory, String clusterId, List<LocalNode> no
                 .settings();
         settings.put("auto.create.topics.enable", "true");
         settings.put("group.initial.rebalance.delay.ms", "0");
-        if (node.kafkaPort() != 0 && node.kafkaPort() != node.clientPort()) {
+        if (hasTwoSites) {
+            settings.put("broker.rack", LocalSites.rackOf(node));
+        }
+        if (!isBroker(node)) {
+            settings.put("process.roles", "quorum");
+        } else if (node.kafkaPort() != 0 && node.kafkaPort() != node.clientPort()) {
             settings.put("kafka.listener", LocalNode.HOST + ":" + node.kafkaPort());
         }
         return "# Written by `tidemark cluster start`. Changes take effect when the node restarts.\n"

@@ -63,6 +63,12 @@ final class ClusterStart implements Callable<Integer> {
                     + " whose certificate the other commands use.")
     private boolean secure;
 
+    @Option(
+            names = "--two-sites",
+            description = "Create five nodes: two brokers in each of the racks east and west, and a voter in a third."
+                    + " Sets primary.rack=east.")
+    private boolean twoSites;
+
     @Mixin
     private OutputOptions output = new OutputOptions();
 
@@ -77,6 +83,9 @@ final class ClusterStart implements Callable<Integer> {
         int started = cluster.startAll();
         try {
             cluster.awaitReady(cluster.layout().nodes(), session.terminal()::news);
+            if (twoSites) {
+                cluster.declareSites();
+            }
         } catch (CommandException e) {
             session.terminal().news("some nodes may still be running: stop them with 'tidemark cluster stop'");
             throw e;
@@ -86,7 +95,10 @@ final class ClusterStart implements Callable<Integer> {
     }
 
     private LocalCluster create() throws IOException {
-        int nodes = nodeCount == null ? DEFAULT_NODES : nodeCount;
+        int nodes = nodeCount != null ? nodeCount : twoSites ? LocalSites.NODE_COUNT : DEFAULT_NODES;
+        if (twoSites && nodes != LocalSites.NODE_COUNT) {
+            throw CommandException.usage("--two-sites creates " + LocalSites.NODE_COUNT + " nodes: omit --nodes");
+        }
         if (nodes < 1 || nodes > MOST_NODES) {
             throw CommandException.usage("--nodes must be 1 to " + MOST_NODES + ", not " + nodes);
         }
@@ -96,11 +108,22 @@ final class ClusterStart implements Callable<Integer> {
                 ? ports.withKafkaOnClientPorts()
                 : ports.withKafka(kafkaPort);
         ports.requireFree();
-        Home home = Home.ofLauncher();
         Path path = directory.path();
         ClusterLayout layout = ClusterLayout.plan(path, ClusterIds.random(), ports);
+        layout = twoSites ? layout.acrossTwoSites() : layout;
         return LocalCluster.create(
-                secure ? layout.secured() : layout, new NodeSettings(settings), home, session.clients(), NodeLife.OWN);
+                secure ? layout.secured() : layout,
+                settingsFor(layout),
+                Home.ofLauncher(),
+                session.clients(),
+                NodeLife.OWN);
+    }
+
+    private NodeSettings settingsFor(ClusterLayout layout) {
+        if (layout.hasTwoSites() && settings.containsKey("broker.rack")) {
+            throw CommandException.usage("--set cannot change broker.rack, which names the two sites: omit it");
+        }
+        return new NodeSettings(settings);
     }
 
     private LocalCluster reopen() throws IOException {
@@ -109,6 +132,10 @@ final class ClusterStart implements Callable<Integer> {
             throw CommandException.usage(
                     directory.path() + " contains a cluster that was created without --secure:"
                             + " use another --dir, or secure it by rolling restarts (see docs/operations/securing-a-cluster.md)");
+        }
+        if (twoSites && !cluster.layout().hasTwoSites()) {
+            throw CommandException.usage(directory.path()
+                    + " contains a cluster that was created without --two-sites: use another --dir for a new one");
         }
         int nodes = cluster.layout().nodes().size();
         if (nodeCount != null && nodeCount != nodes) {
@@ -127,7 +154,7 @@ final class ClusterStart implements Callable<Integer> {
                     directory.path() + " contains a cluster that was not created with this --kafka-port:"
                             + " omit it, and set kafka.listener in each node's node.properties");
         }
-        new NodeSettings(settings).saveIn(cluster.layout().nodes());
+        settingsFor(cluster.layout()).saveIn(cluster.layout().nodes());
         return cluster;
     }
 

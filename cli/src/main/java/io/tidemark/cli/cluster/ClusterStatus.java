@@ -39,7 +39,7 @@ public record ClusterStatus(ClusterLayout layout, int controllerId, List<NodeSta
                 layout.isSecure() ? new LocalSecurity(layout).locations() : null,
                 controllerId,
                 isHealthy(),
-                nodes.stream().map(ClusterStatus::nodeJson).toList());
+                nodes.stream().map(this::nodeJson).toList());
     }
 
     record Result(
@@ -52,7 +52,7 @@ public record ClusterStatus(ClusterLayout layout, int controllerId, List<NodeSta
             boolean healthy,
             List<NodeJson> nodes) {}
 
-    private static NodeJson nodeJson(NodeStatus status) {
+    private NodeJson nodeJson(NodeStatus status) {
         LocalNode node = status.node();
         return new NodeJson(
                 node.nodeId(),
@@ -62,7 +62,8 @@ public record ClusterStatus(ClusterLayout layout, int controllerId, List<NodeSta
                 node.quorumAddress(),
                 node.metricsAddress(),
                 node.directory().toString(),
-                node.logFile().toString());
+                node.logFile().toString(),
+                layout.rackOf(node));
     }
 
     record NodeJson(
@@ -73,7 +74,8 @@ public record ClusterStatus(ClusterLayout layout, int controllerId, List<NodeSta
             String quorumAddress,
             String metricsAddress,
             String directory,
-            String log) {}
+            String log,
+            @Json.OmitNull @Nullable String rack) {}
 
     void print(Terminal terminal) {
         terminal.line("Cluster " + layout.clusterId() + " in " + layout.directory());
@@ -89,6 +91,9 @@ public record ClusterStatus(ClusterLayout layout, int controllerId, List<NodeSta
                     status.node().metricsAddress());
         }
         table.print(terminal);
+        if (layout.hasTwoSites()) {
+            terminal.line(LocalSites.SUMMARY);
+        }
         String kafka = layout.kafkaBootstrap();
         if (kafka != null) {
             terminal.line("Kafka clients connect to " + kafka);

@@ -37,7 +37,7 @@ final class ClusterWatch {
 
     /** The state now, as the first node that responds sees it. */
     ClusterStatus now() {
-        for (LocalNode node : layout.nodes()) {
+        for (LocalNode node : layout.brokers()) {
             Optional<DescribeClusterResponse> view = viewOf(node);
             if (view.isPresent()) {
                 return status(view.get());
@@ -52,7 +52,7 @@ final class ClusterWatch {
         if (!nodes.stream().allMatch(ReadinessProbe::isReady)) {
             return false;
         }
-        for (LocalNode node : nodes) {
+        for (LocalNode node : nodes.stream().filter(layout::isBroker).toList()) {
             Optional<DescribeClusterResponse> view = viewOf(node);
             if (view.isEmpty() || !areUp(nodes, view.get())) {
                 return false;
@@ -61,7 +61,22 @@ final class ClusterWatch {
         return true;
     }
 
-    private static boolean areUp(List<LocalNode> nodes, DescribeClusterResponse view) {
+    /** Whether every broker knows that the cluster spans two sites. */
+    boolean knowsPrimaryEverywhere() {
+        return layout.brokers().stream().allMatch(node -> viewOf(node)
+                .filter(view -> !view.getPrimaryRack().isEmpty())
+                .isPresent());
+    }
+
+    /** An admin client that starts at these addresses; the caller closes it. */
+    Admin admin(String bootstrap) {
+        Map<String, String> settings = new HashMap<>(ClusterDirectory.clientSettings(layout.directory()));
+        settings.put("bootstrap.servers", bootstrap);
+        settings.put("default.api.timeout.ms", layout.isSecure() ? TLS_ANSWER_TIMEOUT_MS : ANSWER_TIMEOUT_MS);
+        return clients.admin(new ClientConfig(settings));
+    }
+
+    private boolean areUp(List<LocalNode> nodes, DescribeClusterResponse view) {
         return view.getControllerId() >= 0 && nodes.stream().allMatch(node -> state(node, true, view) == NodeState.up);
     }
 
@@ -69,10 +84,7 @@ final class ClusterWatch {
         if (NodeProcess.find(node).isEmpty() || !isListening(node)) {
             return Optional.empty();
         }
-        Map<String, String> settings = new HashMap<>(ClusterDirectory.clientSettings(layout.directory()));
-        settings.put("bootstrap.servers", node.address());
-        settings.put("default.api.timeout.ms", layout.isSecure() ? TLS_ANSWER_TIMEOUT_MS : ANSWER_TIMEOUT_MS);
-        try (Admin admin = clients.admin(new ClientConfig(settings))) {
+        try (Admin admin = admin(node.address())) {
             return Optional.of(admin.describeCluster());
         } catch (TidemarkException e) {
             if (e.code() == ErrorCode.ERROR_CODE_AUTHENTICATION_FAILED) {
@@ -109,7 +121,7 @@ final class ClusterWatch {
         return ReadinessProbe.isReady(node) ? NodeState.up : NodeState.starting;
     }
 
-    private static NodeState state(LocalNode node, boolean hasProcess, DescribeClusterResponse view) {
+    private NodeState state(LocalNode node, boolean hasProcess, DescribeClusterResponse view) {
         if (!hasProcess) {
             return NodeState.down;
         }
@@ -118,6 +130,6 @@ final class ClusterWatch {
                 return broker.getFenced() ? NodeState.fenced : stateByItself(node);
             }
         }
-        return NodeState.starting;
+        return layout.isBroker(node) ? NodeState.starting : stateByItself(node);
     }
 }

@@ -5,6 +5,8 @@ import io.tidemark.cli.terminal.Clients;
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.Home;
 import io.tidemark.cli.terminal.TemporaryDirectory;
+import io.tidemark.client.TidemarkException;
+import io.tidemark.client.admin.Admin;
 import io.tidemark.metadata.ratis.DirectoryFormat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class LocalCluster {
     private static final Duration START_LIMIT = Duration.ofMinutes(2);
     private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
+    private static final Duration DECLARE_LIMIT = Duration.ofSeconds(30);
     private static final Duration POLL = Duration.ofMillis(50);
     /** When and how often a long wait is reported to the user. */
     private static final Duration NEWS_INTERVAL = Duration.ofSeconds(5);
@@ -65,6 +68,34 @@ public final class LocalCluster {
             throws IOException {
         layout.create(settings);
         return new LocalCluster(layout, home, clients, life);
+    }
+
+    /** As {@link #create}, for five nodes on free ports across two sites. Once they are ready, {@link #declareSites}. */
+    public static LocalCluster createTwoSites(Path directory, Home home, Clients clients, NodeLife life)
+            throws IOException {
+        ClusterLayout layout =
+                ClusterLayout.plan(directory, ClusterIds.random(), PortPlan.anyFree(LocalSites.NODE_COUNT));
+        return create(layout.acrossTwoSites(), new NodeSettings(Map.of()), home, clients, life);
+    }
+
+    /** Sets {@code primary.rack} unless it is set, and waits until every broker knows it. All nodes must be ready. */
+    public void declareSites() {
+        long deadlineNanos = System.nanoTime() + DECLARE_LIMIT.toNanos();
+        String problem = "not every broker has learned it";
+        while (!watch.knowsPrimaryEverywhere()) {
+            if (System.nanoTime() - deadlineNanos > 0) {
+                throw CommandException.failed("cannot set primary.rack: " + problem);
+            }
+            try (Admin admin = watch.admin(layout.bootstrap())) {
+                if (admin.describeCluster().getPrimaryRack().isEmpty()) {
+                    admin.alterConfigs("", Map.of("primary.rack", LocalSites.PRIMARY), List.of());
+                }
+            } catch (TidemarkException e) {
+                // A new cluster is ready before it has its feature level and the racks of its voters.
+                problem = String.valueOf(e.getMessage());
+            }
+            LockSupport.parkNanos(POLL.toNanos());
+        }
     }
 
     /** What it consists of. */

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The data of the bank demo. Each record of {@code payments} is an order, {@code FROM TO AMOUNT}. One of the {@link Tellers} books it as two
@@ -84,18 +85,22 @@ record Bank(Clients clients, ClientConfig config, String prefix) {
         return prefix + "ledger";
     }
 
+    String group() {
+        return prefix + "tellers";
+    }
+
     ClientConfig groupConfig() {
-        return config.with("group.id", prefix + "tellers")
+        return config.with("group.id", group())
                 .with("enable.auto.commit", "false")
                 .with("auto.offset.reset", "earliest");
     }
 
     /** Creates the topics and writes the orders. */
-    void open() {
+    void open(int replicationFactor) {
         try (Admin admin = clients.admin(config);
                 Producer producer = clients.producer(config)) {
-            admin.createTopic(payments(), TELLERS, DemoPlan.REPLICATION_FACTOR, Map.of());
-            admin.createTopic(ledger(), DemoPlan.PARTITION_COUNT, DemoPlan.REPLICATION_FACTOR, Map.of());
+            admin.createTopic(payments(), TELLERS, replicationFactor, Map.of());
+            admin.createTopic(ledger(), DemoPlan.PARTITION_COUNT, replicationFactor, Map.of());
             Random random = new Random();
             IntStream.range(0, PAYMENTS)
                     .mapToObj(number -> producer.send(record(
@@ -109,8 +114,8 @@ record Bank(Clients clients, ClientConfig config, String prefix) {
     }
 
     /** The debit and the credit of an order. */
-    List<ProducerRecord> bookings(ConsumerRecord order) {
-        return Booking.of(order).stream()
+    List<ProducerRecord> bookings(int partition, long offset, byte @Nullable [] order) {
+        return Booking.of(partition, offset, order).stream()
                 .map(booking -> record(
                         ledger(),
                         (int) (booking.account % DemoPlan.PARTITION_COUNT),
@@ -119,9 +124,9 @@ record Bank(Clients clients, ClientConfig config, String prefix) {
     }
 
     private record Booking(long payment, long account, long change) {
-        static List<Booking> of(ConsumerRecord order) {
+        static List<Booking> of(int partition, long offset, byte @Nullable [] order) {
             long[] fields = fields(order);
-            long payment = order.offset() * TELLERS + order.partition();
+            long payment = offset * TELLERS + partition;
             return List.of(new Booking(payment, fields[0], -fields[2]), new Booking(payment, fields[1], fields[2]));
         }
     }
@@ -133,12 +138,12 @@ record Bank(Clients clients, ClientConfig config, String prefix) {
         long[] positions = new long[TELLERS];
         try (GroupConsumer consumer = clients.groupConsumer(groupConfig())) {
             read(consumer, ledger(), record -> {
-                long[] fields = fields(record);
+                long[] fields = fields(record.value());
                 booked.computeIfAbsent(fields[0], absent -> new ArrayList<>())
                         .add(new Booking(fields[0], fields[1], fields[2]));
             });
             read(consumer, payments(), order -> {
-                List<Booking> expected = Booking.of(order);
+                List<Booking> expected = Booking.of(order.partition(), order.offset(), order.value());
                 List<Booking> found = booked.getOrDefault(expected.get(0).payment, List.of());
                 if (found.size() == expected.size() && found.containsAll(expected)) {
                     whole.add(expected.get(0).payment);
@@ -192,9 +197,9 @@ record Bank(Clients clients, ClientConfig config, String prefix) {
                 List.of());
     }
 
-    private static long[] fields(ConsumerRecord record) {
+    private static long[] fields(byte @Nullable [] value) {
         return Pattern.compile(" ")
-                .splitAsStream(new String(Objects.requireNonNull(record.value()), StandardCharsets.UTF_8))
+                .splitAsStream(new String(Objects.requireNonNull(value), StandardCharsets.UTF_8))
                 .mapToLong(Long::parseLong)
                 .toArray();
     }

@@ -60,7 +60,7 @@ final class BankDemo {
         try (DemoCluster target = DemoCluster.create(plan, session);
                 ObjectStore store = new DirectoryStore(source.directory().resolve("backup"))) {
             Bank west = start("west", target.nodes());
-            east.open();
+            east.open(DemoPlan.REPLICATION_FACTOR);
             try (Admin admin = session.clients().admin(west.config())) {
                 admin.mirrors()
                         .create(MirrorSpec.newBuilder()
@@ -174,7 +174,7 @@ final class BankDemo {
         return audit.payments();
     }
 
-    private static void await(String goal, BooleanSupplier condition) {
+    static void await(String goal, BooleanSupplier condition) {
         long deadlineMs = MonotonicClock.nowMs() + WAIT_LIMIT_MS;
         while (!condition.getAsBoolean()) {
             if (MonotonicClock.nowMs() > deadlineMs) {

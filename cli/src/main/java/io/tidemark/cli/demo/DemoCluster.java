@@ -37,14 +37,20 @@ final class DemoCluster implements AutoCloseable {
     }
 
     static DemoCluster create(DemoPlan plan, Session session) throws IOException {
+        return create(plan, session, false);
+    }
+
+    static DemoCluster create(DemoPlan plan, Session session, boolean hasTwoSites) throws IOException {
         Path directory = TemporaryDirectory.create("tidemark-demo-");
         try {
-            LocalCluster nodes = LocalCluster.create(
-                    directory,
-                    PortPlan.anyFree(DemoPlan.NODE_COUNT),
-                    Home.ofLauncher(),
-                    session.clients(),
-                    NodeLife.ATTACHED);
+            LocalCluster nodes = hasTwoSites
+                    ? LocalCluster.createTwoSites(directory, Home.ofLauncher(), session.clients(), NodeLife.ATTACHED)
+                    : LocalCluster.create(
+                            directory,
+                            PortPlan.anyFree(DemoPlan.NODE_COUNT),
+                            Home.ofLauncher(),
+                            session.clients(),
+                            NodeLife.ATTACHED);
             DemoCluster cluster = new DemoCluster(directory, nodes, plan.keepsFiles(), session);
             Runtime.getRuntime().addShutdownHook(cluster.hook);
             return cluster;

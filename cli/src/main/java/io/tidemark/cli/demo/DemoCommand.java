@@ -34,6 +34,7 @@ import picocli.CommandLine.Spec;
             "  tidemark demo --scenario mirror      keep Kafka clients running through a lost site",
             "  tidemark demo --scenario bank        keep transactions whole through disasters",
             "  tidemark demo --scenario tier        keep more than the disks hold",
+            "  tidemark demo --scenario two-sites   lose a site of one cluster, and no record",
             "  tidemark demo --input /var/log/syslog --records 100000",
             "  tidemark demo --victim controller -o json",
             "  tidemark demo --failovers 10 --median-below 1000"
@@ -111,11 +112,11 @@ public final class DemoCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         DemoPlan plan = plan();
         Narrator narrator = new Narrator(session.terminal(), output.isJson());
-        if (scenario != Scenario.bank && scenario != Scenario.tier) {
+        if (!generatesPayments() && scenario != Scenario.tier) {
             narrator.tell(
                     "input", String.format(Locale.ROOT, "%s, %,d lines to write", plan.input(), plan.recordCount()));
         }
-        try (DemoCluster cluster = DemoCluster.create(plan, session)) {
+        try (DemoCluster cluster = DemoCluster.create(plan, session, scenario == Scenario.two_sites)) {
             try {
                 return switch (scenario) {
                     case replication -> run(plan, narrator, cluster);
@@ -123,6 +124,7 @@ public final class DemoCommand implements Callable<Integer> {
                     case bank -> new BankDemo(plan, session, narrator).run(cluster);
                     case mirror -> new MirrorDemo(plan, session, narrator).run(cluster, output.isJson());
                     case tier -> new TierDemo(plan, session, narrator, cluster).run();
+                    case two_sites -> new TwoSitesDemo(plan, session, narrator, cluster).run();
                 };
             } catch (CommandException | TidemarkException e) {
                 if (cluster.isInterrupted()) {
@@ -154,6 +156,10 @@ public final class DemoCommand implements Callable<Integer> {
         return report.isProven() ? ExitCode.OK : ExitCode.ERROR;
     }
 
+    private boolean generatesPayments() {
+        return scenario == Scenario.bank || scenario == Scenario.two_sites;
+    }
+
     private void rejectOptionsOfOtherScenarios() {
         for (String option : List.of("--victim", "--failovers", "--median-below")) {
             if (scenario != Scenario.replication
@@ -163,11 +169,11 @@ public final class DemoCommand implements Callable<Integer> {
             }
         }
         for (String option : List.of("--input", "--records", "--pace")) {
-            if (scenario == Scenario.bank
+            if (generatesPayments()
                     && spec != null
                     && spec.commandLine().getParseResult().hasMatchedOption(option)) {
                 throw CommandException.usage(
-                        option + " does not apply to --scenario bank, which generates its payments");
+                        option + " does not apply to --scenario " + scenario + ", which generates its payments");
             }
         }
         for (String option : List.of("--records", "--pace")) {

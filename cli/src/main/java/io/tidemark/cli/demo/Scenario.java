@@ -12,5 +12,13 @@ enum Scenario {
     /** Transactions stay whole through a killed broker, a lost site and a restore. */
     bank,
     /** A topic outgrows what its nodes keep on disk, and one node is lost with its disk. */
-    tier
+    tier,
+    /** One cluster across two sites loses one, under a transactional Kafka application. */
+    two_sites;
+
+    /** The name on the command line. */
+    @Override
+    public String toString() {
+        return name().replace('_', '-');
+    }
 }

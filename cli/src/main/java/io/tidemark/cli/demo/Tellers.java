@@ -14,10 +14,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.KafkaException;
+import org.jspecify.annotations.Nullable;
 
 /** One thread for each partition of the orders. A transaction books a few payments and commits their offsets. */
 final class Tellers implements AutoCloseable {
@@ -26,6 +29,8 @@ final class Tellers implements AutoCloseable {
     private static final long PROGRESS_LIMIT_MS = 120_000;
 
     private final Bank bank;
+    private final @Nullable String kafkaBootstrap;
+    private final AtomicLong restarts = new AtomicLong();
     private final AtomicLong booked = new AtomicLong();
     private final NavigableMap<Long, Long> begunAtMs = new ConcurrentSkipListMap<>();
     private final NavigableMap<Long, Long> acknowledgedAtMs = new ConcurrentSkipListMap<>();
@@ -33,8 +38,15 @@ final class Tellers implements AutoCloseable {
     private volatile boolean closed;
     private volatile String lastFailure = "none";
 
+    /** Tellers with Tidemark's client. */
     Tellers(Bank bank) {
+        this(bank, null);
+    }
+
+    /** Tellers with Apache Kafka's client, unless {@code kafkaBootstrap} is null. */
+    Tellers(Bank bank, @Nullable String kafkaBootstrap) {
         this.bank = bank;
+        this.kafkaBootstrap = kafkaBootstrap;
         this.threads = IntStream.range(0, Bank.TELLERS)
                 .mapToObj(partition -> new Thread(() -> work(partition), "demo-teller"))
                 .toList();
@@ -59,6 +71,22 @@ final class Tellers implements AutoCloseable {
         return begunAtMs.headMap(timeMs, true).values().stream().reduce(0L, Long::sum);
     }
 
+    /** How often a teller failed and started again. */
+    long restarts() {
+        return restarts.get();
+    }
+
+    /** The longest time without an acknowledged commit that ended after a time. */
+    long longestPauseMsSince(long timeMs) {
+        long longestMs = 0;
+        long previousMs = Objects.requireNonNullElse(acknowledgedAtMs.floorKey(timeMs), timeMs);
+        for (long atMs : acknowledgedAtMs.tailMap(timeMs, false).keySet()) {
+            longestMs = Math.max(longestMs, atMs - previousMs);
+            previousMs = atMs;
+        }
+        return longestMs;
+    }
+
     /** Waits until this many more are booked. */
     void book(int payments, Narrator narrator) {
         long goal = booked() + payments;
@@ -79,8 +107,13 @@ final class Tellers implements AutoCloseable {
     private void work(int partition) {
         while (!closed) {
             try {
-                work(new TopicPartition(bank.payments(), partition));
-            } catch (TidemarkException failure) {
+                if (kafkaBootstrap == null) {
+                    work(new TopicPartition(bank.payments(), partition));
+                } else {
+                    workWithKafka(kafkaBootstrap, partition);
+                }
+            } catch (TidemarkException | KafkaException failure) {
+                restarts.incrementAndGet();
                 lastFailure = String.valueOf(failure.getMessage());
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
@@ -100,22 +133,39 @@ final class Tellers implements AutoCloseable {
                 if (!polled.isEmpty()) {
                     producer.begin();
                     polled.stream()
-                            .flatMap(order -> bank.bookings(order).stream())
+                            .flatMap(order -> bank.bookings(order.partition(), order.offset(), order.value()).stream())
                             .forEach(booking -> {
                                 var unused = producer.send(booking);
                             });
                     producer.sendOffsets(
                             Map.of(orders, new OffsetAndMetadata(consumer.position(orders))), consumer.groupMetadata());
-                    begunAtMs.merge(System.currentTimeMillis(), (long) polled.size(), Long::sum);
-                    producer.commit();
-                    acknowledgedAtMs.merge(System.currentTimeMillis(), (long) polled.size(), Long::sum);
-                    booked.addAndGet(polled.size());
+                    commit(polled.size(), producer::commit);
                 }
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
         } finally {
             producer.close(POLL);
         }
+    }
+
+    private void workWithKafka(String bootstrap, int number) {
+        try (KafkaTeller teller = new KafkaTeller(bank, bootstrap, number)) {
+            teller.start();
+            while (!closed) {
+                int payments = teller.prepare();
+                if (payments > 0) {
+                    commit(payments, teller::commit);
+                }
+                LockSupport.parkNanos(PAUSE_NANOS);
+            }
+        }
+    }
+
+    private void commit(long payments, Runnable commit) {
+        begunAtMs.merge(System.currentTimeMillis(), payments, Long::sum);
+        commit.run();
+        acknowledgedAtMs.merge(System.currentTimeMillis(), payments, Long::sum);
+        booked.addAndGet(payments);
     }
 
     /** Lets the open transactions end, or time out if the cluster is gone. */

@@ -53,6 +53,50 @@ class ClusterLayoutTest {
     }
 
     @Test
+    void twoSitesHaveAVoterEachAndAThirdThatServesNoClients() throws IOException {
+        ClusterLayout layout = ClusterLayout.plan(directory, "the-cluster", PortPlan.of(5, 9092, new Random(1)))
+                .acrossTwoSites();
+
+        layout.create();
+
+        assertThat(ClusterLayout.read(directory)).isEqualTo(layout);
+        assertThat(layout.site("west")).extracting(LocalNode::nodeId).containsExactly(3, 4);
+        assertThat(layout.bootstrap()).contains(":9095").doesNotContain(":9096");
+        assertThat(Files.readAllLines(layout.node(2).configFile()))
+                .contains("broker.rack=east", "process.roles=broker");
+        assertThat(Files.readAllLines(layout.node(3).configFile()))
+                .contains("broker.rack=west", "process.roles=broker,quorum");
+        assertThat(Files.readAllLines(layout.node(5).configFile()))
+                .contains("broker.rack=third", "process.roles=quorum");
+    }
+
+    @Test
+    void twoSitesRefuseOptionsAndDirectoriesThatContradictThem() throws IOException {
+        assertThat(startTwoSites("--nodes=3")).contains("omit --nodes");
+        assertThat(startTwoSites("--set=broker.rack=a")).contains("broker.rack");
+        create();
+        assertThat(startTwoSites("--nodes=3")).contains("created without --two-sites");
+    }
+
+    private void installHome() throws IOException {
+        System.setProperty("tidemark.home", directory.toString());
+        for (String file :
+                List.of("jvm.options", "jvm-24.options", "jvm-small.options", "logback.xml", "logging.properties")) {
+            Files.createDirectories(directory.resolve("conf"));
+            Files.writeString(directory.resolve("conf").resolve(file), "");
+        }
+    }
+
+    private String startTwoSites(String option) throws IOException {
+        installHome();
+        CommandRun run = CommandRun.of(
+                new FakeCluster(), "cluster", "start", "--two-sites", "--base-port=0", "--dir=" + directory, option);
+        System.clearProperty("tidemark.home");
+        assertThat(run.exitCode()).as(run.err()).isEqualTo(2);
+        return run.err();
+    }
+
+    @Test
     void aSecuredClusterHasPrivateClientSettingsThatKafkaCanRead() throws IOException {
         Path odd = directory.resolve("a b\\c");
         ClusterLayout layout = ClusterLayout.plan(odd, "the-cluster", PortPlan.of(1, 9092, new Random(1)))
@@ -195,12 +239,7 @@ class ClusterLayoutTest {
 
     @Test
     void findsEveryNodeDownWithoutProcessesAndEndsWith3() throws IOException {
-        System.setProperty("tidemark.home", directory.toString());
-        for (String file :
-                List.of("jvm.options", "jvm-24.options", "jvm-small.options", "logback.xml", "logging.properties")) {
-            Files.createDirectories(directory.resolve("conf"));
-            Files.writeString(directory.resolve("conf").resolve(file), "");
-        }
+        installHome();
         create();
 
         CommandRun run =
