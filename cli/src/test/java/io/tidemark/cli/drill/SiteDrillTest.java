@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(180)
-@Tag("ci")
+@Tag("full")
 class SiteDrillTest {
     private static final List<String> RACKS = List.of("east", "west", "east", "west", "third");
 

@@ -45,7 +45,7 @@ class SiteMaintenanceTest {
                 image.brokers(),
                 image.topics(),
                 image.topicIds(),
-                image.clusterConfigs().plus(Sites.PRIMARY_RACK, "east"),
+                image.clusterConfigs().plus(Sites.PRIMARY_RACK, "east").plus(Sites.SECONDARY_RACK, "west"),
                 image.nextProducerId(),
                 FeatureLevel.LATEST);
     }
