@@ -94,6 +94,9 @@ final class RawFetches {
                 .setOwner(partition.owner())
                 .setFetchOffset(from.offset());
         routes.leaderEpochOf(partition).ifPresent(wanted::setCurrentLeaderEpoch);
+        if (from.copiedAt() != null) {
+            wanted.setCopiedAt(from.copiedAt());
+        }
         return from.lastEpoch() < 0 ? wanted : wanted.setLastFetchedEpoch(from.lastEpoch());
     }
 

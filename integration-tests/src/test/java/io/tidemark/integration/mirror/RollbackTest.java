@@ -261,6 +261,46 @@ class RollbackTest {
         }
     }
 
+    /** The link never reads the source again, and one of the clusters no longer has the last batch before the fork. */
+    @Test
+    void aFailbackListsWhatARollbackReplacedAfterCleanupHasRemovedTheEvidence(@TempDir Path directory)
+            throws IOException {
+        List<String> lost = List.of("lost-compacted", "lost-trimmed");
+        List<String> kept = List.of("kept-compacted", "kept-trimmed");
+        List<String> topics = Stream.concat(lost.stream(), kept.stream()).toList();
+        try (LinkSite source = new LinkSite(1, SETTINGS);
+                LinkSite target = new LinkSite(1, SETTINGS)) {
+            topics.forEach(topic -> source.create(topic, "a"));
+            kept.forEach(topic -> write(source, topic, "b", "c"));
+            DiskCopy disk = copyDisk(source, directory);
+            lost.forEach(topic -> write(source, topic, "b", "c"));
+            target.mirrors.create(source.spec("dr").clearTopics().build());
+            topics.forEach(topic -> target.awaitRecords(topic, "a", "b", "c"));
+            target.pause("dr");
+
+            putBack(source, disk);
+            lost.forEach(topic -> write(source, topic, "x", "y"));
+            write(source, "lost-compacted", "y", "z");
+            write(source, "kept-compacted", "c", "z");
+            write(source, "kept-trimmed", "z");
+            for (String topic : List.of("lost-compacted", "kept-compacted")) {
+                source.admin.alterConfigs(topic, COMPACTED, List.of());
+                awaitCompacted(source, topic, 2, 3);
+            }
+            target.mirrors.failover("dr");
+            target.admin.deleteRecords(
+                    Map.of(new TopicPartition("lost-trimmed", 0), 3L, new TopicPartition("kept-trimmed", 0), 3L));
+
+            assertThat(target.mirrors.failback("dr").getLink().getTailsList())
+                    .extracting(tail -> tail.getTopic() + " from " + tail.getForkOffset())
+                    .containsExactlyInAnyOrder(
+                            "lost-compacted from 0",
+                            "lost-trimmed from 0",
+                            "kept-compacted from 3",
+                            "kept-trimmed from 3");
+        }
+    }
+
     private static void awaitFenced(LinkSite source, LinkSite target, String name) {
         LinkSite.eventually(() -> {
             assertThat(source.topic(name).getStatus().getState()).isEqualTo(TOPIC_STATE_READ_ONLY);

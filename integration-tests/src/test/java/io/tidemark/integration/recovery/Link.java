@@ -16,7 +16,6 @@ import io.tidemark.v1.MirrorProblemKind;
 import io.tidemark.v1.MirrorSpec;
 import io.tidemark.v1.MirrorSwitch;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -43,9 +42,6 @@ final class Link {
     MirrorDescription plan = MirrorDescription.getDefaultInstance();
 
     long plannedMs;
-
-    /** The source's partitions whose copies have stopped because it lost their records. */
-    final Set<Causes.Partition> truncated = new HashSet<>();
 
     /** The link exists on its present target from before this time. */
     long sinceMs;

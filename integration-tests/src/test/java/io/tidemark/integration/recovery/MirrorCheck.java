@@ -81,9 +81,6 @@ final class MirrorCheck {
             NotYet.unless(
                     isTrue(WarningCode.valueOf(reason.get().getStopCode()), link, source, copy, partition),
                     "partition " + partition + " of " + copy + " has stopped without a cause: " + reason.get());
-            if (reason.get().getStopCode().equals(WarningCode.SOURCE_TRUNCATED.name())) {
-                link.truncated.add(new Causes.Partition(source.id(), partition));
-            }
         } else if (!link.isPaused(copy) && partition < source.logs().size()) {
             Log wanted = source.log(partition);
             Log found = copy.log(partition);
@@ -236,10 +233,6 @@ final class MirrorCheck {
         assertThat(keepers)
                 .as("topics that keep offset %d of partition %d of %s", offset, partition, old)
                 .isNotEmpty();
-        if (isHiddenDivergence(link, old, partition, offset)) {
-            world.tally.add("rollback hidden from a failback");
-            return;
-        }
         assertThat(link.row().getTailsList())
                 .as("the tail with offset %d of partition %d of %s", offset, partition, old)
                 .anyMatch(tail -> keepers.contains(tail.getKeptAs())
@@ -247,22 +240,6 @@ final class MirrorCheck {
                         && tail.getForkOffset() <= offset
                         && offset < tail.getEndOffset());
         world.tally.add("unmirrored record kept");
-    }
-
-    /**
-     * Only a copier checks the source's terms. If it has not stopped, a failback has just the last batch before the fork to show a
-     * rollback, and cleanup may have removed that.
-     */
-    private boolean isHiddenDivergence(Link link, Topic old, int partition, int offset) {
-        Log promoted = world.model(link.target)
-                .named(old.name())
-                .map(topic -> topic.log(partition))
-                .orElse(Log.EMPTY);
-        return !link.truncated.contains(new Causes.Partition(old.id(), partition))
-                && offset >= world.causes.lostFrom(old.listing(), partition)
-                && offset < promoted.end()
-                && (world.causes.isCompacted(old.listing())
-                        || promoted.entries().get(offset).isRemovable());
     }
 
     private List<Topic> selectedOriginals(Link link) {

@@ -152,22 +152,11 @@ class MirrorExcusesTest extends InventedWorld {
     }
 
     @Test
-    void aFailbackMayKeepARecordUnlistedOnlyWhereCleanupHidesARollback() {
-        rollBackPartitionZero();
-        assertReported(() -> failBack(replacedFromOne(0), logs.get(1)));
-        world.causes.onCompacted(original, false);
-
-        failBack(replacedFromOne(0), logs.get(1));
-        assertReported(() -> failBack(logs.get(0), replacedFromOne(1)));
-        assertReported(() -> failBack(entries("other", 3), logs.get(1)));
-    }
-
-    @Test
-    void aFailbackMustListWhatARollbackReplacedIfTheCopyHadStopped() {
+    void aFailbackMustListWhatARollbackReplacedEvenInACompactedTopic() {
         rollBackPartitionZero();
         world.causes.onCompacted(original, false);
-        stop(0, WarningCode.SOURCE_TRUNCATED);
 
+        failBack(logs.get(0), logs.get(1));
         assertReported(() -> failBack(replacedFromOne(0), logs.get(1)));
     }
 

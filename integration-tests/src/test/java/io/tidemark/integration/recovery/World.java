@@ -108,7 +108,6 @@ final class World implements AutoCloseable {
                         model(side).deleted.stream().map(SiteModel.Deletion::topic))
                 .toList();
         model(side).rollBack();
-        links.forEach(link -> link.truncated.clear());
         for (Topic topic : before) {
             Topic after = model(side).topics.get(topic.id());
             if (after != null && topic.listing().isWritable()) {

@@ -97,20 +97,28 @@ final class Failback implements AutoCloseable {
         SourceControl source = control.get();
         Map<Integer, AtFork> forks = new TreeMap<>();
         for (List<Integer> chunk : Tasks.chunks(request.partitions(), TopicFollower.CHUNK)) {
-            List<Optional<AtFork>> reads = Tasks.map(pool, chunk, number -> readFork(source, request.match(), number));
+            List<Optional<AtFork>> reads = Tasks.map(pool, chunk, number -> readFork(source, request, number));
             IntStream.range(0, chunk.size())
                     .forEach(i -> reads.get(i).ifPresent(read -> forks.put(chunk.get(i), read)));
         }
         return forks;
     }
 
-    private Optional<AtFork> readFork(SourceControl source, SwitchedTopics.Match match, int number) {
+    private Optional<AtFork> readFork(SourceControl source, ReadForks request, int number) {
+        SwitchedTopics.Match match = request.match();
         long offset = Math.max(0, match.local().forkOffset(number) - 1);
         return isLate()
                 ? Optional.empty()
                 : Optional.of(AtFork.of(
-                        source.read(match.source(), number, offset, 1).response(),
-                        target.read(match.local(), number, offset, 1)));
+                        source.read(
+                                        match.source(),
+                                        number,
+                                        offset,
+                                        1,
+                                        request.copiedAt().get(number))
+                                .response(),
+                        target.read(match.local(), number, offset, 1),
+                        match.local().forkOffset(number)));
     }
 
     private ReverseMirrorRequest markSurvivors(MarkSurvivors mark) {

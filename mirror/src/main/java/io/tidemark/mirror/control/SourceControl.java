@@ -32,6 +32,7 @@ import io.tidemark.v1.CommittedOffset;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.GroupListing;
+import io.tidemark.v1.HistoryPosition;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorNameClaim;
@@ -312,8 +313,17 @@ final class SourceControl implements AutoCloseable {
 
     /** Reads stored batches, at least one, and waits briefly for a leader. The offset may be out of range. Thread-safe. */
     ReadResult read(TopicDescription topic, int partition, long offset, int maxBytes) {
-        List<ReadPosition> position = List.of(
-                new ReadPosition(new TransferPartition(topic.getName(), topic.getTopicId(), partition), offset));
+        return read(topic, partition, offset, maxBytes, null);
+    }
+
+    /** The same, and the response says what the source has lost of that position. */
+    ReadResult read(
+            TopicDescription topic, int partition, long offset, int maxBytes, @Nullable HistoryPosition copiedAt) {
+        List<ReadPosition> position = List.of(new ReadPosition(
+                new TransferPartition(topic.getName(), topic.getTopicId(), partition),
+                offset,
+                ReadPosition.NO_EPOCH,
+                copiedAt));
         for (int attempt = 1; ; attempt++) {
             ReadResult read = Tasks.await(transfer()
                             .fetch(position, new ReadLimits(0, maxBytes, maxBytes))

@@ -62,6 +62,7 @@ import io.tidemark.mirror.sync.internal.switches.SwitchRequest.SendRedirect;
 import io.tidemark.mirror.sync.internal.switches.SwitchRequest.StoreStayingNames;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.FetchedPartition;
+import io.tidemark.v1.HistoryPosition;
 import io.tidemark.v1.ImportRequest;
 import io.tidemark.v1.ImportResponse;
 import io.tidemark.v1.MirrorLink;
@@ -286,14 +287,23 @@ final class SimSwitchCalls {
         Map<Integer, AtFork> forks = new TreeMap<>();
         return Wire.each(request.partitions(), number -> {
                     long offset = Math.max(0, promoted.forkOffset(number) - 1);
-                    return read(request.match().source(), number, offset, 1).thenCompose(old -> follower.inside()
-                            .callLeader(
-                                    broker,
-                                    follower.local(),
-                                    promoted.name(),
+                    TopicDescription source = request.match().source();
+                    HistoryPosition copiedAt =
+                            request.copiedAt().getOrDefault(number, HistoryPosition.getDefaultInstance());
+                    return atSource(
+                                    source,
                                     number,
-                                    leader -> Wire.read(leader, Uuids.toBytes(promoted.topicId()), number, offset, 1))
-                            .thenAccept(own -> forks.put(number, AtFork.of(old, own))));
+                                    leader -> Wire.read(leader, source.getTopicId(), number, offset, 1, copiedAt))
+                            .thenCompose(old -> follower.inside()
+                                    .callLeader(
+                                            broker,
+                                            follower.local(),
+                                            promoted.name(),
+                                            number,
+                                            leader -> Wire.read(
+                                                    leader, Uuids.toBytes(promoted.topicId()), number, offset, 1))
+                                    .thenAccept(own ->
+                                            forks.put(number, AtFork.of(old, own, promoted.forkOffset(number)))));
                 })
                 .thenApply(done -> forks);
     }

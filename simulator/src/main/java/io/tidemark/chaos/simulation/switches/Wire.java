@@ -27,6 +27,7 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchResponse;
 import io.tidemark.v1.FetchedPartition;
+import io.tidemark.v1.HistoryPosition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -130,12 +131,18 @@ final class Wire {
     /** A transfer fetch at a leader. It fails unless it succeeds or is out of range. */
     static CompletableFuture<FetchedPartition> read(
             SimBroker leader, ByteString topicId, int partition, long offset, int maxBytes) {
+        return read(leader, topicId, partition, offset, maxBytes, HistoryPosition.getDefaultInstance());
+    }
+
+    static CompletableFuture<FetchedPartition> read(
+            SimBroker leader, ByteString topicId, int partition, long offset, int maxBytes, HistoryPosition copiedAt) {
         FetchRequest.Builder request =
                 FetchRequest.newBuilder().setTransfer(true).setMaxBytes(maxBytes);
         request.addPartitionsBuilder()
                 .setTopicId(topicId)
                 .setPartition(partition)
                 .setFetchOffset(offset)
+                .setCopiedAt(copiedAt)
                 .setMaxBytes(maxBytes);
         CompletableFuture<FetchedPartition> result = new CompletableFuture<>();
         var call = leader.requests().fetch().fetch(RequestContext.LOCAL, request.build(), new Responder<>() {

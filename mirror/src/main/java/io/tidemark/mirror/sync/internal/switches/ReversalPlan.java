@@ -22,6 +22,7 @@ import io.tidemark.mirror.sync.internal.switches.SwitchRequest.ReadFeatureLevel;
 import io.tidemark.mirror.sync.internal.switches.SwitchRequest.ReadForks;
 import io.tidemark.mirror.sync.internal.switches.SwitchRequest.Readers;
 import io.tidemark.mirror.sync.internal.switches.SwitchedTopics.Match;
+import io.tidemark.v1.HistoryPosition;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionRecord;
 import io.tidemark.v1.ReverseMirrorRequest;
@@ -156,7 +157,11 @@ final class ReversalPlan<T> {
                 .filter(number -> match.local().forkOffset(number) >= lowestFork)
                 .boxed()
                 .toList();
-        return ask(new ReadForks(match, numbers), next);
+        Map<Integer, HistoryPosition> copiedAt = new TreeMap<>();
+        numbers.stream()
+                .filter(number -> copier(match, number).hasSourcePosition())
+                .forEach(number -> copiedAt.put(number, copier(match, number).getSourcePosition()));
+        return ask(new ReadForks(match, numbers, copiedAt), next);
     }
 
     /** Why a partition's records below the fork may not be common to both clusters; empty if they all are. */
@@ -237,8 +242,11 @@ final class ReversalPlan<T> {
 
     private long tailStart(Match match, int number, @Nullable AtFork read) {
         long fork = match.local().forkOffset(number);
-        return fork <= 0 || read == null
-                ? Math.max(0, fork)
+        if (fork <= 0 || read == null) {
+            return Math.max(0, fork);
+        }
+        return read.isRolledBack()
+                ? Math.min(fork, Math.max(0, read.old().startOffset()))
                 : CommonPrefix.tailStart(
                         fork, endsOf(match.source()).get(number), read.old(), read.promoted(), copier(match, number));
     }

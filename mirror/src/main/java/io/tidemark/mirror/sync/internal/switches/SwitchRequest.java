@@ -5,8 +5,11 @@ import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.mirror.source.SourceTopic;
 import io.tidemark.mirror.sync.CommonPrefix;
 import io.tidemark.mirror.sync.TopicSync;
+import io.tidemark.record.Batches;
+import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.ChangeMirror;
 import io.tidemark.v1.FetchedPartition;
+import io.tidemark.v1.HistoryPosition;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPartitionStatus;
@@ -15,6 +18,9 @@ import io.tidemark.v1.ReverseMirrorRequest;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicStatus;
+import io.tidemark.v1.TransferInfo;
+import io.tidemark.wire.FieldBytes;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -149,22 +155,47 @@ public sealed interface SwitchRequest<R> {
     /** A topic's effective {@code cleanup.policy}; empty if it was omitted. */
     record ReadCleanupPolicy(String topic) implements SwitchRequest<String> {}
 
-    /** Reads both clusters' logs at the offset before each fork, or at 0. The response lacks the omitted partitions. */
-    record ReadForks(SwitchedTopics.Match match, List<Integer> partitions)
+    /**
+     * Reads both clusters' logs at the offset before each fork, or at 0. The response lacks the omitted partitions.
+     *
+     * @param copiedAt the old source's position that each partition's copier has stored, if any
+     */
+    record ReadForks(SwitchedTopics.Match match, List<Integer> partitions, Map<Integer, HistoryPosition> copiedAt)
             implements SwitchRequest<Map<Integer, AtFork>> {}
 
     /**
      * A partition in the response to {@link ReadForks}.
      *
      * @param maySplitTransaction whether a transaction of the old source may span the fork
+     * @param isRolledBack whether the old source's controller terms show that it has replaced records below the fork
      */
-    record AtFork(CommonPrefix.Side old, CommonPrefix.Side promoted, boolean maySplitTransaction) {
+    record AtFork(
+            CommonPrefix.Side old, CommonPrefix.Side promoted, boolean maySplitTransaction, boolean isRolledBack) {
         /** From a transfer fetch in each cluster. */
-        public static AtFork of(FetchedPartition old, FetchedPartition promoted) {
+        public static AtFork of(FetchedPartition old, FetchedPartition promoted, long fork) {
+            // A placeholder of the old source lies within one leader epoch, and so on one side of every stop. One of
+            // the promoted
+            // partition that spans the fork has the time of a batch that was never copied.
+            long oldMs = arrivalMs(old, Long.MAX_VALUE);
+            long promotedMs = arrivalMs(promoted, fork);
+            TransferInfo info = old.getTransfer();
             return new AtFork(
                     CommonPrefix.Side.of(old),
                     CommonPrefix.Side.of(promoted),
-                    old.getTransfer().getMayEndInTransaction());
+                    info.getMayEndInTransaction(),
+                    info.hasLostAfterMs()
+                            && oldMs != promotedMs
+                            && Math.max(oldMs, promotedMs) > info.getLostAfterMs());
+        }
+
+        /** When the first batch arrived, even if compaction has emptied it; -1 if there is none that ends by that offset. */
+        private static long arrivalMs(FetchedPartition read, long endOffset) {
+            List<ByteBuffer> batches = Batches.split(FieldBytes.inPlace(read.getBatches()));
+            return batches.isEmpty()
+                            || read.getTransfer().getArrivalTimesMsCount() == 0
+                            || RecordBatch.endOffset(batches.get(0)) > endOffset
+                    ? -1
+                    : read.getTransfer().getArrivalTimesMs(0);
         }
     }
 
