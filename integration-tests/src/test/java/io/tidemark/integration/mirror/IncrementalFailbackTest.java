@@ -18,6 +18,7 @@ import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.client.consumer.GroupConsumer;
 import io.tidemark.client.producer.TransactionalProducer;
 import io.tidemark.integration.kafka.DataClients;
+import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.ElectionKind;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorTail;
@@ -169,10 +170,11 @@ class IncrementalFailbackTest {
         east.write("stock", "other");
         failOver("stock", "w");
 
-        assertThat(west.failBackIncrementally("stock").getFullCopiesList())
-                .singleElement()
-                .asString()
-                .contains("logs differ");
+        assertThat(west.failBackIncrementally("stock").getFindingsList())
+                .satisfiesExactly(copied -> assertThat(copied.getMessage()).contains("logs differ"), inexact -> {
+                    assertThat(inexact.getCode()).isEqualTo(WarningCode.UNMIRRORED_LIST_INEXACT.name());
+                    assertThat(inexact.getSubjectsList()).containsExactly("stock-0");
+                });
         east.awaitRecords("stock", "a", "b", "w");
         east.awaitRecords("stock.diverged.1", "a", "other");
         assertThat(west.mirrors.describe("stock").getLink().getTailsList())

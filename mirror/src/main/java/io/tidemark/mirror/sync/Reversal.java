@@ -16,6 +16,7 @@ import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.text.internal.MirrorWarnings;
+import io.tidemark.text.internal.Names;
 import io.tidemark.text.internal.StreamsState;
 import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.ChangeMirror;
@@ -48,6 +49,7 @@ public final class Reversal {
     private final Set<String> taken;
     private final ReverseMirrorRequest.Builder request = ReverseMirrorRequest.newBuilder();
     private final List<String> overrunGaps = new ArrayList<>();
+    private final List<String> listedBelowFork = new ArrayList<>();
     private int unlistedTails;
     private int unlistedFullCopies;
 
@@ -103,6 +105,11 @@ public final class Reversal {
         addHold(promoted);
         checkGap(promoted, sourceEnds);
         setAside(origin.getTopicId(), origin.getTopic(), sourceEnds, tailStarts::get);
+        for (int partition = 0; partition < sourceEnds.size(); partition++) {
+            if (tailStarts.get(partition) < Math.min(promoted.forkOffset(partition), sourceEnds.get(partition))) {
+                listedBelowFork.add(origin.getTopic() + "-" + partition);
+            }
+        }
     }
 
     /** Whether the reversed link copies a promoted topic under the name of its source topic. */
@@ -226,6 +233,15 @@ public final class Reversal {
         if (!overrunGaps.isEmpty()) {
             MirrorWarnings.addOfReversal(
                     complete.getLinkBuilder(), StreamsState.gapTooSmall("The old source", overrunGaps));
+        }
+        if (!listedBelowFork.isEmpty()) {
+            MirrorWarnings.addOfReversal(
+                    complete.getLinkBuilder(),
+                    WarningCode.UNMIRRORED_LIST_INEXACT.of(
+                            listedBelowFork,
+                            "The old source may have replaced mirrored records of " + Names.brief(listedBelowFork)
+                                    + ", as after a start from older data, so all its records there are listed. This cluster may have"
+                                    + " the first ones too. Compare them before you replay any, or you duplicate them."));
         }
         if (unlistedFullCopies > 0) {
             MirrorWarnings.addOfReversal(
