@@ -185,6 +185,19 @@ class IncrementalFailbackTest {
     }
 
     @Test
+    void aFailbackNamesTheListedRecordsThatTheOldSourceHasDeleted() {
+        mirror(east, "clicks");
+        east.write("clicks", "e1", "e2");
+        east.admin.deleteRecords(Map.of(new TopicPartition("clicks", 0), 3L));
+        failOver("clicks", "w");
+
+        assertThat(west.failBackIncrementally("clicks").getFindingsList())
+                .filteredOn(finding -> finding.getCode().equals(WarningCode.UNMIRRORED_RECORDS_DELETED.name()))
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.getSubjectsList()).containsExactly("clicks-0"));
+    }
+
+    @Test
     void aTopicIsCopiedInFullIfATruncationWouldCutOffAnAbortMarker() {
         east.create("loans");
         try (TransactionalProducer first =

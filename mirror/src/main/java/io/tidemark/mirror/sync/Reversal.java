@@ -50,6 +50,7 @@ public final class Reversal {
     private final ReverseMirrorRequest.Builder request = ReverseMirrorRequest.newBuilder();
     private final List<String> overrunGaps = new ArrayList<>();
     private final List<String> listedBelowFork = new ArrayList<>();
+    private final List<String> deletedTails = new ArrayList<>();
     private int unlistedTails;
     private int unlistedFullCopies;
 
@@ -154,6 +155,11 @@ public final class Reversal {
         }
     }
 
+    /** Reports that a partition of the old source no longer has the first of its unmirrored records. */
+    public void addDeletedTail(String name, int partition) {
+        deletedTails.add(name + "-" + partition);
+    }
+
     /** Only now is the old source's final end known. A position at the resume offset is not recognized either. */
     private void checkGap(TopicImage promoted, List<Long> sourceEnds) {
         OffsetGap gap = OffsetGaps.ofLastFork(promoted.status()).orElse(OffsetGap.getDefaultInstance());
@@ -233,6 +239,15 @@ public final class Reversal {
         if (!overrunGaps.isEmpty()) {
             MirrorWarnings.addOfReversal(
                     complete.getLinkBuilder(), StreamsState.gapTooSmall("The old source", overrunGaps));
+        }
+        if (!deletedTails.isEmpty()) {
+            MirrorWarnings.addOfReversal(
+                    complete.getLinkBuilder(),
+                    WarningCode.UNMIRRORED_RECORDS_DELETED.of(
+                            deletedTails,
+                            "Retention or a trim on the old source has already deleted unmirrored records of "
+                                    + Names.brief(deletedTails)
+                                    + ". NAME.diverged.N lacks them, so only a backup of the old source can have them."));
         }
         if (!listedBelowFork.isEmpty()) {
             MirrorWarnings.addOfReversal(

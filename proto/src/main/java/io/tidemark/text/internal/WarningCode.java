@@ -118,6 +118,8 @@ public enum WarningCode {
     TOPICS_ONLY_ON_OLD_SOURCE(WARNING_SEVERITY_WARNING),
     /** The list of unmirrored records is incomplete, or has some that both clusters have. Compare before you replay or delete. */
     UNMIRRORED_LIST_INEXACT(WARNING_SEVERITY_WARNING),
+    /** Retention or a trim on the old source deleted listed records before the failback. Restore them from a backup of that cluster. */
+    UNMIRRORED_RECORDS_DELETED(WARNING_SEVERITY_WARNING),
     /** The reversed link replaces a durability config of the old source. To keep the value, set it here too. */
     DURABILITY_REPLACED(WARNING_SEVERITY_WARNING),
     /** The old source cannot read this cluster, or needs credentials for it. Check {@code --reverse-source} and its credentials. */

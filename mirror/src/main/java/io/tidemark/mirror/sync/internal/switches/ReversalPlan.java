@@ -154,7 +154,8 @@ final class ReversalPlan<T> {
 
     private Next<T> readForks(Match match, long lowestFork, Function<Map<Integer, AtFork>, Next<T>> next) {
         List<Integer> numbers = partitions(match)
-                .filter(number -> match.local().forkOffset(number) >= lowestFork)
+                .filter(number -> match.local().forkOffset(number)
+                        >= (endsOf(match.source()).get(number) > 0 ? 0 : lowestFork))
                 .boxed()
                 .toList();
         Map<Integer, HistoryPosition> copiedAt = new TreeMap<>();
@@ -237,6 +238,11 @@ final class ReversalPlan<T> {
                 .mapToObj(number -> tailStart(match, number, forks.get(number)))
                 .toList();
         reversal.addRenamed(match.local(), endsOf(match.source()), starts);
+        forks.forEach((number, read) -> {
+            if (read.old().startOffset() > match.local().forkOffset(number)) {
+                reversal.addDeletedTail(match.source().getName(), number);
+            }
+        });
         return nextTopic();
     }
 
