@@ -28,6 +28,9 @@ final class LaterStarts {
     private static final int LINES_MAX = 20;
 
     private final Map<TopicPartition, Long> starts = new TreeMap<>();
+    /** Where a restore without the tier begins. */
+    private final Map<TopicPartition, Long> plannedStarts = new TreeMap<>();
+
     private final List<String> lines = new ArrayList<>();
     private final List<PlanWarning> omissions = new ArrayList<>();
 
@@ -47,8 +50,9 @@ final class LaterStarts {
     void add(TopicPlan topic, int number, long startOffset) {
         TopicPartition partition = new TopicPartition(topic.destination().name(), number);
         starts.put(partition, startOffset);
-        lines.add(partition + " begins at offset " + startOffset + " instead of "
-                + topic.partitions().get(number).startOffset());
+        long planned = topic.partitions().get(number).startOffset();
+        plannedStarts.put(partition, planned);
+        lines.add(partition + " begins at offset " + startOffset + " instead of " + planned);
     }
 
     /** Moves the groups up to the starts. Below them, a consumer would reset its position, by default to the end. */
@@ -60,7 +64,8 @@ final class LaterStarts {
             offsets.forEach((partition, offset) -> {
                 long start = starts.getOrDefault(partition, 0L);
                 if (offset.offset() < start) {
-                    skipped.add(partition + " (offsets " + offset.offset() + " to " + (start - 1) + ")");
+                    long first = Math.max(offset.offset(), plannedStarts.getOrDefault(partition, 0L));
+                    skipped.add(partition + " (offsets " + first + " to " + (start - 1) + ")");
                     raised.put(partition, new OffsetAndMetadata(start, OptionalInt.empty(), offset.metadata()));
                 }
             });

@@ -31,6 +31,7 @@ class ExpiredTakeoverTest {
                 east.awaitRemote(topic, 0, 40);
             }
             east.run(0, "group reset slow --topic lagging --to earliest --yes");
+            east.run(0, "topic trim lagging --before 2 --yes");
             east.run(0, "topic alter full --set retention.bytes=650000");
             east.run(0, "topic alter lagging --set retention.bytes=650000");
             east.run(0, "topic alter trimmed --set retention.bytes=1000000");
@@ -63,7 +64,8 @@ class ExpiredTakeoverTest {
             assertThat(west.run(0, restore + " --topic full --old-cluster-stopped --yes"))
                     .contains("taken over from the tier", "full-0 begins at offset");
             assertThat(west.read("full")).endsWith(kept.toArray(String[]::new)).hasSizeLessThan(60);
-            assertThat(west.run(3, restore + " --topic lagging --yes")).contains("Incomplete: Group slow");
+            assertThat(west.run(3, restore + " --topic lagging --yes"))
+                    .contains("Incomplete: Group slow", "lagging-0 (offsets 2 to ");
             assertThat(west.run(0, restore + " --topic trimmed --yes")).contains("trimmed-0 is copied from the backup");
             assertThat(west.read("trimmed")).isEqualTo(trimmed);
             assertThat(west.run(0, restore + " --topic lowered")).contains("lowered-0 is copied from the backup");
