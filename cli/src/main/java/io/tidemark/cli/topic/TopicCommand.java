@@ -4,6 +4,7 @@ package io.tidemark.cli.topic;
 import io.tidemark.cli.retraction.internal.TopicReinstate;
 import io.tidemark.cli.retraction.internal.TopicRetract;
 import io.tidemark.cli.retraction.internal.TopicRetractions;
+import io.tidemark.cli.retraction.internal.TopicRevert;
 import io.tidemark.cli.terminal.Session;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -39,6 +40,7 @@ public final class TopicCommand {
                 .addSubcommand(new TopicTrim(session))
                 .addSubcommand(new TopicRetract(session))
                 .addSubcommand(new TopicRetractions(session))
-                .addSubcommand(new TopicReinstate(session));
+                .addSubcommand(new TopicReinstate(session))
+                .addSubcommand(new TopicRevert(session));
     }
 }

@@ -1,25 +1,46 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.retraction.internal;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.client.TidemarkException;
+import io.tidemark.client.admin.Admin;
 import io.tidemark.client.internal.RetractionClient;
+import io.tidemark.text.internal.Names;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.RetractionChange;
+import io.tidemark.v1.TopicDescription;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Finds and changes the rows of a retraction. */
 final class Changes {
     private Changes() {}
 
-    /** The rows with this id; at least one. */
-    static List<Retraction> find(List<Retraction> all, String id) {
+    /** The rows with this id, except those of deleted topics, which can be neither read nor changed. At least one. */
+    static List<Retraction> find(List<Retraction> all, String id, Admin admin, Terminal terminal) {
         List<Retraction> rows =
                 all.stream().filter(row -> row.getId().equals(id)).toList();
         if (rows.isEmpty()) {
             throw CommandException.failed("there is no retraction " + id + ": see 'tidemark topic retractions'");
         }
-        return rows;
+        Set<ByteString> live = admin.describeTopics(List.of()).stream()
+                .map(TopicDescription::getTopicId)
+                .collect(Collectors.toSet());
+        List<String> deleted = rows.stream()
+                .filter(row -> !live.contains(row.getTopicId()))
+                .map(Retraction::getTopic)
+                .toList();
+        String problem = "retraction " + id + " stays as it is in the deleted topic " + Names.brief(deleted)
+                + "; run the command again after 'tidemark topic undelete'";
+        if (deleted.size() == rows.size()) {
+            throw CommandException.failed(problem);
+        } else if (!deleted.isEmpty()) {
+            terminal.warn(problem);
+        }
+        return rows.stream().filter(row -> live.contains(row.getTopicId())).toList();
     }
 
     /** The rows without their content, which only a new retraction needs. */

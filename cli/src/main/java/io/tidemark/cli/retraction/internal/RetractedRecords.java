@@ -4,6 +4,7 @@ package io.tidemark.cli.retraction.internal;
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.Terminal;
+import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.client.internal.RetractionClient;
 import io.tidemark.client.metadata.ClientConfig;
@@ -45,9 +46,10 @@ public final class RetractedRecords {
      * @param partition null for all
      */
     public int copy(ClientConfig config, String id, String topic, @Nullable Integer partition) {
-        try (RetractionClient retractions = new RetractionClient(config);
+        try (Admin admin = Admin.create(config);
+                RetractionClient retractions = new RetractionClient(config);
                 LogScanner scanner = new LogScanner(config, progress -> {})) {
-            List<Retraction> all = Changes.find(retractions.list(List.of()), id);
+            List<Retraction> all = Changes.find(retractions.list(List.of()), id, admin, terminal);
             List<Retraction> rows = all.stream()
                     .filter(row -> topic.isEmpty() || row.getTopic().equals(topic))
                     .filter(row -> partition == null

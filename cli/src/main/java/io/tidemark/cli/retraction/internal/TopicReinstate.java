@@ -61,9 +61,10 @@ public final class TopicReinstate implements Callable<Integer> {
     @Override
     public Integer call() {
         ClientConfig config = cluster.clientConfig(Map.of());
-        try (RetractionClient retractions = new RetractionClient(config)) {
+        try (Admin admin = session.clients().admin(config);
+                RetractionClient retractions = new RetractionClient(config)) {
             List<Retraction> all = retractions.list(List.of());
-            List<Retraction> rows = withoutMirrors(config, Changes.find(all, id));
+            List<Retraction> rows = withoutMirrors(config, Changes.find(all, id, admin, session.terminal()));
             retractions.validate(RetractionChange.RETRACTION_CHANGE_REINSTATE, Changes.keys(rows));
             // A repetition changes nothing, but waits for the brokers.
             Changes.apply(retractions, RetractionChange.RETRACTION_CHANGE_REINSTATE, Changes.keys(rows));

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The commands against a broker. What consumers get afterwards is the subject of the brokers' own tests. */
+/** The commands against a broker. */
 @Tag("ci")
 class RetractCommandsTest {
     private static EmbeddedCluster cluster;
@@ -81,6 +81,7 @@ class RetractCommandsTest {
         assertThat(run(0, "topic retractions orders -o wide"))
                 .containsPattern(id + " +orders +retracted +3 .* prices")
                 .containsPattern("orders-0 +0-3 +none");
+        assertThat(run(0, "consume orders")).isEqualTo("good\n");
         assertThat(run(0, "consume --retracted " + id)).endsWith("é\nbad2\nbad3\n");
         assertThat(run(0, "consume orders --retracted " + id + " --max 1 -o json")
                         .lines())
@@ -106,7 +107,8 @@ class RetractCommandsTest {
 
     @Test
     void hidesTransactionsWholeOrRefuses() {
-        Stream.of("debits", "credits").forEach(topic -> run(0, "topic create " + topic + " --partitions 1"));
+        Stream.of("debits", "credits")
+                .forEach(topic -> run(0, "topic create " + topic + " --partitions 1 --config delete.grace.ms=600000"));
         try (TransactionalProducer producer =
                 TransactionalProducer.create(cluster.clientConfig().with("transactional.id", "teller"))) {
             producer.begin();
@@ -135,6 +137,11 @@ class RetractCommandsTest {
                     .get("id")
                     .getAsString();
             assertThat(run(0, "consume --retracted " + id)).isEqualTo("c1\nd1\nd2\nopen\n");
+            assertThat(run(0, "consume debits --isolation-level read_uncommitted"))
+                    .isEmpty();
+
+            run(0, "topic delete credits");
+            assertThat(run(0, "topic reinstate " + id)).contains("hides nothing in debits.", "deleted topic credits");
         }
     }
 

@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.retraction.internal;
+
+import io.tidemark.client.Header;
+import io.tidemark.record.CompactedBatches;
+import io.tidemark.record.RecordView;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the keys of one partition whose latest record is selected, and their earlier values. It takes the log twice, so that it holds
+ * only those keys, and only those of one {@link Shard}. Pure.
+ */
+final class KeyHistory {
+    private static final int ENTRY_BYTES = 300;
+    private static final int HEADER_BYTES = 100;
+
+    private final Selection selection;
+    private final Shard shard;
+    private final long bytesMax;
+    private final Map<ByteBuffer, Key> keys = new LinkedHashMap<>();
+    private long bytes;
+    private boolean isFull;
+    private long endOffset;
+    private long expiryEndOffset;
+    private long holeEndOffset;
+    private long lastBadOffset = -1;
+
+    /** The keys whose hash ends in these bits. */
+    record Shard(int bits, int remainder) {
+        static final Shard ALL = new Shard(0, 0);
+
+        boolean has(ByteBuffer key) {
+            return (Integer.reverse(key.hashCode() * 0x9E3779B9) & ((1 << bits) - 1)) == remainder;
+        }
+
+        List<Shard> halves() {
+            return List.of(new Shard(bits + 1, remainder), new Shard(bits + 1, remainder | 1 << bits));
+        }
+    }
+
+    /** What a record holds for its key. Compared by identity. */
+    static final class Value {
+        final byte @Nullable [] bytes;
+        final List<Header> headers;
+
+        /** A tombstone for null. */
+        Value(@Nullable RecordView record) {
+            this.bytes = record == null ? null : record.valueCopy();
+            this.headers = record == null ? List.of() : LogBatch.headersOf(record);
+        }
+    }
+
+    private static final class Key {
+        long lastBadOffset;
+
+        /** The first selected record that the log has after the earlier value; -1 if it has none. */
+        long firstBadOffset = -1;
+
+        /** Compaction has removed nothing from here to the last bad record. */
+        long intactFromOffset;
+
+        long earlierOffset = -1;
+        Value earlier = new Value(null);
+        long valueBytes;
+        boolean isUnknown;
+    }
+
+    KeyHistory(Selection selection, Shard shard, long bytesMax) {
+        this.selection = selection;
+        this.shard = shard;
+        this.bytesMax = bytesMax;
+    }
+
+    /** If so, the results are void, and the shard must be split. */
+    boolean isFull() {
+        isFull |= bytes > bytesMax && keys.size() > 1;
+        return isFull;
+    }
+
+    /** Step 1: a backup's batches from the selection on, if there is one, and then the log's. Returns whether to continue. */
+    boolean findKeys(LogBatch batch, boolean isOfLog) {
+        boolean selects = selection.selects(batch);
+        if (isOfLog) {
+            endOffset = batch.endOffset();
+            expiryEndOffset =
+                    CompactedBatches.hasExpiredTombstones(batch.bytes()) && batch.arrivalMs() >= selection.fromMs()
+                            ? endOffset
+                            : expiryEndOffset;
+        }
+        for (RecordView record : selects || !keys.isEmpty() ? batch.records() : List.<RecordView>of()) {
+            ByteBuffer name = record.key();
+            Key key = name == null ? null : keys.get(name);
+            if (name == null || !shard.has(name) || (key != null && key.lastBadOffset > record.offset())) {
+                continue;
+            }
+            if (selects && selection.hasOffset(record.offset())) {
+                if (key == null) {
+                    key = new Key();
+                    keys.put(ByteBuffer.wrap(Objects.requireNonNull(record.keyCopy())), key);
+                    bytes += ENTRY_BYTES + name.remaining();
+                }
+                key.lastBadOffset = record.offset();
+                key.intactFromOffset = record.offset();
+                lastBadOffset = Math.max(lastBadOffset, record.offset());
+            } else if (keys.remove(name) != null) {
+                bytes -= ENTRY_BYTES + name.remaining();
+            }
+        }
+        return !isFull();
+    }
+
+    /** Where step 1 has ended in the log. */
+    long endOffset() {
+        return endOffset;
+    }
+
+    /** The offsets that the later steps need. */
+    long neededEndOffset() {
+        return keys.isEmpty() ? 0 : lastBadOffset + 1;
+    }
+
+    /** Step 2: the log from its start. */
+    boolean findValues(LogBatch batch) {
+        holeEndOffset = batch.mayBeCompacted() ? batch.endOffset() : holeEndOffset;
+        forEachEarlier(batch, (key, record) -> {
+            if (isSelected(batch, record)) {
+                key.firstBadOffset = key.firstBadOffset < 0 ? record.offset() : key.firstBadOffset;
+                key.intactFromOffset = Math.min(holeEndOffset, key.lastBadOffset);
+            } else {
+                key.firstBadOffset = -1;
+                remember(key, record);
+            }
+        });
+        return !isFull();
+    }
+
+    /**
+     * Step 3: marks the keys whose earlier value may have been in a hole. A pass removes a value only if it has reached the next one.
+     * A hole beyond the leader's own passes is the work of another replica or cluster, whose reach is unknown.
+     *
+     * @param compactingEndOffset as of a moment after step 2
+     */
+    void judge(long logStartOffset, long compactingEndOffset) {
+        keys.values().removeIf(key -> key.lastBadOffset < logStartOffset);
+        for (Key key : keys.values()) {
+            key.isUnknown = key.firstBadOffset < 0
+                    || (key.intactFromOffset > key.earlierOffset + 1
+                            && (key.firstBadOffset < compactingEndOffset
+                                    || key.intactFromOffset > compactingEndOffset));
+        }
+    }
+
+    /** Step 4: a backup from its start. */
+    boolean findLostValues(LogBatch batch, long logStartOffset) {
+        forEachEarlier(batch, (key, record) -> {
+            if (key.isUnknown
+                    && record.offset() > key.earlierOffset
+                    && record.offset() >= logStartOffset
+                    && !isSelected(batch, record)) {
+                remember(key, record);
+            }
+        });
+        return !isFull();
+    }
+
+    /** Step 5: the backup has had every value that a selected record replaced below this offset. */
+    void trust(long backupEndOffset) {
+        for (Key key : keys.values()) {
+            // A key that has left the log may have been deleted again since the backup.
+            long neededOffset =
+                    key.firstBadOffset < 0 ? Math.max(key.intactFromOffset, expiryEndOffset) : key.intactFromOffset;
+            key.isUnknown &= neededOffset > backupEndOffset;
+        }
+        expiryEndOffset = expiryEndOffset > backupEndOffset ? expiryEndOffset : 0;
+    }
+
+    /** Whether selected tombstones may have expired, so that nothing shows their keys. */
+    boolean mayLackKeys() {
+        return expiryEndOffset > 0;
+    }
+
+    /** The keys whose earlier value is not established. */
+    List<ByteBuffer> unknownKeys() {
+        return keys.entrySet().stream()
+                .filter(entry -> entry.getValue().isUnknown)
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** What to write for each of the other keys. */
+    Map<ByteBuffer, Value> values() {
+        Map<ByteBuffer, Value> values = new LinkedHashMap<>();
+        keys.forEach((name, key) -> {
+            if (!key.isUnknown) {
+                values.put(name, key.earlier);
+            }
+        });
+        return values;
+    }
+
+    private boolean isSelected(LogBatch batch, RecordView record) {
+        return selection.selects(batch) && selection.hasOffset(record.offset());
+    }
+
+    private void forEachEarlier(LogBatch batch, BiConsumer<Key, RecordView> action) {
+        for (RecordView record : batch.records()) {
+            Key key = keys.get(record.key());
+            if (key != null && record.offset() <= key.lastBadOffset) {
+                action.accept(key, record);
+            }
+        }
+    }
+
+    private void remember(Key key, RecordView record) {
+        long size = record.fieldBytes() + (long) HEADER_BYTES * record.headerCount();
+        bytes += size - key.valueBytes;
+        key.valueBytes = size;
+        key.earlier = new Value(record);
+        key.earlierOffset = record.offset();
+    }
+}

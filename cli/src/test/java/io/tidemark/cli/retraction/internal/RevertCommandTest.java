@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.retraction.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.tidemark.cli.CommandRun;
+import io.tidemark.cli.NetworkClients;
+import io.tidemark.client.Header;
+import io.tidemark.client.producer.Producer;
+import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.client.producer.TransactionalProducer;
+import io.tidemark.testkit.EmbeddedCluster;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("ci")
+class RevertCommandTest {
+    private static EmbeddedCluster cluster;
+
+    @BeforeAll
+    static void start() {
+        cluster = EmbeddedCluster.of(
+                1,
+                Map.of(
+                        "offsets.topic.num.partitions",
+                        "1",
+                        "transaction.state.log.num.partitions",
+                        "1",
+                        "log.retention.check.interval.ms",
+                        "100"));
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    private static String run(int exitCode, String line) {
+        CommandRun run = CommandRun.of(
+                new NetworkClients(), (line + " --bootstrap-server " + cluster.bootstrapServers()).split(" "));
+        assertThat(run.exitCode()).as("%s%n%s%s", line, run.out(), run.err()).isEqualTo(exitCode);
+        return run.out() + run.err();
+    }
+
+    /** To partition 1, with the value as a header. */
+    private static void send(Producer producer, String topic, String key, String value) {
+        byte[] bytes = FakeLog.bytes(value);
+        producer.send(new ProducerRecord(
+                        topic,
+                        OptionalInt.of(1),
+                        OptionalLong.empty(),
+                        FakeLog.bytes(key),
+                        bytes,
+                        List.of(new Header("h", bytes))))
+                .join();
+    }
+
+    private static Producer faulty() {
+        return Producer.create(cluster.clientConfig().with("enable.idempotence", "false"));
+    }
+
+    @Test
+    void appendsEarlierValuesOnceAndIgnoresAbortedOnes() {
+        run(0, "topic create prices --partitions 2 --config cleanup.policy=compact");
+        try (Producer good = Producer.create(cluster.clientConfig());
+                Producer bad = faulty();
+                TransactionalProducer aborting =
+                        TransactionalProducer.create(cluster.clientConfig().with("transactional.id", "t"))) {
+            send(good, "prices", "a", "1");
+            aborting.begin();
+            send(aborting, "prices", "a", "aborted");
+            aborting.abort();
+            Stream.of("a", "b", "new").forEach(key -> send(bad, "prices", key, "bad"));
+            send(good, "prices", "b", "2");
+        }
+        String revert = "topic revert prices --from -1h --to now --producer none";
+
+        assertThat(run(0, revert)).containsPattern("prices-1 +2 +1 +1 +0").contains("Nothing was changed");
+        assertThat(run(0, revert + " --yes")).contains("Reverted 2 keys.");
+        assertThat(run(0, revert + " --yes -o json")).contains("\"keys\": 0");
+        assertThat(run(0, "consume prices --partition 1 --from 7 -o json")
+                        .lines()
+                        .map(line -> line.substring(line.indexOf("\"key\""))))
+                .containsExactly(
+                        "\"key\":\"a\",\"value\":\"1\",\"headers\":[{\"key\":\"h\",\"value\":\"1\"}]}",
+                        "\"key\":\"new\",\"value\":null,\"headers\":[]}");
+        run(0, "topic create events");
+        assertThat(run(1, "topic revert events --from -1h --to now")).contains("topic retract");
+    }
+
+    @Test
+    void takesACompactedValueFromABackupOrRefuses(@TempDir Path repository) {
+        run(
+                0,
+                "topic create stock --partitions 2 --config cleanup.policy=compact --config segment.bytes=65536 --config min.cleanable.dirty.ratio=0.01");
+        try (Producer good = Producer.create(cluster.clientConfig());
+                Producer bad = faulty()) {
+            send(good, "stock", "a", "precious");
+            run(0, "backup run --topic stock --repo " + repository);
+            send(bad, "stock", "a", "bad");
+            IntStream.range(0, 4).forEach(key -> send(good, "stock", "filler" + key, "x".repeat(20_000)));
+        }
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> !run(0, "consume stock --partition 1").contains("precious"));
+        String revert = "topic revert stock --from -1h --to now --producer none --yes";
+
+        assertThat(run(1, revert)).contains("earlier value of the key a in stock-1", "Nothing was changed", "--repo");
+        assertThat(run(3, revert + " --lost-values skip")).contains("Reverted 0 keys.");
+        assertThat(run(0, revert + " --repo " + repository)).contains("Reverted 1 key.");
+        assertThat(run(0, "consume stock --partition 1 --last 1")).isEqualTo("precious\n");
+    }
+}
