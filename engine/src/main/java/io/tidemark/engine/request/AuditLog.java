@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Records admin changes, denials and failed logins. Thread-safe and never blocks. */
+/** Records admin changes, producer ids, denials and failed logins. Thread-safe and never blocks. */
 public interface AuditLog {
     /** Records nothing. */
     AuditLog NONE = new AuditLog() {};
@@ -25,6 +25,13 @@ public interface AuditLog {
             RequestContext context, String operation, Message request, ErrorCode outcome, List<String> topics) {
         changed(context, operation, request, outcome);
     }
+
+    /**
+     * Records who got a producer id, since a partition's log has only the id.
+     *
+     * @param transactionalId empty if the producer has none
+     */
+    default void producerIdGranted(RequestContext context, long producerId, String transactionalId) {}
 
     /** Records a missing permission. {@code enforced} is false if the request was served anyway. */
     default void denied(RequestContext context, Permission permission, String resource, boolean enforced) {}

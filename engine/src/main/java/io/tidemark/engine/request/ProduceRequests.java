@@ -403,9 +403,12 @@ public final class ProduceRequests {
             answer.accept(producerId(denied.error(), denied.message(), RecordBatch.NO_PRODUCER_ID));
             return;
         }
-        Future<?> unused = producerIds
-                .next()
-                .thenAccept(next -> answer.accept(producerId(next.error(), next.message(), next.firstProducerId())));
+        Future<?> unused = producerIds.next().thenAccept(next -> {
+            if (next.isOk()) {
+                path.authorizer().audit().producerIdGranted(context, next.firstProducerId(), "");
+            }
+            answer.accept(producerId(next.error(), next.message(), next.firstProducerId()));
+        });
     }
 
     private static InitProducerIdResponse producerId(ErrorCode error, String message, long id) {

@@ -129,12 +129,25 @@ public final class TransactionRequests {
         String user = authorizer.shareOf(context);
         ProducerEpoch producer = request.hasProducer() ? request.getProducer() : null;
         return submit(context, new TransactionRequest.Init(id, request.getTransactionTimeoutMs(), producer, user))
+                .thenApply(result -> audited(context, id, producer, result))
                 .thenApply(result -> InitTransactionsResponse.newBuilder()
                         .setError(result.getError())
                         .setErrorMessage(result.getErrorMessage())
                         .setCoordinator(coordinatorOf(context, id))
                         .setProducer(result.getProducer())
                         .build());
+    }
+
+    /** A producer gets its id when it starts, and a new one when its epochs are used up. */
+    private TransactionResult audited(
+            RequestContext context, String id, @Nullable ProducerEpoch held, TransactionResult result) {
+        long producerId = result.getProducer().getProducerId();
+        if (result.getError() == ERROR_CODE_UNSPECIFIED
+                && result.hasProducer()
+                && (held == null || held.getProducerId() != producerId)) {
+            authorizer.audit().producerIdGranted(context, producerId, id);
+        }
+        return result;
     }
 
     /** Adds partitions or a group under the rules of protocol version 1. {@code context.peer()} is the connection. */
@@ -225,6 +238,7 @@ public final class TransactionRequests {
                         context,
                         new TransactionRequest.End(
                                 id, request.getProducer(), request.getCommit(), connection, checksConnection))
+                .thenApply(result -> audited(context, id, request.getProducer(), result))
                 .thenApply(result -> EndTransactionResponse.newBuilder()
                         .setError(result.getError())
                         .setErrorMessage(result.getErrorMessage())

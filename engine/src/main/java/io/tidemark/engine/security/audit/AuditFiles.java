@@ -14,6 +14,7 @@ import io.tidemark.engine.runtime.NamedThreads;
 import io.tidemark.engine.security.audit.PendingEvents.Batch;
 import io.tidemark.engine.security.audit.PendingEvents.Caller;
 import io.tidemark.engine.security.audit.PendingEvents.Denial;
+import io.tidemark.engine.security.audit.PendingEvents.Grant;
 import io.tidemark.v1.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the audit log on its own thread. Changes and denials have separate files and limits, so a caller without rights
- * cannot push a change out of the log. A slow or full disk drops events and never delays a request.
+ * Writes the audit log on its own thread. Changes, producer ids and denials have separate files and limits, so a caller
+ * without admin rights cannot push a change out of the log. A slow or full disk drops events and never delays a request.
  */
 public final class AuditFiles implements AuditLog, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuditFiles.class);
@@ -52,6 +53,7 @@ public final class AuditFiles implements AuditLog, AutoCloseable {
     private final ShareRefusals refusals;
     private final Sink changes;
     private final Sink denials;
+    private final Sink producers;
     private final PendingEvents pending = new PendingEvents();
     private final ScheduledExecutorService writer =
             Executors.newSingleThreadScheduledExecutor(new NamedThreads("tidemark-audit"));
@@ -86,12 +88,14 @@ public final class AuditFiles implements AuditLog, AutoCloseable {
         this.dropCount = dropCount;
         this.changes = new Sink(settings, "changes.jsonl", CHANGES_LEAVE_BYTES);
         this.denials = new Sink(settings, "denials.jsonl", DENIALS_LEAVE_BYTES);
+        this.producers = new Sink(settings, "producers.jsonl", DENIALS_LEAVE_BYTES);
     }
 
     /** Starts the periodic writes. */
     public void start() {
         every(CHANGES_INTERVAL_MS, this::writeChanges);
         every(DENIALS_INTERVAL_MS, this::writeDenials);
+        every(DENIALS_INTERVAL_MS, this::writeGrants);
     }
 
     private void every(long intervalMs, Runnable task) {
@@ -124,6 +128,22 @@ public final class AuditFiles implements AuditLog, AutoCloseable {
         boolean added;
         synchronized (pending) {
             added = pending.addChange(context.principal().toString(), line);
+        }
+        if (!added) {
+            refusals.add(LIMIT, context.principal().name());
+        }
+    }
+
+    @Override
+    public void producerIdGranted(RequestContext context, long producerId, String transactionalId) {
+        Grant grant = new Grant(
+                new Caller(context),
+                RequestJson.bounded(context.clientId()),
+                producerId,
+                RequestJson.bounded(transactionalId));
+        boolean added;
+        synchronized (pending) {
+            added = pending.addGrant(grant);
         }
         if (!added) {
             refusals.add(LIMIT, context.principal().name());
@@ -169,6 +189,24 @@ public final class AuditFiles implements AuditLog, AutoCloseable {
                 batch.dropped());
     }
 
+    void writeGrants() {
+        Batch<Grant> batch;
+        synchronized (pending) {
+            batch = pending.takeGrants();
+        }
+        producers.write(batch.events().stream().map(this::line).toList(), batch.dropped());
+    }
+
+    private String line(Grant grant) {
+        JsonObject json = event("producer_id", grant.caller());
+        json.addProperty("client_id", grant.clientId());
+        json.addProperty("producer_id", grant.producerId());
+        if (!grant.transactionalId().isEmpty()) {
+            json.addProperty("transactional_id", grant.transactionalId());
+        }
+        return json.toString();
+    }
+
     private String line(Denial denial, long count) {
         Permission permission = denial.permission();
         JsonObject json = event(permission == null ? "login_failed" : "denied", denial.caller());
@@ -201,6 +239,7 @@ public final class AuditFiles implements AuditLog, AutoCloseable {
     public void close() {
         writer.execute(this::writeChanges);
         writer.execute(this::writeDenials);
+        writer.execute(this::writeGrants);
         writer.shutdown();
         try {
             if (!writer.awaitTermination(CLOSE_WAIT_MS, TimeUnit.MILLISECONDS)) {

@@ -24,11 +24,17 @@ final class PendingEvents {
 
     static final int LOGINS_PER_HOST_MAX = 16;
 
+    /** Each has at most three bounded texts. */
+    static final int GRANTS_MAX = 1_024;
+
     private final List<String> changes = new ArrayList<>();
     private final Map<Denial, Long> denials = new LinkedHashMap<>();
     private final Room permissions = new Room(DENIALS_MAX, DENIALS_PER_HOST_MAX);
     private final Room logins = new Room(LOGINS_MAX, LOGINS_PER_HOST_MAX);
     private final Account changeChars = new Account(Ledger.ofJvm().ceiling(Budget.AUDIT));
+    private final List<Grant> grants = new ArrayList<>();
+    private final Room grantRoom = new Room(GRANTS_MAX, GRANTS_MAX);
+    private long droppedGrants;
     private long droppedChanges;
     private long droppedDenials;
 
@@ -41,6 +47,25 @@ final class PendingEvents {
 
     /** A missing permission on the resource {@code detail}; without a permission, a failed login and its reason. */
     record Denial(Caller caller, @Nullable Permission permission, String detail, boolean enforced) {}
+
+    /** A producer id that a caller has received. */
+    record Grant(Caller caller, String clientId, long producerId, String transactionalId) {}
+
+    /** Returns false if the event is dropped. */
+    boolean addGrant(Grant grant) {
+        boolean fits = grantRoom.take(grant.caller().principal(), grant.caller().host());
+        droppedGrants += fits ? 0 : 1;
+        return fits && grants.add(grant);
+    }
+
+    /** Removes the grants. */
+    Batch<Grant> takeGrants() {
+        Batch<Grant> batch = new Batch<>(List.copyOf(grants), droppedGrants);
+        grants.clear();
+        grantRoom.clear();
+        droppedGrants = 0;
+        return batch;
+    }
 
     /** Returns false if the event is dropped. A principal's first change may use the reserve of the {@link FairShare}. */
     boolean addChange(String principal, String line) {
@@ -88,7 +113,7 @@ final class PendingEvents {
         return batch;
     }
 
-    /** The lines that one kind of denial may have in a batch. */
+    /** The lines that one kind of event may have in a batch. */
     private static final class Room {
         private final Account lines;
         private final int hostMax;

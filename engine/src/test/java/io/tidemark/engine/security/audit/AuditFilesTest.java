@@ -21,6 +21,7 @@ import io.tidemark.v1.AlterConfigsRequest;
 import io.tidemark.v1.AlterUsersRequest;
 import io.tidemark.v1.DeleteTopicRequest;
 import io.tidemark.v1.ElectLeadersRequest;
+import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.MirrorSpec;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,6 +65,27 @@ class AuditFilesTest {
         Polling.await()
                 .ignoreExceptionsInstanceOf(Exception.class)
                 .untilAsserted(() -> assertThat(Files.readString(file)).contains(text));
+    }
+
+    @Test
+    void producerIdsHaveTheirOwnFileAndLimit() throws IOException {
+        try (AuditFiles audit = open()) {
+            audit.producerIdGranted(ALICE, 4711, "billing");
+            audit.writeGrants();
+            assertThat(directory.resolve("producers.jsonl"))
+                    .content()
+                    .contains("\"principal\":\"User:alice\"", "\"producer_id\":4711,\"transactional_id\":\"billing\"");
+
+            for (int id = 0; id <= PendingEvents.GRANTS_MAX; id++) {
+                audit.producerIdGranted(ALICE, id, "");
+            }
+            audit.changed(ALICE, "DeleteTopic", REQUEST, ErrorCode.ERROR_CODE_UNSPECIFIED);
+            audit.writeChanges();
+            audit.writeGrants();
+        }
+
+        assertThat(changes).content().hasLineCount(1).contains("DeleteTopic");
+        assertThat(registry.counter("dropped").count()).isPositive();
     }
 
     @Test

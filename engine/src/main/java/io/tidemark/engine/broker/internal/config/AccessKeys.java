@@ -57,7 +57,7 @@ public final class AccessKeys {
                 "audit.log.file.count",
                 "4",
                 ValueType.number(2, 1_000),
-                "Audit files to keep for changes, and as many for denials, including the current one.");
+                "Audit files to keep of each kind, including the current one.");
         all.hint("set authorizer.mode=enforce", "authorizer.class.name");
         all.hint(
                 "requests without an ACL are denied; use authorizer.mode=audit while you add ACLs",
