@@ -13,6 +13,7 @@ import io.tidemark.engine.runtime.Outcomes;
 import io.tidemark.engine.runtime.PartitionShard;
 import io.tidemark.engine.runtime.ReadReply;
 import io.tidemark.engine.runtime.Rejection;
+import io.tidemark.engine.runtime.internal.read.HidingReply;
 import io.tidemark.engine.runtime.internal.tier.TierRead;
 import io.tidemark.engine.runtime.internal.tier.TierReply;
 import io.tidemark.security.FairShare;
@@ -218,7 +219,7 @@ final class FetchCall {
             startPass(sizes.maxBytes());
             return;
         }
-        LogSlice slice = MappedReads.getUnchecked(() -> read.visiblePart(stored, limits, hiddenIn(read)));
+        LogSlice slice = MappedReads.getUnchecked(() -> read.visiblePart(stored, limits, attempt.hidden()));
         int sizeBytes = overQuota ? 0 : slice.sizeBytes();
         boolean counting = phase == Phase.PARKED && request.getMinBytes() > 1;
         boolean fits = foundBytes == 0 || foundBytes + sizeBytes <= passBytes;
@@ -386,12 +387,13 @@ final class FetchCall {
     }
 
     /** One read at a shard. Its outcome is ignored once the fetch has entered another phase. */
-    private final class Attempt implements ReadReply, TierReply {
+    private final class Attempt implements ReadReply, TierReply, HidingReply {
         private final PartitionRead read;
         private final PartitionShard shard;
         private volatile boolean cancelled;
         private long compactedEndOffset;
         private boolean waits;
+        private volatile @Nullable HiddenRecords hidden;
 
         Attempt(PartitionRead read) {
             this.read = read;
@@ -432,6 +434,14 @@ final class FetchCall {
             // A caller that asks for no wait takes an empty response to mean that there are no records.
             long untilMs = request.getMaxWaitMs() == 0 ? TierRead.UNTIL_LOADED : deadlineMs;
             return read.toTier(path.authorizer().shareOf(context), waits ? untilMs : TierRead.NO_WAIT);
+        }
+
+        @Override
+        public HiddenRecords hidden() {
+            HiddenRecords known = hidden;
+            known = known == null ? hiddenIn(read) : known;
+            hidden = known;
+            return known;
         }
 
         @Override

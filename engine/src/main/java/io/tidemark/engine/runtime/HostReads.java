@@ -17,6 +17,7 @@ import io.tidemark.engine.runtime.internal.read.EmptySlice;
 import io.tidemark.engine.runtime.internal.read.HidingReply;
 import io.tidemark.engine.runtime.internal.read.ReaderCut;
 import io.tidemark.engine.runtime.internal.read.RecentBatches;
+import io.tidemark.engine.runtime.internal.read.SkippingSlice;
 import io.tidemark.engine.runtime.internal.read.TimeLookup;
 import io.tidemark.engine.runtime.internal.read.TruncationCounter;
 import io.tidemark.engine.runtime.internal.read.VisibleEnd;
@@ -179,6 +180,13 @@ final class HostReads {
             return new Read(effect, EmptySlice.at(effect.fetchOffset()), null);
         }
         boolean isPlain = index.endOffset() <= effect.fetchOffset();
+        // With markers ahead the log is read, because consumers get every marker.
+        LogSlice skipping = isPlain
+                ? SkippingSlice.read(log, HidingReply.hiddenFrom(reply), effect.fetchOffset(), effect.upperOffset())
+                : null;
+        if (skipping != null) {
+            return new Read(effect, skipping, null);
+        }
         MarkerRuns needed = isPlain ? null : reply.neededMarkers(index);
         int maxBytes = effect.maxBytes();
         while (true) {

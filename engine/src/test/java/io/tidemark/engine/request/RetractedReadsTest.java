@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.MemoryPool;
+import io.tidemark.engine.monitor.LagReader;
 import io.tidemark.engine.replication.OffsetInput;
+import io.tidemark.engine.runtime.ReplicaSurvey;
 import io.tidemark.engine.runtime.SteppedBroker;
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.BatchRecords;
@@ -19,8 +21,11 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.FetchRequest;
 import io.tidemark.v1.FetchResponse;
 import io.tidemark.v1.FetchedPartition;
+import io.tidemark.v1.LagReading;
 import io.tidemark.v1.ListedOffset;
 import io.tidemark.v1.ProduceRequest;
+import io.tidemark.v1.ReadLagRequest;
+import io.tidemark.v1.ReadLagResponse;
 import io.tidemark.v1.Record;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
@@ -247,6 +252,29 @@ class RetractedReadsTest {
     }
 
     @Test
+    void oneSmallFetchCrossesALongSpanUnlessLaterRecordsHaveReusedItsOffsets() {
+        for (int batch = 0; batch < 40; batch++) {
+            write(
+                    Compression.NONE,
+                    LongStream.range(100L * batch, 100L * batch + 100).toArray());
+        }
+        long untilMs = fetch(request(3_999).setTransfer(true)).getTransfer().getArrivalTimesMs(0);
+        broker.advance(10);
+        write(Compression.NONE, 4_000);
+        Retraction.Builder row = row(0, 3_998);
+        row.getSpansBuilder(0).setArrivedUntilMs(untilMs);
+
+        broker.put(row.build());
+        assertThat(offsets(fetch(request(0).setMaxBytes(1_000)))).containsExactly(3_998L, 3_999L);
+        assertThat(lookUp(OffsetInput.Spec.TIMESTAMP, 0)).isEqualTo(3_998);
+
+        write(Compression.NONE, 4_001);
+        row.getSpansBuilder(0).setEndOffset(4_002);
+        broker.put(row.build());
+        assertThat(offsets(fetch(request(0)))).containsExactly(4_000L, 4_001L);
+    }
+
+    @Test
     void aRewriteWaitsForMemory() {
         assertThat(broker.produce(SteppedBroker.write(0, Compression.GZIP, 2, 400_000)))
                 .isEqualTo(ErrorCode.ERROR_CODE_UNSPECIFIED);
@@ -272,6 +300,31 @@ class RetractedReadsTest {
 
         assertThat(response.getSerializedSize()).isLessThan(200);
         assertThat(response.getThrottleTimeMs()).isPositive();
+    }
+
+    @Test
+    void aLagOfOnlyHiddenRecordsHasNoAge() {
+        write(Compression.NONE, 100, 101);
+        ReplicaSurvey survey = new ReplicaSurvey(broker.path().directory(), broker.clock());
+        try (LagReader lag = new LagReader(survey, Authorizer.ALLOW_ALL, broker.clock())) {
+            assertThat(ageMs(lag, 1)).isPositive();
+
+            broker.put(row(1, 2).build());
+
+            assertThat(ageMs(lag, 1)).isZero();
+            assertThat(ageMs(lag, 0)).isPositive();
+        }
+    }
+
+    private long ageMs(LagReader lag, long offset) {
+        ReadLagRequest.Builder request = ReadLagRequest.newBuilder();
+        request.addQueriesBuilder()
+                .setTopicId(WireIds.toWire(SteppedBroker.TOPIC_ID))
+                .setOffset(offset);
+        Outcome<ReadLagResponse> outcome = new Outcome<>();
+        var unused = lag.read(RequestContext.LOCAL, request.build()).thenAccept(outcome::respond);
+        LagReading reading = outcome.await().getReadings(0);
+        return reading.hasAgeMs() ? reading.getAgeMs() : -1;
     }
 
     @Test

@@ -139,6 +139,10 @@ public final class SteppedBroker implements AutoCloseable {
                 .build();
     }
 
+    public Clock clock() {
+        return clock;
+    }
+
     public DataPath path() {
         return path;
     }

@@ -85,6 +85,25 @@ public final class HiddenRecords {
         return false;
     }
 
+    /** Of the spans for any producer that contain the offset, the one that ends last; null if there is none. */
+    public @Nullable RetractedSpan longestForAnyProducer(long offset) {
+        return longest(offset, 0, spans.length, null);
+    }
+
+    private @Nullable RetractedSpan longest(long offset, int from, int to, @Nullable RetractedSpan known) {
+        int root = (from + to) >>> 1;
+        long knownEnd = known == null ? offset : known.getEndOffset();
+        if (from == to || treeEnds[root] <= knownEnd) {
+            return known;
+        }
+        RetractedSpan span = spans[root];
+        if (span.getStartOffset() > offset) {
+            return longest(offset, from, root, known);
+        }
+        RetractedSpan best = !span.hasProducerId() && span.getEndOffset() > knownEnd ? span : known;
+        return longest(offset, from, root, longest(offset, root + 1, to, best));
+    }
+
     /** Reads only the header. */
     public Extent extentOf(ByteBuffer batch, long stamp) {
         return extentOf(batch, stamp, RecordBatch.baseOffset(batch), RecordBatch.endOffset(batch));

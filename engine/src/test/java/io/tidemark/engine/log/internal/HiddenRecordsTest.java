@@ -59,6 +59,13 @@ class HiddenRecordsTest {
                 .max(Extent::compareTo)
                 .orElse(Extent.NONE);
 
+        RetractedSpan longest = hidden.longestForAnyProducer(start);
+        assertThat(longest == null ? -1 : longest.getEndOffset())
+                .isEqualTo(overlapping.stream()
+                        .filter(span -> !span.hasProducerId() && span.getStartOffset() <= start)
+                        .mapToLong(RetractedSpan::getEndOffset)
+                        .max()
+                        .orElse(-1));
         assertThat(hidden.mayHide(start, end)).isEqualTo(!overlapping.isEmpty());
         assertThat(hidden.extentOf(
                         batch(start, (int) (end - start), producerId), ArrivalStamp.of(arrivalMs, ArrivalStamp.EXACT)))

@@ -5,7 +5,7 @@ import io.tidemark.engine.log.internal.HiddenRecords;
 
 /** The reply to a consumer, who must not get retracted records. */
 public interface HidingReply {
-    /** As of the broker's latest image. Any thread may call it. */
+    /** As of the broker's image at the time of the read. Any thread may call it. */
     HiddenRecords hidden();
 
     /** What is hidden from any reply. */

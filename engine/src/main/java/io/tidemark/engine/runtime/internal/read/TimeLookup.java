@@ -66,7 +66,7 @@ public record TimeLookup(PartitionLog log, MirrorCuts.Visibility visibility, Hid
         long largestAt = -1;
         long startOffset = Math.max(fromOffset, log.logStartOffset());
         for (long offset = startOffset; offset < upperOffset; ) {
-            try (LogSlice slice = log.readVerified(offset, WINDOW_BYTES, upperOffset)) {
+            try (LogSlice slice = window(offset)) {
                 for (StampedBatch next : candidates(slice)) {
                     long timestampMs =
                             RecordBatch.maxTimestampMs(next.batch()) > largestMs ? largestIn(next, startOffset) : -1;
@@ -99,7 +99,7 @@ public record TimeLookup(PartitionLog log, MirrorCuts.Visibility visibility, Hid
     private @Nullable TimestampedOffset walk(long fromOffset, long timestampMs) throws IOException {
         long startOffset = Math.max(fromOffset, log.logStartOffset());
         for (long offset = startOffset; offset < upperOffset; ) {
-            try (LogSlice slice = log.readVerified(offset, WINDOW_BYTES, upperOffset)) {
+            try (LogSlice slice = window(offset)) {
                 for (StampedBatch next : candidates(slice)) {
                     TimestampedOffset found = RecordBatch.maxTimestampMs(next.batch()) < timestampMs
                             ? null
@@ -112,6 +112,11 @@ public record TimeLookup(PartitionLog log, MirrorCuts.Visibility visibility, Hid
             }
         }
         return null;
+    }
+
+    private LogSlice window(long offset) throws IOException {
+        LogSlice skipping = SkippingSlice.read(log, hidden, offset, upperOffset);
+        return skipping == null ? log.readVerified(offset, WINDOW_BYTES, upperOffset) : skipping;
     }
 
     /** The batches that may have a visible record. */
