@@ -23,10 +23,15 @@ record StableOffsetFollowsTheLog(TransactionModel model) implements Invariant {
             return null;
         }
         long stable = step.host().replica().transactions().lastStableOffset();
-        long expected = Math.max(
-                TierInputs.of(step.host().replica()).localStartOffset(), partition.stableOffsetAt(now.highWatermark()));
+        long localStart = TierInputs.of(step.host().replica()).localStartOffset();
+        long logged = partition.stableOffsetAt(now.highWatermark());
+        long expected = Math.max(localStart, logged);
+        // The tier has the outcome of each uploaded transaction, even if an unclean election has lost its marker.
+        boolean endsInTier =
+                logged < localStart && step.truth().wasTiered() && !step.stage().isIntact(step.key());
         // A copy of a compacted log has the outcome of a transaction before it has the marker.
-        boolean isExact = now.highWatermark() == now.logEndOffset()
+        boolean isExact = !endsInTier
+                && now.highWatermark() == now.logEndOffset()
                 && expected >= step.truth().originals().compactedEndOffset();
         if (stable < expected || (stable > expected && isExact)) {
             return "it is " + stable + " instead of " + expected + ": " + step;
