@@ -30,6 +30,7 @@ public final class AgentJar {
             Reached.class,
             Change.Jump.class,
             Change.CallsFirst.class,
+            Change.CallsInstead.class,
             CalledFirst.class,
             Sabotage.class,
             Constants.class,

@@ -21,6 +21,9 @@ public sealed interface Change {
     /** Every call of {@code callee} in the method is left out; its result is a constant. */
     record CallReturns(String callee, @Nullable Object constant) implements Change {}
 
+    /** Every call of the instance method {@code callee} goes to a class's static one of that name, which takes the receiver first. */
+    record CallsInstead(String callee, String className) implements Change {}
+
     /** Every call of {@code callee}, a static method of two longs or two ints, gives one of its arguments, 0 or 1. */
     record CallReturnsArgument(String callee, int argument) implements Change {}
 

@@ -32,6 +32,10 @@ final class ChangedCode extends MethodVisitor {
                 && call.callee().equals(name)) {
             found.run();
             keepArgument(call.argument(), site.isLongs(descriptor));
+        } else if (change instanceof Change.CallsInstead call && call.callee().equals(name)) {
+            found.run();
+            String withReceiver = "(L" + owner + ";" + descriptor.substring(1);
+            super.visitMethodInsn(Opcodes.INVOKESTATIC, call.className().replace('.', '/'), name, withReceiver, false);
         } else {
             super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
         }

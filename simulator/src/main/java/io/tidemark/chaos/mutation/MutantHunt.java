@@ -13,6 +13,7 @@ public final class MutantHunt {
     private static final String CHECK = "io.tidemark.chaos.simulation.SeedCheck";
     private static final String TRANSACTION_CHECK = "io.tidemark.chaos.simulation.TransactionSeedCheck";
     private static final String QUEUE_CHECK = "io.tidemark.chaos.simulation.QueueSeedCheck";
+    private static final String RETRACTION_CHECK = "io.tidemark.chaos.simulation.RetractionSeedCheck";
     private static final String SWITCH_CHECK = "io.tidemark.chaos.simulation.SwitchSimulation";
 
     private final Mutant mutant;
@@ -36,6 +37,7 @@ public final class MutantHunt {
                     case TransactionMutants.GUARD -> TRANSACTION_CHECK;
                     case ShareMutants.GUARD -> QUEUE_CHECK;
                     case SwitchMutants.GUARD -> SWITCH_CHECK;
+                    case RetractionMutants.GUARD -> RETRACTION_CHECK;
                     default -> CHECK;
                 });
     }

@@ -29,7 +29,12 @@ public final class MutationMain {
             System.exit(0);
         }
         int survivors = 0;
-        for (Mutant mutant : Stream.of(Mutants.all(), TransactionMutants.all(), ShareMutants.all(), SwitchMutants.all())
+        for (Mutant mutant : Stream.of(
+                        Mutants.all(),
+                        TransactionMutants.all(),
+                        ShareMutants.all(),
+                        SwitchMutants.all(),
+                        RetractionMutants.all())
                 .flatMap(List::stream)
                 .toList()) {
             if (!left.isEmpty() && left.stream().noneMatch(mutant.name()::startsWith)) {

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * that still violates it. Without {@code --first} a campaign starts at a random seed. {@code --mirror} simulates two
  * clusters and a link, {@code --transactions} adds coordinators and transactional clients, and {@code --queue} adds share
  * groups to those. With {@code --tier} the topics are tiered. {@code --switches} switches a link between two clusters.
+ * {@code --retractions} retracts and reinstates records.
  */
 public final class SimulationMain {
     private static final int SHRINK_RUNS = 400;
@@ -37,7 +38,8 @@ public final class SimulationMain {
             "transactions",
             "tier",
             "queue",
-            "switches");
+            "switches",
+            "retractions");
 
     private SimulationMain() {}
 
@@ -49,6 +51,9 @@ public final class SimulationMain {
         String file = options.get("replay");
         if (file != null) {
             System.exit(one(Replay.parse(Files.readAllLines(Path.of(file))), options.containsKey("shrink")));
+        }
+        if (options.containsKey("retractions")) {
+            System.exit(retractions(options) ? 0 : 1);
         }
         boolean mirror = options.containsKey("mirror");
         boolean tier = options.containsKey("tier");
@@ -70,13 +75,10 @@ public final class SimulationMain {
             long seed = Long.parseLong(options.getOrDefault("seed", "1"));
             System.exit(one(Replay.of(seed, swarm, transactions), options.containsKey("shrink")));
         }
-        long first = options.containsKey("first")
-                ? Long.parseLong(options.get("first"))
-                : new SecureRandom().nextInt(Integer.MAX_VALUE);
-        System.out.println("first seed " + first + "; repeat with --first " + first);
-        long minutes = Long.parseLong(options.getOrDefault("minutes", "0"));
-        long seeds = Long.parseLong(options.getOrDefault("seeds", minutes > 0 ? "1000000000" : "100"));
-        long limitMs = minutes * 60_000;
+        Seeds range = Seeds.of(options);
+        long first = range.first;
+        long seeds = range.count;
+        long limitMs = range.limitMs;
         if (switches) {
             System.exit(SwitchSimulation.campaign(first, seeds, limitMs, System.out::println) ? 0 : 1);
         } else if (tier) {
@@ -92,6 +94,29 @@ public final class SimulationMain {
         campaign.run(first, seeds, limitMs, Integer.parseInt(options.getOrDefault("threads", "1")));
         campaign.summary();
         System.exit(campaign.failures() == 0 ? 0 : 1);
+    }
+
+    private record Seeds(long first, long count, long limitMs) {
+        static Seeds of(Map<String, String> options) {
+            long first = options.containsKey("first")
+                    ? Long.parseLong(options.get("first"))
+                    : new SecureRandom().nextInt(Integer.MAX_VALUE);
+            System.out.println("first seed " + first + "; repeat with --first " + first);
+            long minutes = Long.parseLong(options.getOrDefault("minutes", "0"));
+            long count = Long.parseLong(options.getOrDefault("seeds", minutes > 0 ? "1000000000" : "100"));
+            return new Seeds(first, count, minutes * 60_000);
+        }
+    }
+
+    private static boolean retractions(Map<String, String> options) {
+        String seed = options.get("seed");
+        if (seed == null) {
+            Seeds seeds = Seeds.of(options);
+            return RetractionSimulation.campaign(seeds.first, seeds.count, seeds.limitMs, System.out::println);
+        }
+        Simulation.Outcome outcome = RetractionSimulation.run(Long.parseLong(seed), true);
+        print(outcome);
+        return outcome.violation() == null;
     }
 
     private static void print(Simulation.Outcome outcome) {
@@ -144,10 +169,12 @@ public final class SimulationMain {
             System.err.println("--tier and --queue cannot be combined with each other, --mirror, --replay or --shrink");
             System.exit(2);
         }
-        if (options.containsKey("switches")
-                && !List.of("switches", "seed", "seeds", "first", "minutes").containsAll(options.keySet())) {
-            System.err.println("--switches can be combined only with --seed, --seeds, --first and --minutes");
-            System.exit(2);
+        for (String mode : List.of("switches", "retractions")) {
+            if (options.containsKey(mode)
+                    && !List.of(mode, "seed", "seeds", "first", "minutes").containsAll(options.keySet())) {
+                System.err.println("--" + mode + " can be combined only with --seed, --seeds, --first and --minutes");
+                System.exit(2);
+            }
         }
         String threads = options.get("threads");
         if (threads != null

@@ -32,6 +32,10 @@ class MutantsTest {
         return SwitchMutants.all().stream();
     }
 
+    static Stream<Mutant> ofRetractions() {
+        return RetractionMutants.all().stream();
+    }
+
     static Stream<Mutant> ofShareGroups() {
         return ShareMutants.all().stream();
     }
@@ -45,7 +49,7 @@ class MutantsTest {
     }
 
     @ParameterizedTest
-    @MethodSource({"builds", "ofTransactions", "ofShareGroups", "ofSwitches"})
+    @MethodSource({"builds", "ofTransactions", "ofShareGroups", "ofSwitches", "ofRetractions"})
     void everyMutantFitsTheClassesItChangesAndTheyVerify(Mutant mutant) throws ReflectiveOperationException {
         MutantClassLoader loader = new MutantClassLoader(mutant);
 

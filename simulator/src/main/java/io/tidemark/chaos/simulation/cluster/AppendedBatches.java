@@ -73,6 +73,17 @@ public final class AppendedBatches {
         return byEpoch == null ? null : byEpoch.get(leaderEpoch);
     }
 
+    /** The batch of a leader epoch that spans an offset; null if there is none. */
+    public @Nullable ByteBuffer covering(long offset, int leaderEpoch) {
+        for (long baseOffset = offset; baseOffset >= 0; baseOffset--) {
+            ByteBuffer batch = exactly(baseOffset, leaderEpoch);
+            if (batch != null) {
+                return RecordBatch.endOffset(batch) > offset ? batch : null;
+            }
+        }
+        return null;
+    }
+
     Stream<ByteBuffer> markersOf(long producerId) {
         return markers.getOrDefault(producerId, List.of()).stream();
     }
