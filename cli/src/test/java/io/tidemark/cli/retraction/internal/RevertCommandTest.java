@@ -6,17 +6,25 @@ import static org.awaitility.Awaitility.await;
 
 import io.tidemark.cli.CommandRun;
 import io.tidemark.cli.NetworkClients;
+import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.client.Header;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
+import io.tidemark.client.producer.RecordMetadata;
 import io.tidemark.client.producer.TransactionalProducer;
 import io.tidemark.testkit.EmbeddedCluster;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -98,6 +106,50 @@ class RevertCommandTest {
                         "\"key\":\"new\",\"value\":null,\"headers\":[]}");
         run(0, "topic create events");
         assertThat(run(1, "topic revert events --from -1h --to now")).contains("topic retract");
+    }
+
+    @Test
+    void repeatsAValueThatArrivesJustBeforeItsWrite() {
+        run(0, "topic create rates --partitions 2 --config cleanup.policy=compact");
+        ClientConfig config = cluster.clientConfig();
+        try (Admin admin = Admin.create(config);
+                Producer application = Producer.create(config);
+                Producer own = Producer.create(config);
+                LogScanner scanner = new LogScanner(config, progress -> {})) {
+            send(application, "rates", "a", "bad");
+            AtomicBoolean isFirst = new AtomicBoolean(true);
+            Producer overtaken = new Producer() {
+                @Override
+                public CompletableFuture<RecordMetadata> send(ProducerRecord record) {
+                    if (isFirst.getAndSet(false)) {
+                        RevertCommandTest.send(application, "rates", "a", "newer");
+                    }
+                    return own.send(record);
+                }
+
+                @Override
+                public void flush() {
+                    own.flush();
+                }
+
+                @Override
+                public void close() {}
+            };
+            Terminal silent =
+                    new Terminal(OutputStream.nullOutputStream(), OutputStream.nullOutputStream(), false, false);
+            RevertWriter writer = new RevertWriter(
+                    scanner,
+                    overtaken,
+                    silent,
+                    LogScanner.partitionsOf(
+                                    admin.describeTopics(List.of("rates")).get(0))
+                            .get(1));
+
+            writer.write(Map.of(ByteBuffer.wrap(FakeLog.bytes("a")), new KeyHistory.Value(null)), 1);
+
+            assertThat(writer.repeated()).isEqualTo(1);
+        }
+        assertThat(run(0, "consume rates --partition 1")).isEqualTo("bad\nnewer\n\nnewer\n");
     }
 
     @Test
