@@ -10,6 +10,10 @@ import org.jspecify.annotations.Nullable;
  * name. Its entry point, {@code SeedCheck}, maps a seed to the violation that it causes, or to null.
  */
 public final class MutantHunt {
+    /** The guard of the mutants that need two sites. */
+    static final String SITES = "sites";
+
+    private static final String SITE_CHECK = "io.tidemark.chaos.simulation.SiteSeedCheck";
     private static final String CHECK = "io.tidemark.chaos.simulation.SeedCheck";
     private static final String TRANSACTION_CHECK = "io.tidemark.chaos.simulation.TransactionSeedCheck";
     private static final String QUEUE_CHECK = "io.tidemark.chaos.simulation.QueueSeedCheck";
@@ -38,6 +42,7 @@ public final class MutantHunt {
                     case ShareMutants.GUARD -> QUEUE_CHECK;
                     case SwitchMutants.GUARD -> SWITCH_CHECK;
                     case RetractionMutants.GUARD -> RETRACTION_CHECK;
+                    case SITES -> SITE_CHECK;
                     default -> CHECK;
                 });
     }

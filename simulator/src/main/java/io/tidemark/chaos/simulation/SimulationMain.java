@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * that still violates it. Without {@code --first} a campaign starts at a random seed. {@code --mirror} simulates two
  * clusters and a link, {@code --transactions} adds coordinators and transactional clients, and {@code --queue} adds share
  * groups to those. With {@code --tier} the topics are tiered. {@code --switches} switches a link between two clusters.
- * {@code --retractions} retracts and reinstates records.
+ * {@code --retractions} retracts and reinstates records, and {@code --sites} spans one cluster across two sites.
  */
 public final class SimulationMain {
     private static final int SHRINK_RUNS = 400;
@@ -38,6 +38,7 @@ public final class SimulationMain {
             "transactions",
             "tier",
             "queue",
+            "sites",
             "switches",
             "retractions");
 
@@ -54,6 +55,11 @@ public final class SimulationMain {
         }
         if (options.containsKey("retractions")) {
             System.exit(retractions(options) ? 0 : 1);
+        }
+        if (options.containsKey("sites") && options.containsKey("seed")) {
+            Simulation.Outcome outcome = SiteSimulation.run(Long.parseLong(options.get("seed")), transactions, true);
+            print(outcome);
+            System.exit(outcome.violation() == null ? 0 : 1);
         }
         boolean mirror = options.containsKey("mirror");
         boolean tier = options.containsKey("tier");
@@ -81,6 +87,8 @@ public final class SimulationMain {
         long limitMs = range.limitMs;
         if (switches) {
             System.exit(SwitchSimulation.campaign(first, seeds, limitMs, System.out::println) ? 0 : 1);
+        } else if (options.containsKey("sites")) {
+            System.exit(SiteSimulation.campaign(first, seeds, limitMs, transactions, System.out::println) ? 0 : 1);
         } else if (tier) {
             System.exit(
                     TierSimulation.campaign(first, seeds, limitMs, swarm, transactions, System.out::println) ? 0 : 1);
@@ -175,6 +183,13 @@ public final class SimulationMain {
                 System.err.println("--" + mode + " can be combined only with --seed, --seeds, --first and --minutes");
                 System.exit(2);
             }
+        }
+        if (options.containsKey("sites")
+                && !List.of("sites", "transactions", "seed", "seeds", "first", "minutes")
+                        .containsAll(options.keySet())) {
+            System.err.println(
+                    "--sites can be combined only with --transactions, --seed, --seeds, --first and --minutes");
+            System.exit(2);
         }
         String threads = options.get("threads");
         if (threads != null

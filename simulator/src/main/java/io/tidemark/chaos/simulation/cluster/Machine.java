@@ -17,7 +17,7 @@ public final class Machine {
 
     private final Stage stage;
     private final int node;
-    private final UUID directoryId;
+    private UUID directoryId;
     private final SimDisk disk;
     private final SimClock clock;
     private final Prng prng;
@@ -176,6 +176,18 @@ public final class Machine {
             loseUnforced(true);
         }
         startAfter(downMs);
+    }
+
+    /** Cuts the power, and restarts with an empty, newly formatted disk. */
+    public void replaceDisk(long downMs) {
+        crash(true, downMs);
+        disk.erase();
+        directoryId = prng.uuid();
+        bootIdInFile = -1;
+        clean = null;
+        hints = "";
+        untold = NOTHING_UNTOLD;
+        incarnations.clear();
     }
 
     /** Ends the process without any further shutdown work, with or without a power loss. */

@@ -20,6 +20,7 @@ public final class SimConnection {
     private long lastToServerMicros;
     private long lastToClientMicros;
     private final boolean loose;
+    private final boolean isUnanswered;
     private boolean open = true;
     private boolean breaking;
 
@@ -32,8 +33,9 @@ public final class SimConnection {
         this.loose = loose;
         this.client = client;
         this.server = server;
+        this.isUnanswered = network.isSevered(client, server);
         network.opened(this);
-        if (network.process(server) == null || network.isCut(client, server)) {
+        if (isUnanswered || network.process(server) == null || network.isCut(client, server)) {
             breakAfter(network.prng().between(500, 300_000));
         }
     }
@@ -52,6 +54,9 @@ public final class SimConnection {
     }
 
     public void toServer(Consumer<SimProcess> delivery) {
+        if (isUnanswered) {
+            return;
+        }
         SimProcess target = network.process(server);
         if (!open || target == null || network.isListenerClosed(server) || network.loses(client, server)) {
             lose(server, delivery);
@@ -89,7 +94,7 @@ public final class SimConnection {
 
     private long deliver(SimProcess target, Runnable delivery, long notBeforeMicros) {
         World world = network.world();
-        long at = world.nowMicros() + network.delayMicros();
+        long at = world.nowMicros() + network.delayMicros() + network.distanceMicros(client, server);
         if (!loose || !network.reorders()) {
             at = Math.max(at, notBeforeMicros);
         }
@@ -104,7 +109,11 @@ public final class SimConnection {
     private void lose(int node, Consumer<SimProcess> delivery) {
         network.world().reached("message lost");
         if (!network.isListenerClosed(server) && network.prng().chance(LATE_CHANCE)) {
-            network.deliverLate(node, delivery);
+            network.deliverLate(node, process -> {
+                if (!network.isSevered(client, server)) {
+                    delivery.accept(process);
+                }
+            });
         }
         breakAfter(network.prng().between(100_000, 1_200_000));
     }

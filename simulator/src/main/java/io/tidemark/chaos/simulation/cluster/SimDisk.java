@@ -171,6 +171,19 @@ public final class SimDisk implements LogStore {
         }
     }
 
+    /** Removes every log of a stopped broker. */
+    void erase() {
+        try {
+            for (PartitionKey key : logs.keySet()) {
+                store.delete(key.topicId(), key.partition());
+            }
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+        lost.addAll(logs.keySet());
+        logs.clear();
+    }
+
     /** Logs lose their tails silently. A partition that loses committed records this way is beyond the guarantee. */
     public void forget() {
         try {

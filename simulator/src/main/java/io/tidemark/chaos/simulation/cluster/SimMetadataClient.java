@@ -48,7 +48,26 @@ public final class SimMetadataClient implements MetadataClient {
     }
 
     private void follow() {
-        SimVoter voter = prng.pick(quorum.voters());
+        follow(prng.pick(quorum.voters()));
+    }
+
+    /** A voter that is cut off from the controller falls silent, so the production client moves to a controller that is ahead. */
+    private void followIfAhead(SimVoter controller, long index) {
+        SimVoter current = source;
+        SimConnection connection = feed;
+        if (quorum.spansSites()
+                && current != null
+                && current != controller
+                && index > image.index()
+                && connection != null
+                && connection.isOpen()) {
+            connection.close();
+            current.unsubscribe(this);
+            follow(controller);
+        }
+    }
+
+    private void follow(SimVoter voter) {
         SimConnection connection = new SimConnection(network, process.node(), voter.node());
         source = voter;
         feed = connection;
@@ -192,6 +211,7 @@ public final class SimMetadataClient implements MetadataClient {
                     lostController(stream);
                     answer.completeExceptionally(new TimeoutException("not the controller"));
                 } else {
+                    followIfAhead((SimVoter) target, verdict.metadataIndex());
                     answer.complete(verdict);
                 }
             });

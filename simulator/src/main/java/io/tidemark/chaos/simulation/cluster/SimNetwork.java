@@ -24,8 +24,10 @@ public final class SimNetwork {
     private final Prng prng;
     private final Map<Integer, SimProcess> processes = new TreeMap<>();
     private final Map<Long, Long> cutUntilMicros = new TreeMap<>();
+    private final Map<Long, Long> distanceMicros = new TreeMap<>();
     private final Map<Integer, Long> closedUntilMicros = new TreeMap<>();
     private final List<SimConnection> connections = new ArrayList<>();
+    private boolean hasHardCuts;
     private double lossChance;
     private double controlLossChance;
     private int controlLossNode = NOBODY;
@@ -65,6 +67,30 @@ public final class SimNetwork {
     boolean isCut(int from, int to) {
         Long until = cutUntilMicros.get(link(from, to));
         return until != null && until > world.nowMicros();
+    }
+
+    /** Whether messages pass in both directions. */
+    public boolean connects(int a, int b) {
+        return !isCut(a, b) && !isCut(b, a);
+    }
+
+    /** From now on no late message crosses a cut, and a connection needs both directions to open, as with TCP. */
+    void useHardCuts() {
+        hasHardCuts = true;
+    }
+
+    boolean isSevered(int a, int b) {
+        return hasHardCuts && !connects(a, b);
+    }
+
+    /** Sets the delay that every message between two nodes has in addition. It outlasts {@link #heal}. */
+    public void setDistance(int a, int b, long micros) {
+        distanceMicros.put(link(a, b), micros);
+        distanceMicros.put(link(b, a), micros);
+    }
+
+    long distanceMicros(int a, int b) {
+        return distanceMicros.isEmpty() ? 0 : distanceMicros.getOrDefault(link(a, b), 0L);
     }
 
     /** Drops the traffic of connections to the node, but not of those that it opens. */

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A model of the quorum's metadata log. Entries commit in order, and each is decided when it is applied. A leader change
@@ -41,6 +42,7 @@ public final class SimQuorum {
     private final ArrayDeque<Proposal> inFlight = new ArrayDeque<>();
     private final TopicCreations creations = new TopicCreations();
 
+    private @Nullable SimElections elections;
     private int leader;
     private long term = 1;
     private boolean changing;
@@ -85,6 +87,23 @@ public final class SimQuorum {
     /** Dates the entries as the brokers' wall clocks would, which a failback's truncation compares with the times of commits. */
     public void useWallClock() {
         startMs = SimClock.WALL_START_MS;
+    }
+
+    /** From now on the voters need the network to replicate and to elect. */
+    public SimElections spanSites() {
+        SimElections started = new SimElections(world, network, this);
+        elections = started;
+        network.useHardCuts();
+        return started;
+    }
+
+    public boolean spansSites() {
+        return elections != null;
+    }
+
+    @Nullable
+    SimElections elections() {
+        return elections;
     }
 
     public ClusterImage image() {
@@ -186,22 +205,24 @@ public final class SimQuorum {
 
     private void planCommit() {
         long planTerm = term;
-        world.after(prng.between(500, prng.chance(0.05) ? 200_000 : 8_000), null, World.QUORUM, () -> {
-            if (term == planTerm && !changing && !stalled && !inFlight.isEmpty()) {
-                Proposal proposal = inFlight.removeFirst();
-                CommandAnswer answer = apply(proposal);
-                proposal.by().applied(image());
-                catchUp();
-                if (!proposal.by().isPaused()) {
-                    proposal.answer().accept(answer);
-                } else {
-                    unknownLater(proposal);
-                }
-                if (!inFlight.isEmpty()) {
-                    planCommit();
-                }
-            }
-        });
+        long roundTripMicros = elections == null ? 0 : elections.roundTripMicros();
+        world.after(
+                roundTripMicros + prng.between(500, prng.chance(0.05) ? 200_000 : 8_000), null, World.QUORUM, () -> {
+                    if (term == planTerm && !changing && !stalled && !inFlight.isEmpty()) {
+                        Proposal proposal = inFlight.removeFirst();
+                        CommandAnswer answer = apply(proposal);
+                        proposal.by().applied(image());
+                        catchUp();
+                        if (!proposal.by().isPaused()) {
+                            proposal.answer().accept(answer);
+                        } else {
+                            unknownLater(proposal);
+                        }
+                        if (!inFlight.isEmpty()) {
+                            planCommit();
+                        }
+                    }
+                });
     }
 
     private CommandAnswer apply(Proposal proposal) {
@@ -239,7 +260,7 @@ public final class SimQuorum {
 
     private void catchUp() {
         for (SimVoter voter : voters) {
-            if (voter != voters.get(leader)) {
+            if (voter != voters.get(leader) && network.connects(leaderNode(), voter.node())) {
                 world.after(prng.between(500, prng.chance(0.1) ? 600_000 : 40_000), voter, World.QUORUM, () -> {
                     if (voter.image().index() < image().index()) {
                         voter.applied(image());
@@ -256,15 +277,48 @@ public final class SimQuorum {
 
     /** Elects another voter. The old leader may not notice for a while. */
     public void changeLeader(long zombieMs) {
-        if (changing || stalled) {
-            return;
+        if (elections != null) {
+            elections.resign();
+        } else if (!changing && !stalled) {
+            stall();
+            world.after(prng.between(0, 500_000), null, World.QUORUM, () -> electAnother(zombieMs));
         }
-        stalled = true;
-        silentSinceMs = world.nowMs();
-        world.after(prng.between(0, 500_000), null, World.QUORUM, () -> depose(zombieMs));
     }
 
-    private void depose(long zombieMs) {
+    boolean isChanging() {
+        return changing;
+    }
+
+    boolean isStalled() {
+        return stalled;
+    }
+
+    void stall() {
+        stalled = true;
+        silentSinceMs = world.nowMs();
+    }
+
+    void resume() {
+        stalled = false;
+        if (!inFlight.isEmpty()) {
+            planCommit();
+        }
+    }
+
+    private void electAnother(long zombieMs) {
+        List<Proposal> surviving = depose(zombieMs);
+        int next = (leader + 1 + prng.below(VOTERS - 1)) % VOTERS;
+        world.after(prng.between(20_000, 900_000), null, World.QUORUM, () -> takeOver(next, surviving));
+    }
+
+    void elect(SimVoter next, long zombieMs, long afterMicros) {
+        world.say("voter " + next.node() + " is being elected");
+        List<Proposal> surviving = depose(zombieMs);
+        world.after(afterMicros, null, World.QUORUM, () -> takeOver(voters.indexOf(next), surviving));
+    }
+
+    /** Returns the proposals that the next leader commits. */
+    private List<Proposal> depose(long zombieMs) {
         stalled = false;
         changing = true;
         SimVoter old = voters.get(leader);
@@ -285,8 +339,7 @@ public final class SimQuorum {
             }
             unknownLater(proposal);
         }
-        int next = (leader + 1 + prng.below(VOTERS - 1)) % VOTERS;
-        world.after(prng.between(20_000, 900_000), null, World.QUORUM, () -> takeOver(next, surviving));
+        return surviving;
     }
 
     private void takeOver(int next, List<Proposal> surviving) {

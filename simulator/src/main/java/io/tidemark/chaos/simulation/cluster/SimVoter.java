@@ -19,6 +19,7 @@ import io.tidemark.metadata.control.HealthGrade;
 import io.tidemark.metadata.control.HeartbeatVerdict;
 import io.tidemark.metadata.control.LeaseGrant;
 import io.tidemark.metadata.control.balance.BalancerDuty;
+import io.tidemark.metadata.control.internal.SiteHandover;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ErrorCode;
@@ -42,6 +43,7 @@ public final class SimVoter extends SimProcess {
     private final SimClock clock;
     private final int leaseMs;
     private final ControllerHandover handover;
+    private final SiteHandover sites;
     private final List<SimMetadataClient> subscribers = new ArrayList<>();
     private ClusterImage image = ClusterImage.EMPTY;
     private @Nullable ControllerDuties duties;
@@ -56,6 +58,7 @@ public final class SimVoter extends SimProcess {
         this.clock = clock;
         this.leaseMs = leaseMs;
         this.handover = new ControllerHandover(node, leaseMs);
+        this.sites = new SiteHandover(node, leaseMs);
         tick();
     }
 
@@ -65,6 +68,10 @@ public final class SimVoter extends SimProcess {
 
     boolean isActive() {
         return duties != null;
+    }
+
+    boolean declines() {
+        return clock.monotonicMs() < handover.backoffEndMs();
     }
 
     private void tick() {
@@ -89,6 +96,7 @@ public final class SimVoter extends SimProcess {
         activeTerm = term;
         handingOver = false;
         handover.onActive(clock.monotonicMs());
+        sites.onActive(clock.monotonicMs());
         noOpDueMs = clock.monotonicMs() + NO_OP_MS;
         world().reached("controller takes over");
         act();
@@ -192,6 +200,13 @@ public final class SimVoter extends SimProcess {
             propose(command);
         }
         requireNonNull(balancer).due(image, clock.monotonicMs()).ifPresent(this::propose);
+        SimElections elections = quorum.elections();
+        if (elections != null && quorum.leaderNode() == node()) {
+            sites.successor(image, elections::ready, clock.monotonicMs()).ifPresent(successor -> {
+                world().reached("sites: the controller hands over");
+                elections.transfer(successor);
+            });
+        }
     }
 
     private boolean isHandingOver(ControllerDuties active) {
@@ -205,7 +220,8 @@ public final class SimVoter extends SimProcess {
         return handingOver;
     }
 
-    private void propose(ClusterCommand command) {
+    /** Proposes a command as the controller; it is lost unless this voter is that. */
+    public void propose(ClusterCommand command) {
         quorum.propose(this, activeTerm, command, activeTerm, answer -> {});
     }
 }

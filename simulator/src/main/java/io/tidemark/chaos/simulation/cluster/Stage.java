@@ -22,6 +22,11 @@ public interface Stage {
 
     List<Machine> machines();
 
+    /** Of the topics that a run creates. */
+    default int replicationFactor() {
+        return quorum().spansSites() ? 4 : 3;
+    }
+
     /** Whether a partition exists and is certain to hold everything that it ever committed. */
     default boolean isIntact(PartitionKey key) {
         PartitionImage partition = quorum().image().partition(key);

@@ -191,7 +191,8 @@ public final class Operator {
             configs.put("unclean.leader.election.enable", "true");
         }
         UUID id = prng.uuid();
-        submit(new CreateTopic("topic" + number, id, config.partitions(), 3, configs, List.of()));
+        submit(new CreateTopic(
+                "topic" + number, id, config.partitions(), stage.replicationFactor(), configs, List.of()));
     }
 
     /** Sends a command through some broker that runs. */

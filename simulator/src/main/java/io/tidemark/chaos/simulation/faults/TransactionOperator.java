@@ -54,19 +54,22 @@ public final class TransactionOperator {
             configs.put("segment.ms", prng.pick(List.of("300", "2000")));
             configs.put("delete.retention.ms", prng.pick(List.of("0", "2000")));
         }
-        if (prng.chance(0.06)) {
+        if (prng.chance(0.06) && !stage.quorum().spansSites()) {
             lossy.add(name);
             configs.put("min.insync.replicas", "1");
             configs.put("unclean.leader.election.enable", "true");
         } else if (prng.chance(0.3)) {
             configs.put("durability", "flushed");
         }
-        return new CreateTopic(name, prng.uuid(), partitions, 3, configs, List.of());
+        return new CreateTopic(name, prng.uuid(), partitions, stage.replicationFactor(), configs, List.of());
     }
 
-    /** Acts until the faults end. */
+    /** Acts until the faults end. With sites it only creates the topics, because its moves ignore them. */
     public void start() {
         create();
+        if (stage.quorum().spansSites()) {
+            return;
+        }
         for (String name : lossy) {
             stage.world().after(prng.between(1_000, 2_000) * 1000, null, World.FAULT, () -> loseRecords(name));
         }

@@ -6,11 +6,13 @@ import io.tidemark.metadata.command.RequestStop;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.internal.Sites;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A granted stop takes no partition below a minimum that its other replicas could keep. A step of the balancer leaves an
- * operator's move alone, and keeps the number of replicas and the minimum ISR. A decommissioned broker gets no replica.
+ * operator's move alone, and keeps the minimum ISR and, unless it adopts two sites, the number of replicas.
+ * A decommissioned broker gets no replica.
  */
 final class SelfRepairIsHarmless implements Invariant {
     @Override
@@ -55,7 +57,8 @@ final class SelfRepairIsHarmless implements Invariant {
         if (old.isMoving() && !step.before().rows(BalancerCommands.MOVES).containsKey(key)) {
             return "the balancer changed an operator's move";
         }
-        if (now.target().size() != settled(old)) {
+        if (now.target().size() != settled(old)
+                && !step.before().rows(Sites.ADOPTIONS).containsKey(key)) {
             return "the balancer changed the number of replicas";
         }
         return lostMinimum || CommittedInEnoughRacks.lostRack(old, now) ? "the balancer cost the minimum" : null;

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.chaos.simulation;
+
+import static io.tidemark.chaos.simulation.cluster.SimSites.THIRD;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tidemark.chaos.simulation.SiteOutage.Kind;
+import io.tidemark.chaos.simulation.SiteOutage.Step;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SiteSimulationTest {
+    @Test
+    @Tag("ci")
+    void oneSiteLeadsAfterACutThoughTheThirdVoterWasTheController() {
+        Simulation.Outcome outcome = run(1, List.of(new SiteOutage(Kind.CUT, 0, THIRD, Step.NONE)));
+
+        assertThat(outcome.coverage()).containsKey("sites: the leaders are checked without the link");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("full")
+    void everyOutageIsSurvivedWithTheControllerInEachSite(Kind kind) {
+        run(
+                1,
+                IntStream.rangeClosed(0, THIRD)
+                        .mapToObj(place -> new SiteOutage(kind, place % 2, place, Step.NONE))
+                        .toList());
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    @Tag("full")
+    void theOperatorActsWhileASiteIsAway(Step step) {
+        run(2, List.of(new SiteOutage(Kind.SILENCE, 0, 0, step), new SiteOutage(Kind.DISKS, 1, 1, step)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3})
+    @Tag("full")
+    void transactionsContinue(long seed) {
+        assertThat(SiteSimulation.run(seed, true, false).violation()).isNull();
+    }
+
+    private static Simulation.Outcome run(long seed, List<SiteOutage> outages) {
+        Simulation.Outcome outcome = SiteSimulation.run(seed, outages, false, false);
+        assertThat(outcome.violation()).isNull();
+        return outcome;
+    }
+}
