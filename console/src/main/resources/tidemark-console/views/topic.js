@@ -7,6 +7,7 @@ import { href } from "../lib/location.js";
 import { panel } from "../lib/panel.js";
 import { checklist } from "./protection.js";
 import { records } from "./records.js";
+import { retractionNotice, retractions } from "./retractions.js";
 import { searchRecords } from "./search.js";
 import { sizeColumns } from "./topics.js";
 /** @import { OffsetRange, Partition } from "../lib/cluster.js" */
@@ -17,9 +18,10 @@ import { sizeColumns } from "./topics.js";
 
 /** @type {Record<string, View>} */
 const TABS = {
-  records,
-  search: searchRecords,
+  records: (params) => [retractionNotice(params.name), ...records(params)],
+  search: (params) => [retractionNotice(params.name), ...searchRecords(params)],
   partitions: (params) => [panel({ route: "partitions", params, everyMs: 2000 }, partitionTable)],
+  retractions,
   protection: checklist,
   configuration: (params) => [panel({ route: "configs", params, everyMs: 10_000 }, configTable)],
 };

@@ -6,10 +6,12 @@ import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.consumer.Consumer;
+import io.tidemark.client.internal.RetractionClient;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.IsolationLevel;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.v1.DescribeClusterResponse;
+import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicDescription;
 import java.time.Duration;
 import java.util.List;
@@ -57,6 +59,13 @@ public final class ClusterSource implements AutoCloseable {
     /** Queries the cluster, so that a missing topic and a forbidden one fail with their own errors. */
     public TopicDescription topic(String name) {
         return admin().describeTopics(List.of(name)).get(0);
+    }
+
+    /** A topic's retractions, with the reinstated ones. */
+    public List<Retraction> retractions(String topic) {
+        try (RetractionClient client = new RetractionClient(currentConfig())) {
+            return client.list(List.of(topic(topic).getTopicId()));
+        }
     }
 
     /** Never fails, because views are useful without sizes. */

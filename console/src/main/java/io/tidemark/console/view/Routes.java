@@ -51,6 +51,7 @@ public final class Routes {
         routes.put("topic", topics::summary);
         routes.put("partitions", topics::partitions);
         routes.put("configs", topics::configs);
+        routes.put("retractions", query -> RetractionRows.of(source.retractions(query.required("name")), query));
         routes.putAll(new RecordRoutes(source, RecordDecoder.NONE).byName());
         routes.put("transactions", query -> transactions.get().page(query));
         routes.put("groups", groups::list);

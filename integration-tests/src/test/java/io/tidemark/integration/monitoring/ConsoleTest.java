@@ -8,6 +8,7 @@ import com.google.gson.JsonParser;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.consumer.OffsetAndMetadata;
+import io.tidemark.client.internal.RetractionClient;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
@@ -19,6 +20,9 @@ import io.tidemark.security.Acls;
 import io.tidemark.testkit.EmbeddedCluster;
 import io.tidemark.v1.AclOperation;
 import io.tidemark.v1.AclResourceType;
+import io.tidemark.v1.RetractedSpan;
+import io.tidemark.v1.Retraction;
+import io.tidemark.v1.RetractionChange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.http.HttpClient;
@@ -87,6 +91,30 @@ class ConsoleTest {
         assertThat(offsets("partition=0&from=offset&offset=118")).containsExactly(118, 119);
         assertThat(offsets("partition=0&from=offset&offset=" + Long.MAX_VALUE)).isEmpty();
         assertThat(offsets("from=time&time=" + (START_MS + 237))).containsExactly(118, 119, 119);
+    }
+
+    @Test
+    @Tag("ci")
+    void listsTheRangesOfRetractionsUntilAndAfterTheyAreReinstated() {
+        List<Retraction> rows = List.of(Retraction.newBuilder()
+                .setId("bad-hour")
+                .setTopicId(ADMIN.source
+                        .admin()
+                        .createTopic("prices", 1, 1, Map.of())
+                        .getTopicId())
+                .setReason("wrong currency")
+                .addSpans(RetractedSpan.newBuilder().setStartOffset(3).setEndOffset(5))
+                .addSpans(RetractedSpan.newBuilder().setStartOffset(8).setEndOffset(10))
+                .build());
+        try (RetractionClient client = new RetractionClient(CLUSTER.clientConfig())) {
+            client.change(RetractionChange.RETRACTION_CHANGE_RETRACT, rows);
+            assertThat(ADMIN.get("retractions?name=prices"))
+                    .contains("\"hiding\":1", "\"firstOffset\":\"3\"", "\"lastOffset\":\"9\"", "wrong currency");
+            assertThat(ADMIN.get("retractions?name=orders")).contains("\"hiding\":0", "\"items\":[]");
+
+            client.change(RetractionChange.RETRACTION_CHANGE_REINSTATE, rows);
+            assertThat(ADMIN.get("retractions?name=prices")).contains("\"hiding\":0", "\"reinstated\":true");
+        }
     }
 
     @Test

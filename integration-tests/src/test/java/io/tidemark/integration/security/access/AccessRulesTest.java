@@ -37,6 +37,10 @@ class AccessRulesTest {
         cluster = new AccessCluster(directory, Map.of("transaction.state.log.num.partitions", "1"));
         TransactionalProducer.create(cluster.nodes.clientConfig().with("transactional.id", "payments"))
                 .close();
+        cluster.grpc(ADMIN)
+                .call(
+                        "AdminService/ChangeRetractions",
+                        "change: RETRACTION_CHANGE_RETRACT retractions { id: 'bad-hour' topic_id: '$ID' spans { end_offset: 1 producer_id: 7 } }");
     }
 
     @AfterAll
