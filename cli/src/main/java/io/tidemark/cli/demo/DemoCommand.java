@@ -30,6 +30,7 @@ import picocli.CommandLine.Spec;
             "",
             "Examples:",
             "  tidemark demo",
+            "  tidemark demo --scenario retract     hide bad writes while the clients run",
             "  tidemark demo --scenario backup      undo bad writes and a deletion",
             "  tidemark demo --scenario mirror      keep Kafka clients running through a lost site",
             "  tidemark demo --scenario bank        keep transactions whole through disasters",
@@ -120,6 +121,7 @@ public final class DemoCommand implements Callable<Integer> {
             try {
                 return switch (scenario) {
                     case replication -> run(plan, narrator, cluster);
+                    case retract -> new RetractDemo(plan, session, narrator).run(cluster);
                     case backup -> new BackupDemo(plan, session, narrator, cluster).run();
                     case bank -> new BankDemo(plan, session, narrator).run(cluster);
                     case mirror -> new MirrorDemo(plan, session, narrator).run(cluster, output.isJson());

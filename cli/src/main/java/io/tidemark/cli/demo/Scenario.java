@@ -7,6 +7,8 @@ enum Scenario {
     replication,
     /** A topic is corrupted and deleted, then restored to the millisecond before. */
     backup,
+    /** Bad writes are hidden on two sites while Kafka clients run. */
+    retract,
     /** Kafka clients keep running through a switchover, the loss of a site and a failback. */
     mirror,
     /** Transactions stay whole through a killed broker, a lost site and a restore. */

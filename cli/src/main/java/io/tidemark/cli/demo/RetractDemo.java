@@ -1,0 +1,222 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.tidemark.cli.demo;
+
+import io.tidemark.cli.cluster.LocalCluster;
+import io.tidemark.cli.demo.Shop.Seen;
+import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.terminal.Home;
+import io.tidemark.cli.terminal.JavaCommandLine;
+import io.tidemark.cli.terminal.Session;
+import io.tidemark.client.admin.Admin;
+import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.client.metadata.MonotonicClock;
+import io.tidemark.text.Times;
+import io.tidemark.v1.MirrorDescription;
+import io.tidemark.v1.MirrorPartitionStatus;
+import io.tidemark.v1.MirrorSpec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/** {@code demo --scenario retract}: one producer writes garbage among good records, and one command hides it while the clients run. */
+final class RetractDemo {
+    private static final String LINK = "standby";
+    private static final long WAIT_LIMIT_MS = 120_000;
+    private static final long POLL_NANOS = 50_000_000;
+
+    /** The faulty producer writes after each of this many good records. It has no factor in common with the partitions. */
+    private static final int BAD_EVERY = 7;
+
+    private final DemoPlan plan;
+    private final Session session;
+    private final Narrator narrator;
+    private int written;
+    private int badRecords;
+
+    /**
+     * What new consumers got before and after the retraction.
+     *
+     * @param running what the group member got that ran throughout
+     */
+    record Report(
+            boolean proven, int goodRecords, int badRecords, Seen before, Seen after, Seen standby, Seen running) {}
+
+    RetractDemo(DemoPlan plan, Session session, Narrator narrator) {
+        this.plan = plan;
+        this.session = session;
+        this.narrator = narrator;
+    }
+
+    /** Returns the exit code. */
+    int run(DemoCluster east) throws IOException {
+        Report report;
+        // The first cluster binds its ports before the second chooses free ones.
+        try (Admin eastAdmin = start("east", east.nodes());
+                DemoCluster west = DemoCluster.create(plan, session);
+                Admin westAdmin = start("west", west.nodes())) {
+            String source = east.nodes().layout().bootstrap();
+            new DemoTopic(eastAdmin).create();
+            narrator.tell("mirror", "tidemark mirror create " + LINK + " --source " + source);
+            westAdmin
+                    .mirrors()
+                    .create(MirrorSpec.newBuilder()
+                            .setName(LINK)
+                            .setSource(source)
+                            .build());
+            narrator.tell("load", "two Kafka producers and a consumer group start on east, and are never restarted");
+            try (Shop shop = new Shop(source);
+                    InputFile input = new InputFile(plan.input())) {
+                Seen before = repair(east, shop, input);
+                await("the standby", () -> hasAll(westAdmin.mirrors().describe(LINK)));
+                report = check(shop, before, source, west.nodes().layout().bootstrap());
+            }
+            if (plan.keepsFiles()) {
+                narrator.tell("kept", "east " + east.directory() + ", west " + west.directory());
+            }
+        }
+        return narrator.conclude(
+                report,
+                report.proven(),
+                "both sites hide every bad record and keep every good one, and no client stopped.",
+                "a site shows a bad record, or a reader missed or repeated a good one.");
+    }
+
+    /** Returns what a consumer got before the retraction. */
+    private Seen repair(DemoCluster east, Shop shop, InputFile input) throws IOException {
+        String source = east.nodes().layout().bootstrap();
+        int quarter = plan.recordCount() / 4;
+        write(shop, input, quarter, false);
+        Set<Long> known = Shop.producerIds(source);
+        long fromMs = System.currentTimeMillis();
+        write(shop, input, 2 * quarter, true);
+        long toMs = System.currentTimeMillis() + 1;
+        long faulty = Shop.producerIds(source).stream()
+                .filter(Predicate.not(known::contains))
+                .findAny()
+                .orElseThrow(() -> CommandException.failed("the cluster does not list the faulty producer"));
+        narrator.tell("bug", "producer " + faulty + " wrote " + count(badRecords) + " bad records among the good ones");
+        write(shop, input, 3 * quarter, false);
+        Seen before = Shop.readAll(source);
+        narrator.tell("before", "a new consumer gets " + describe(before));
+
+        List<String> words = List.of(
+                "topic",
+                "retract",
+                DemoPlan.TOPIC,
+                "--from",
+                Times.format(fromMs),
+                "--to",
+                Times.format(toMs),
+                "--producer",
+                String.valueOf(faulty),
+                "--reason",
+                "wrong-prices",
+                "--yes");
+        narrator.tell("retract", "tidemark " + String.join(" ", words));
+        Path said = east.directory().resolve("retract.out");
+        Process command = launch(words, source, said);
+        try {
+            write(shop, input, plan.recordCount(), false);
+            await("the retraction", () -> !command.isAlive());
+        } finally {
+            command.destroyForcibly();
+        }
+        narrator.detail(Files.readAllLines(said));
+        if (command.exitValue() != 0) {
+            throw CommandException.failed("the retraction exited with " + command.exitValue());
+        }
+        return before;
+    }
+
+    private static Process launch(List<String> words, String bootstrap, Path output) throws IOException {
+        List<String> all = new ArrayList<>(words);
+        all.addAll(List.of("--bootstrap-server", bootstrap));
+        return new ProcessBuilder(JavaCommandLine.in(Home.ofLauncher())
+                        .options("jvm-client.options")
+                        .running(all.toArray(String[]::new)))
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+    }
+
+    /** Continues at the plan's pace until this many good records are acknowledged. */
+    private void write(Shop shop, InputFile input, int end, boolean withBad) throws IOException {
+        long stepNanos = plan.linesPerSecond() == 0 ? 0 : TimeUnit.SECONDS.toNanos(1) / plan.linesPerSecond();
+        long dueNanos = System.nanoTime();
+        for (; written < end; written++) {
+            dueNanos += stepNanos;
+            LockSupport.parkNanos(dueNanos - System.nanoTime());
+            shop.writeGood(written, input);
+            if (withBad && written % BAD_EVERY == 0) {
+                shop.writeBad(written);
+                badRecords++;
+            }
+        }
+        shop.flush();
+    }
+
+    /** The standby gets the retraction with the next synchronization of its link. */
+    private Report check(Shop shop, Seen before, String source, String target) {
+        Seen after = Shop.readAll(source);
+        narrator.tell("east", "a new consumer gets " + describe(after));
+        long deadlineMs = MonotonicClock.nowMs() + WAIT_LIMIT_MS;
+        Seen standby;
+        do {
+            standby = Shop.readAll(target);
+        } while (!standby.equals(after) && MonotonicClock.nowMs() < deadlineMs);
+        narrator.tell("west", "a new consumer gets " + describe(standby));
+        await("the group", () -> shop.followed().good() >= written);
+        Seen running = shop.followed();
+        narrator.tell(
+                "group",
+                Shop.GROUP + " got " + describe(running) + "; a retraction cannot undo what it did with those");
+        Seen wanted = new Seen(written, 0, 0);
+        boolean proven =
+                before.bad() == badRecords && after.equals(wanted) && standby.equals(wanted) && running.repeated() == 0;
+        return new Report(proven, written, badRecords, before, after, standby, running);
+    }
+
+    private boolean hasAll(MirrorDescription mirror) {
+        return mirror.getPartitionsList().stream()
+                        .mapToLong(MirrorPartitionStatus::getEndOffset)
+                        .sum()
+                == written + badRecords;
+    }
+
+    private Admin start(String side, LocalCluster nodes) throws IOException {
+        narrator.tell(
+                side,
+                "starting " + DemoPlan.NODE_COUNT + " nodes at "
+                        + nodes.layout().bootstrap());
+        nodes.startAll();
+        nodes.awaitReady();
+        return session.clients().admin(ClientConfig.of(nodes.layout().bootstrap()));
+    }
+
+    private static void await(String goal, BooleanSupplier condition) {
+        long deadlineMs = MonotonicClock.nowMs() + WAIT_LIMIT_MS;
+        while (!condition.getAsBoolean()) {
+            if (MonotonicClock.nowMs() > deadlineMs || Thread.currentThread().isInterrupted()) {
+                throw CommandException.failed("gave up waiting for " + goal);
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+    }
+
+    private static String describe(Seen seen) {
+        return count(seen.good()) + " good records and " + count(seen.bad()) + " bad ones"
+                + (seen.repeated() == 0 ? "" : ", with " + count(seen.repeated()) + " repeated");
+    }
+
+    private static String count(int number) {
+        return String.format(Locale.ROOT, "%,d", number);
+    }
+}
