@@ -90,6 +90,11 @@ final class CommittedPartition {
                 .getValue();
     }
 
+    /** The first offsets of the transactions that are open now. */
+    List<Long> openOffsets() {
+        return open.values().stream().map(Open::firstOffset).toList();
+    }
+
     Set<Long> openProducers() {
         return open.keySet();
     }

@@ -3,6 +3,7 @@ package io.tidemark.chaos.simulation.invariants;
 
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.engine.replication.internal.TierInputs;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,13 +31,18 @@ record StableOffsetFollowsTheLog(TransactionModel model) implements Invariant {
         boolean endsInTier =
                 logged < localStart && step.truth().wasTiered() && !step.stage().isIntact(step.key());
         // A copy of a compacted log has the outcome of a transaction before it has the marker.
-        boolean isExact = !endsInTier
-                && now.highWatermark() == now.logEndOffset()
+        boolean isExact = now.highWatermark() == now.logEndOffset()
                 && expected >= step.truth().originals().compactedEndOffset();
-        if (stable < expected || (stable > expected && isExact)) {
+        long highest = endsInTier ? highestAbove(localStart, partition.openOffsets(), now.highWatermark()) : expected;
+        if (stable < expected || (stable > highest && isExact)) {
             return "it is " + stable + " instead of " + expected + ": " + step;
         }
         String undecided = partition.undecidedBelow(stable);
         return undecided == null ? null : "it is " + stable + ", but " + undecided + ": " + step;
+    }
+
+    /** The highest stable offset of a replica that has forgotten the transactions below its local start. */
+    static long highestAbove(long localStart, List<Long> openOffsets, long highWatermark) {
+        return openOffsets.stream().filter(offset -> offset >= localStart).reduce(highWatermark, Math::min);
     }
 }

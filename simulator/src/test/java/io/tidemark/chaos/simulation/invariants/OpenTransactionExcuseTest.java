@@ -58,4 +58,13 @@ class OpenTransactionExcuseTest {
                 .as("after the election")
                 .isFalse();
     }
+
+    @Test
+    void onlyATransactionThatBeganInTheTierMayBePassedWithoutItsMarker() {
+        assertThat(StableOffsetFollowsTheLog.highestAbove(40, List.of(39L), 70)).isEqualTo(70);
+        assertThat(StableOffsetFollowsTheLog.highestAbove(40, List.of(39L, 55L), 70))
+                .isEqualTo(55);
+        assertThat(StableOffsetFollowsTheLog.highestAbove(40, List.of(39L, 40L), 70))
+                .isEqualTo(40);
+    }
 }
