@@ -94,11 +94,35 @@ class SiteHandoverTest {
     }
 
     @Test
-    void theControllerReturnsOnlyOnceThePrimarySiteCouldLeadEverything() {
+    void theControllerReturnsOnlyOnceThePrimarySiteCouldWriteAlone() {
         handover = new SiteHandover(WEST, 1_000);
         leaveOnlyTheWestInSync();
         assertThat(run(60, EAST, THIRD)).isEmpty();
         cluster.alterIsr(2, 3, 1);
+        assertThat(run(60, EAST, THIRD)).as("one replica is below the minimum").isEmpty();
+        cluster.alterIsr(2, 3, 1, 0);
+        assertThat(run(11, EAST, THIRD)).containsExactly("0 at 130");
+    }
+
+    @Test
+    void theControllerLeavesAPrimarySiteThatCouldNotWriteAlone() {
+        handover = new SiteHandover(EAST, 1_000);
+        cluster.fence(1);
+        assertThat(run(11, WEST, THIRD)).containsExactly("2 at 10");
+    }
+
+    @Test
+    void theThirdVoterPrefersTheSiteThatCouldWriteAlone() {
+        cluster.fence(1);
+        assertThat(run(6, EAST, WEST)).containsExactly("2 at 2", "0 at 5");
+    }
+
+    @Test
+    void ifNeitherSiteCouldWriteAloneThePrimaryKeepsTheController() {
+        handover = new SiteHandover(EAST, 1_000);
+        cluster.fence(1, 3);
+        assertThat(run(60, WEST, THIRD)).isEmpty();
+        handover = new SiteHandover(WEST, 1_000);
         assertThat(run(11, EAST, THIRD)).containsExactly("0 at 70");
     }
 

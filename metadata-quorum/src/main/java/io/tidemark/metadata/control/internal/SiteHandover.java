@@ -8,9 +8,9 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.metadata.image.internal.VoterRacks;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 
 /**
  * Decides to which voter the controller of a cluster with two sites hands over. When the link between the sites fails, the controller
- * fences the site that it is not in, so it belongs in a site that could lead every partition. A controller in the third site would hear
- * all brokers and fence none.
+ * fences the site that it is not in, so it belongs in a site that could lead every partition and write to it. A controller in the third
+ * site would hear all brokers and fence none.
  *
  * <p>One instance outlives the terms of its node. Used by one thread.
  */
@@ -35,11 +35,21 @@ public final class SiteHandover {
     private static final int BACKOFF_MAX_LEASES = 200;
     private static final int LOOKS_PER_LEASE = 4;
 
-    /** Where a voter is, best first. A complete site has a candidate for every partition that has a leader and spans the sites. */
-    private enum Place {
-        COMPLETE_PRIMARY,
-        COMPLETE_OTHER,
-        ELSEWHERE
+    /** What a site could do without the other, best first. Only partitions that have a leader and a replica in the site count. */
+    private enum Reach {
+        /** Enough of its replicas are in sync to continue writing. */
+        WRITES,
+        /** It is complete, which means that it has a candidate for every partition. */
+        LEADS,
+        NOTHING
+    }
+
+    /** Where a voter is. */
+    private record Place(Reach reach, boolean isPrimary) {
+        static final Place BEST = new Place(Reach.WRITES, true);
+        static final Place ELSEWHERE = new Place(Reach.NOTHING, false);
+        static final Comparator<Place> BEST_FIRST =
+                Comparator.comparing(Place::reach).thenComparing(place -> !place.isPrimary());
     }
 
     private record Attempt(long atMs, long backoffMs) {}
@@ -76,19 +86,19 @@ public final class SiteHandover {
             return OptionalInt.empty();
         }
         lookDueMs = nowMs + leaseMs / LOOKS_PER_LEASE;
-        Set<String> complete = completeSites(image);
-        Place own = place(VoterRacks.of(image, nodeId), primary, complete);
+        Map<String, Reach> sites = reaches(image);
+        Place own = place(VoterRacks.of(image, nodeId), primary, sites);
         Map<Integer, Place> better = new HashMap<>();
-        for (int voter : own == Place.COMPLETE_PRIMARY ? Set.<Integer>of() : ready.get()) {
-            Place place = place(VoterRacks.of(image, voter), primary, complete);
-            if (place.compareTo(own) < 0 && !hasUnfitBroker(image, voter)) {
+        for (int voter : own.equals(Place.BEST) ? Set.<Integer>of() : ready.get()) {
+            Place place = place(VoterRacks.of(image, voter), primary, sites);
+            if (Place.BEST_FIRST.compare(place, own) < 0 && !hasUnfitBroker(image, voter)) {
                 better.put(voter, place);
                 betterSinceMs.putIfAbsent(voter, nowMs);
             }
         }
         betterSinceMs.keySet().retainAll(better.keySet());
         attempts.values().removeIf(attempt -> nowMs - attempt.atMs() >= 2 * BACKOFF_MAX_LEASES * leaseMs);
-        return choose(better, own == Place.ELSEWHERE, nowMs);
+        return choose(better, own.equals(Place.ELSEWHERE), nowMs);
     }
 
     private OptionalInt choose(Map<Integer, Place> better, boolean isUrgent, long nowMs) {
@@ -96,7 +106,7 @@ public final class SiteHandover {
         Optional<Integer> best = better.entrySet().stream()
                 .filter(voter -> nowMs - betterSinceMs.getOrDefault(voter.getKey(), nowMs) >= waitMs)
                 .filter(voter -> !isBackingOff(voter.getKey(), isUrgent, nowMs))
-                .min(Map.Entry.<Integer, Place>comparingByValue()
+                .min(Map.Entry.<Integer, Place>comparingByValue(Place.BEST_FIRST)
                         .thenComparing(Map.Entry::getKey, Comparator.naturalOrder()))
                 .map(Map.Entry::getKey);
         if (best.isEmpty()) {
@@ -116,11 +126,9 @@ public final class SiteHandover {
         return last != null && nowMs - last.atMs() < Math.min(last.backoffMs(), maxMs);
     }
 
-    private static Place place(String rack, String primary, Set<String> complete) {
-        if (!complete.contains(rack)) {
-            return Place.ELSEWHERE;
-        }
-        return rack.equals(primary) ? Place.COMPLETE_PRIMARY : Place.COMPLETE_OTHER;
+    private static Place place(String rack, String primary, Map<String, Reach> sites) {
+        Reach reach = sites.getOrDefault(rack, Reach.NOTHING);
+        return reach == Reach.NOTHING ? Place.ELSEWHERE : new Place(reach, rack.equals(primary));
     }
 
     /** Such a voter would hand over again for its gray failure, or is starting or stopping. */
@@ -130,32 +138,40 @@ public final class SiteHandover {
         return (broker != null && !broker.isEligible()) || (demotion != null && demotion.isFailing());
     }
 
-    private static Set<String> completeSites(ClusterImage image) {
+    private static Map<String, Reach> reaches(ClusterImage image) {
         Map<Integer, BrokerImage> brokers = new HashMap<>(image.brokers());
-        Set<String> complete = new HashSet<>();
-        brokers.values().stream().filter(BrokerImage::isEligible).forEach(broker -> complete.add(broker.rack()));
-        complete.remove("");
+        Map<String, Reach> sites = new HashMap<>();
+        brokers.values().stream()
+                .filter(BrokerImage::isEligible)
+                .forEach(broker -> sites.put(broker.rack(), Reach.WRITES));
+        sites.remove("");
         for (TopicImage topic : image.topics().values()) {
             for (PartitionImage partition : topic.partitions()) {
                 if (partition.hasLeader() && !partition.isr().containsAll(partition.replicas())) {
-                    complete.removeIf(rack -> isBehind(brokers, partition, rack));
+                    sites.replaceAll((rack, reach) -> Collections.max(List.of(reach, reach(brokers, partition, rack))));
                 }
             }
         }
-        return complete;
+        return sites;
     }
 
-    /** A site without a replica of the partition is not behind: no place for the controller would make that partition survive. */
-    private static boolean isBehind(Map<Integer, BrokerImage> brokers, PartitionImage partition, String rack) {
+    /** A site is not blamed for replicas that it does not have yet, or at all: no place for the controller would make up for them. */
+    private static Reach reach(Map<Integer, BrokerImage> brokers, PartitionImage partition, String rack) {
         List<BrokerImage> replicas = partition.replicas().stream()
                 .map(brokers::get)
                 .filter(broker -> broker != null && broker.rack().equals(rack))
                 .toList();
-        return !replicas.isEmpty()
-                && replicas.stream()
-                        .filter(BrokerImage::isEligible)
-                        .map(BrokerImage::brokerId)
-                        .noneMatch(id ->
-                                partition.isr().contains(id) || partition.elr().contains(id));
+        long candidates = replicas.stream()
+                .filter(BrokerImage::isEligible)
+                .map(BrokerImage::brokerId)
+                .filter(id -> partition.isr().contains(id) || partition.elr().contains(id))
+                .count();
+        if (candidates == 0 && !replicas.isEmpty()) {
+            return Reach.NOTHING;
+        }
+        long settled = replicas.stream()
+                .filter(broker -> !partition.adding().contains(broker.brokerId()))
+                .count();
+        return candidates >= Math.min(partition.minIsr(), settled) ? Reach.WRITES : Reach.LEADS;
     }
 }
