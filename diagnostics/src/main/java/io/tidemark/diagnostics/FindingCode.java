@@ -139,7 +139,7 @@ public enum FindingCode {
     SITE_BLOCKS_WRITES(Severity.ERROR),
     /** The cluster spans two sites, which does not protect against the loss of the whole cluster. */
     SITE_FAULT_TOLERANCE(Severity.INFO),
-    /** The quorum needs the voters of one of the two sites, or the racks of its voters are unknown. */
+    /** The quorum needs the voters of one of the two sites, the others cannot reach each other, or their racks are unknown. */
     QUORUM_NEEDS_SITE(Severity.WARNING),
     /** A topic has too few replicas in one of the two sites to accept writes with acks=all without the other. */
     TOPIC_NEEDS_SITE(Severity.WARNING),

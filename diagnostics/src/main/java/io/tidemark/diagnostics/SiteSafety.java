@@ -79,11 +79,12 @@ final class SiteSafety {
                 ""));
         Answer failover = failover(voter -> true);
         if (failover.verdict() != Verdict.YES) {
-            findings.add(new Finding(
-                    FindingCode.QUORUM_NEEDS_SITE,
-                    Resource.QUORUM,
-                    "may not outlast a site: " + failover.reason(),
-                    "run a voter in each site and one in a third, each with its broker.rack"));
+            findings.add(
+                    new Finding(
+                            FindingCode.QUORUM_NEEDS_SITE,
+                            Resource.QUORUM,
+                            "may not outlast a site: " + failover.reason(),
+                            "run a voter in each site and one in a third, each with its broker.rack and a network path to the others"));
         }
         topics.forEach(topic -> needsSite(topic).ifPresent(findings::add));
         return findings;
@@ -155,11 +156,42 @@ final class SiteSafety {
                 return new Answer(
                         Verdict.PARTLY, "records survive, but nothing fails over without the voters of site " + site);
             }
-            return elsewhere - unplaced < quorum.majority()
-                    ? new Answer(
-                            Verdict.UNKNOWN, "records survive, but failover depends on voters whose racks are unknown")
-                    : CONTINUES;
+            if (elsewhere - unplaced < quorum.majority()) {
+                return new Answer(
+                        Verdict.UNKNOWN, "records survive, but failover depends on voters whose racks are unknown");
+            }
+            return election(
+                    site,
+                    quorum.voters().stream()
+                            .filter(counts)
+                            .filter(voter -> !site.equals(known.get(voter.getNodeId())))
+                            .toList());
         }));
+    }
+
+    /** Whether one of the voters outside the site could collect a majority from them. */
+    private Answer election(String site, List<QuorumVoter> others) {
+        boolean isPossible = others.stream()
+                .anyMatch(candidate -> others.stream()
+                                .filter(voter -> !areApart(candidate, voter))
+                                .count()
+                        >= quorum.majority());
+        return isPossible
+                ? CONTINUES
+                : new Answer(
+                        Verdict.PARTLY,
+                        "records survive, but nothing fails over without site " + site + ", because the voters "
+                                + others.stream()
+                                        .map(QuorumVoter::getNodeId)
+                                        .sorted()
+                                        .toList()
+                                + " cannot reach each other");
+    }
+
+    /** One report is not enough: it may be about a voter that has just returned. */
+    private static boolean areApart(QuorumVoter one, QuorumVoter other) {
+        return one.getUnreachableVotersList().contains(other.getNodeId())
+                && other.getUnreachableVotersList().contains(one.getNodeId());
     }
 
     private static Answer weakest(Stream<Answer> answers) {

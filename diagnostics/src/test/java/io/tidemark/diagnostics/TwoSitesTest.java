@@ -14,6 +14,7 @@ import io.tidemark.v1.TopicDescription;
 import io.tidemark.wire.ReservedNames;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -29,6 +30,7 @@ class TwoSitesTest {
     private String thirdRack = "third";
     private Set<Integer> liveVoters = Set.of(1, 3, 5);
     private Set<Integer> fenced = Set.of();
+    private Map<Integer, List<Integer>> unreachable = Map.of();
     private boolean seesInternalTopics = true;
 
     private static PartitionRecord.Builder partition(int replicaCount, Integer... isr) {
@@ -66,6 +68,7 @@ class TwoSitesTest {
                         .map(id -> QuorumVoter.newBuilder()
                                 .setNodeId(id)
                                 .setRack(id == 5 ? thirdRack : "")
+                                .addAllUnreachableVoters(unreachable.getOrDefault(id, List.of()))
                                 .build())
                         .toList(),
                 liveVoters);
@@ -148,6 +151,19 @@ class TwoSitesTest {
         assertThat(site(partition(4, 1, 2, 3, 4)).verdict()).isEqualTo(Verdict.PARTLY);
         liveVoters = Set.of(1);
         assertThat(site(partition(4, 1, 2, 3, 4)).verdict()).isEqualTo(Verdict.UNKNOWN);
+    }
+
+    @Test
+    void theVotersThatOutlastASiteMustReachEachOther() {
+        unreachable = Map.of(3, List.of(5));
+        assertThat(site(partition(4, 1, 2, 3, 4)).verdict()).isEqualTo(Verdict.YES);
+
+        unreachable = Map.of(3, List.of(5), 5, List.of(3));
+        assertThat(site(partition(4, 1, 2, 3, 4))).satisfies(answer -> {
+            assertThat(answer.verdict()).isEqualTo(Verdict.PARTLY);
+            assertThat(answer.reason()).contains("without site east", "[3, 5] cannot reach each other");
+        });
+        assertThat(safety().findings(List.of())).extracting(Finding::code).contains(FindingCode.QUORUM_NEEDS_SITE);
     }
 
     @Test

@@ -251,6 +251,11 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
     }
 
     @Override
+    public List<Integer> unreachableFrom(int voter) {
+        return discovery.unreachableFrom(voter);
+    }
+
+    @Override
     public boolean declinesLeadership() {
         return handover.declines(nowMs());
     }

@@ -50,6 +50,8 @@ final class VoterDiscovery implements AutoCloseable {
     private final Map<RaftPeerId, QuorumMember> located = new ConcurrentHashMap<>();
     /** Addresses to try in the next poll, at most one per voter. */
     private final Map<Integer, VoterAddress> announced = new ConcurrentHashMap<>();
+    /** Since which poll each voter has been silent. */
+    private final Map<Integer, Long> silentSinceNanos = new ConcurrentHashMap<>();
 
     private volatile VoterSurvey latest = new VoterSurvey(Map.of(), List.of());
     private volatile @Nullable String ownRack;
@@ -131,6 +133,21 @@ final class VoterDiscovery implements AutoCloseable {
         return response != null && !response.getDeclinesLeadership();
     }
 
+    /** Followers exchange nothing but these polls, so nothing else shows that they could not elect one another. */
+    List<Integer> unreachableFrom(int nodeId) {
+        QuorumView now = view.get();
+        if (nodeId == now.nodeId()) {
+            return silentSinceNanos.entrySet().stream()
+                    .filter(since -> latestBeganNanos - since.getValue() >= WARN_NANOS)
+                    .map(Map.Entry::getKey)
+                    .sorted()
+                    .toList();
+        }
+        QuorumMember voter = now.voter(nodeId);
+        DescribeQuorumResponse response = voter == null ? null : responseOf(voter);
+        return response == null ? List.of() : response.getSelf().getUnreachableVotersList();
+    }
+
     private @Nullable DescribeQuorumResponse responseOf(QuorumMember voter) {
         DescribeQuorumResponse response = latest.responses().get(voter.address().grpc());
         return response != null && QuorumMembers.read(response.getSelf()).isSameVoter(voter) ? response : null;
@@ -176,6 +193,12 @@ final class VoterDiscovery implements AutoCloseable {
                                         + voter.address().grpc()));
             }
         }
+        List<Integer> silent = now.voters().stream()
+                .filter(voter -> !voter.isSameVoter(now.self()) && responseOf(voter) == null)
+                .map(QuorumMember::nodeId)
+                .toList();
+        silentSinceNanos.keySet().retainAll(silent);
+        silent.forEach(voter -> silentSinceNanos.putIfAbsent(voter, beganNanos));
         warnIfStuck(now, missing);
     }
 

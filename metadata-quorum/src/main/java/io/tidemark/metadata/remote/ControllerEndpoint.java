@@ -53,6 +53,11 @@ public interface ControllerEndpoint {
         return "";
     }
 
+    /** The voters that have long been silent to the given one. Empty if this node does not hear that one. */
+    default List<Integer> unreachableFrom(int nodeId) {
+        return List.of();
+    }
+
     /** Whether this node should not be made the controller, because it has or recently had a gray failure. */
     default boolean declinesLeadership() {
         return false;

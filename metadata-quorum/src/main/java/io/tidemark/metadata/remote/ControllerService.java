@@ -184,14 +184,14 @@ public final class ControllerService extends ControllerServiceGrpc.ControllerSer
                 .setTerm(view.term())
                 .setAppliedIndex(view.appliedIndex())
                 .setNodeId(view.nodeId())
-                .setSelf(QuorumMembers.write(view.self()).toBuilder().setRack(endpoint.rack()))
+                .setSelf(described(view.self(), endpoint.rack()))
                 .setDeclinesLeadership(endpoint.declinesLeadership())
                 .setFounded(view.founded())
                 .setGeneration(view.generation())
                 .addAllReplication(replication)
                 .setFeatureLevel(feed.image().featureLevel())
                 .setSupportedFeatureLevel(FeatureLevel.LATEST);
-        view.voters().forEach(voter -> response.addVoters(withRack(voter)));
+        view.voters().forEach(voter -> response.addVoters(described(voter)));
         responses.onNext(response.build());
         responses.onCompleted();
     }
@@ -252,14 +252,19 @@ public final class ControllerService extends ControllerServiceGrpc.ControllerSer
                 .setErrorMessage(answer.message())
                 .setController(ControllerHints.of(view))
                 .setFeatureLevel(feed.image().featureLevel());
-        view.voters().forEach(voter -> response.addVoters(withRack(voter)));
+        view.voters().forEach(voter -> response.addVoters(described(voter)));
         responses.onNext(response.build());
         responses.onCompleted();
     }
 
-    private QuorumVoter withRack(QuorumMember voter) {
+    private QuorumVoter described(QuorumMember voter) {
+        return described(voter, VoterRacks.of(feed.image(), voter.nodeId()));
+    }
+
+    private QuorumVoter described(QuorumMember voter, String rack) {
         return QuorumMembers.write(voter).toBuilder()
-                .setRack(VoterRacks.of(feed.image(), voter.nodeId()))
+                .setRack(rack)
+                .addAllUnreachableVoters(endpoint.unreachableFrom(voter.nodeId()))
                 .build();
     }
 

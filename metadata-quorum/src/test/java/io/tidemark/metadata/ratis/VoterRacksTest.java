@@ -30,6 +30,32 @@ class VoterRacksTest {
         }
     }
 
+    @Test
+    @Tag("full")
+    void aVoterRelaysWhomTheOthersCannotReach(@TempDir Path root) throws Exception {
+        try (TestQuorum quorum = new TestQuorum(root);
+                QuorumPeers peers = new QuorumPeers("test", NodeDialer.PLAINTEXT)) {
+            quorum.startAll();
+            quorum.awaitController();
+
+            quorum.stop(3);
+            awaitUnreachable(quorum, peers, List.of(List.of(3), List.of(3), List.of()));
+
+            quorum.start(3);
+            awaitUnreachable(quorum, peers, List.of(List.of(), List.of(), List.of()));
+        }
+    }
+
+    private static void awaitUnreachable(TestQuorum quorum, QuorumPeers peers, List<List<Integer>> byVoter) {
+        Await.until(
+                "the unreachable voters " + byVoter,
+                () -> peers.describe(quorum.grpcEndpoints().get(1), 10_000).join().getVotersList().stream()
+                        .sorted(Comparator.comparingInt(QuorumVoter::getNodeId))
+                        .map(QuorumVoter::getUnreachableVotersList)
+                        .toList()
+                        .equals(byVoter));
+    }
+
     private static void awaitRacks(TestQuorum quorum, QuorumPeers peers, String... racks) {
         Await.until(
                 "the racks " + List.of(racks),
