@@ -82,6 +82,10 @@ final class TwoSitesDemo {
 
     private void start() throws IOException {
         narrator.tell("cluster", "starting two brokers in east, two in west, and a voter in a third site");
+        // Five nodes share this machine, and each broker has a replica of every partition.
+        String partitions = String.valueOf(DemoPlan.PARTITION_COUNT);
+        nodes.configure(
+                Map.of("offsets.topic.num.partitions", partitions, "transaction.state.log.num.partitions", partitions));
         nodes.startAll();
         nodes.awaitReady();
         nodes.declareSites();
