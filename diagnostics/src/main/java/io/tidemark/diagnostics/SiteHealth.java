@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.diagnostics;
 
-import io.tidemark.text.internal.Names;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.PartitionRecord;
@@ -100,7 +99,7 @@ final class SiteHealth {
         partitions.forEach(partition -> topics.add(String.valueOf(partition.topic())));
         return partitions.size() + " partition(s) of "
                 + topics.stream().limit(NAMED_MAX).collect(Collectors.joining(", "))
-                + Names.andMore(topics.size() - NAMED_MAX);
+                + (topics.size() > NAMED_MAX ? " and " + (topics.size() - NAMED_MAX) + " more" : "");
     }
 
     private void add(FindingCode code, String message, String remedy) {

@@ -29,10 +29,13 @@ import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.TableChanges;
 import io.tidemark.metadata.image.Tables;
+import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.internal.StoredTimes;
 import io.tidemark.wire.ReservedNames;
 import io.tidemark.wire.internal.LogForks;
 import io.tidemark.wire.internal.OffsetGaps;
+import io.tidemark.wire.internal.RetractedSpans;
+import io.tidemark.wire.internal.RetractionParts;
 import io.tidemark.wire.internal.ShareStates;
 import java.util.Map;
 import java.util.Set;
@@ -118,11 +121,17 @@ class ArchitectureTest {
     static final ArchRule pureCodeNeverSeesTheLedgerOfTheProcess =
             noClasses().that(PURE).should().dependOnClassesThat(equivalentTo(Ledger.class));
 
+    /** Arithmetic that the controller shares with backups, and that obeys the controller's rule. */
+    private static final DescribedPredicate<JavaClass> SHARED_ARITHMETIC = JavaClass.Predicates.belongToAnyOf(
+            OffsetGaps.class, RetractedSpans.class, RetractionParts.class, ArrivalStamp.class);
+
     @ArchTest
     static final ArchRule controllerDecisionsSeeOnlyMetadataAndPlainJava = classes()
-            .that()
-            .resideInAnyPackage(
-                    "io.tidemark.metadata.image..", "io.tidemark.metadata.command..", "io.tidemark.metadata.control..")
+            .that(resideInAnyPackage(
+                            "io.tidemark.metadata.image..",
+                            "io.tidemark.metadata.command..",
+                            "io.tidemark.metadata.control..")
+                    .or(SHARED_ARITHMETIC))
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage(
                             "io.tidemark.metadata.image..",
@@ -140,7 +149,7 @@ class ArchitectureTest {
                             "java.util.regex",
                             "java.nio..",
                             "org.jspecify..")
-                    .or(equivalentTo(OffsetGaps.class)));
+                    .or(SHARED_ARITHMETIC));
 
     @ArchTest
     static final ArchRule pureCodeReadsNoClockAndNoEntropyAndStartsNoThread = noClasses()

@@ -124,7 +124,7 @@ public final class LagReader implements AutoCloseable {
         if (offset >= led.highWatermark()) {
             return OptionalLong.of(0);
         }
-        HiddenRecords hidden = survey.hidden(led.key());
+        HiddenRecords hidden = survey.hidden(led.key(), HiddenRecords.class);
         Position position = new Position(led.key(), led.leaderEpoch(), offset, hidden.fingerprint());
         Long cachedMs = arrivalsMs.get(position);
         if (cachedMs != null) {

@@ -2,7 +2,6 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.log.PartitionLog;
-import io.tidemark.engine.log.internal.HiddenRecords;
 import io.tidemark.engine.observe.ReplicaSamples;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.metadata.image.MirrorCuts;
@@ -86,9 +85,9 @@ public final class ReplicaSurvey {
         return directory.isLeaseValid() ? led : List.of();
     }
 
-    /** What retractions hide in a partition. For Tidemark's own modules. */
-    public HiddenRecords hidden(PartitionKey key) {
-        return directory.hidden(key);
+    /** What retractions hide in a partition, in a type that is not public API. For Tidemark's own modules. */
+    public <T> T hidden(PartitionKey key, Class<T> type) {
+        return type.cast(directory.hidden(key));
     }
 
     private <T> List<T> collect(Predicate<PartitionHost> filter, Function<PartitionHost, T> view)

@@ -89,7 +89,8 @@ public final class DrillCommands {
 
     /** The broker epochs of the brokers that fail in a drill, by broker id. */
     public static SortedMap<Integer, Long> failing(DrillRecord drill) {
-        SortedMap<Integer, Long> epochs = new TreeMap<>(Map.of(drill.getBrokerId(), drill.getBrokerEpoch()));
+        SortedMap<Integer, Long> epochs = new TreeMap<>();
+        epochs.put(drill.getBrokerId(), drill.getBrokerEpoch());
         for (int i = 0; i < drill.getOtherBrokerIdsCount(); i++) {
             epochs.put(drill.getOtherBrokerIds(i), drill.getOtherBrokerEpochs(i));
         }

@@ -89,7 +89,7 @@ public final class SiteHandover {
         Map<String, Reach> sites = reaches(image);
         Place own = place(VoterRacks.of(image, nodeId), primary, sites);
         Map<Integer, Place> better = new HashMap<>();
-        for (int voter : own.equals(Place.BEST) ? Set.<Integer>of() : ready.get()) {
+        for (int voter : own.equals(Place.BEST) ? Collections.<Integer>emptySet() : ready.get()) {
             Place place = place(VoterRacks.of(image, voter), primary, sites);
             if (Place.BEST_FIRST.compare(place, own) < 0 && !hasUnfitBroker(image, voter)) {
                 better.put(voter, place);
