@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +67,11 @@ final class KeyHistory {
         long intactFromOffset;
 
         long earlierOffset = -1;
+
+        /** The producer of the earlier value, if only that kept it out of the selection. */
+        @Nullable
+        Long suspect;
+
         Value earlier = new Value(null);
         long valueBytes;
         boolean isUnknown;
@@ -134,7 +140,7 @@ final class KeyHistory {
                 key.intactFromOffset = Math.min(holeEndOffset, key.lastBadOffset);
             } else {
                 key.firstBadOffset = -1;
-                remember(key, record);
+                remember(key, batch, record);
             }
         });
         return !isFull();
@@ -163,7 +169,7 @@ final class KeyHistory {
                     && record.offset() > key.earlierOffset
                     && record.offset() >= logStartOffset
                     && !isSelected(batch, record)) {
-                remember(key, record);
+                remember(key, batch, record);
             }
         });
         return !isFull();
@@ -204,6 +210,11 @@ final class KeyHistory {
         return values;
     }
 
+    /** The other producers that wrote any of those values within the selection's times or offsets. */
+    Stream<Long> suspects() {
+        return keys.values().stream().filter(key -> !key.isUnknown).flatMap(key -> Stream.ofNullable(key.suspect));
+    }
+
     private boolean isSelected(LogBatch batch, RecordView record) {
         return selection.selects(batch) && selection.hasOffset(record.offset());
     }
@@ -217,11 +228,12 @@ final class KeyHistory {
         }
     }
 
-    private void remember(Key key, RecordView record) {
+    private void remember(Key key, LogBatch batch, RecordView record) {
         long size = record.fieldBytes() + (long) HEADER_BYTES * record.headerCount();
         bytes += size - key.valueBytes;
         key.valueBytes = size;
         key.earlier = new Value(record);
         key.earlierOffset = record.offset();
+        key.suspect = selection.hasTime(batch) && selection.hasOffset(record.offset()) ? batch.producerId() : null;
     }
 }

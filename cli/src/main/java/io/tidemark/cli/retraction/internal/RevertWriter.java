@@ -21,6 +21,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Appends earlier values to one partition, and repeats the newer ones that this overwrites. */
@@ -34,10 +35,18 @@ final class RevertWriter {
     private final Producer producer;
     private final Terminal terminal;
     private final TransferPartition partition;
+    private final Consumer<ByteBuffer> onTooLarge;
     private long reverted;
     private long repeated;
 
-    RevertWriter(LogScanner scanner, Producer producer, Terminal terminal, TransferPartition partition) {
+    /** @param onTooLarge gets each key that stays as it is, because the topic does not accept its earlier value */
+    RevertWriter(
+            LogScanner scanner,
+            Producer producer,
+            Terminal terminal,
+            TransferPartition partition,
+            Consumer<ByteBuffer> onTooLarge) {
+        this.onTooLarge = onTooLarge;
         this.scanner = scanner;
         this.producer = producer;
         this.terminal = terminal;
@@ -90,7 +99,7 @@ final class RevertWriter {
             }
             reverted += round == 0 ? pending.size() : 0;
             repeated += round == 0 ? 0 : pending.size();
-            String failure = send(pending, rounds);
+            String failure = send(pending, rounds, round == 0);
             problem = problem == null ? failure : problem;
             catchUp(rounds);
         }
@@ -98,7 +107,7 @@ final class RevertWriter {
     }
 
     /** A failed write does not keep the others from being checked. */
-    private @Nullable String send(Map<ByteBuffer, KeyHistory.Value> values, RevertRounds rounds) {
+    private @Nullable String send(Map<ByteBuffer, KeyHistory.Value> values, RevertRounds rounds, boolean isFirst) {
         Map<ByteBuffer, CompletableFuture<RecordMetadata>> sends = new HashMap<>();
         String problem = null;
         try {
@@ -121,6 +130,14 @@ final class RevertWriter {
             try {
                 offset = sent == null ? -1 : sent.join().offset();
             } catch (CompletionException e) {
+                if (isFirst
+                        && e.getCause() instanceof TidemarkException refusal
+                        && refusal.code() == ErrorCode.ERROR_CODE_BATCH_TOO_LARGE) {
+                    reverted--;
+                    rounds.giveUp(entry.getKey());
+                    onTooLarge.accept(entry.getKey());
+                    continue;
+                }
                 problem = Objects.requireNonNullElse(e.getCause(), e).getMessage();
             }
             if (offset >= 0) {

@@ -31,9 +31,12 @@ record Selection(long fromMs, long toMs, long startOffset, long endOffset, Set<L
         return batch.hasRecords()
                 && batch.baseOffset() < endOffset
                 && batch.endOffset() > startOffset
-                && batch.timeMs() >= fromMs
-                && batch.timeMs() <= toMs
+                && hasTime(batch)
                 && (producerIds.isEmpty() || producerIds.contains(batch.producerId()));
+    }
+
+    boolean hasTime(LogBatch batch) {
+        return batch.timeMs() >= fromMs && batch.timeMs() <= toMs;
     }
 
     boolean hasOffset(long offset) {

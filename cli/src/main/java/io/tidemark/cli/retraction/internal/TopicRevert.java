@@ -58,6 +58,9 @@ import picocli.CommandLine.Option;
 public final class TopicRevert implements Callable<Integer> {
     private static final int NAMED_MAX = 10;
 
+    /** The topic's limit is the only one for a value. */
+    private static final Map<String, String> CLIENT_DEFAULTS = Map.of("max.request.size", "64MiB");
+
     private final Session session;
 
     @Mixin
@@ -84,6 +87,8 @@ public final class TopicRevert implements Callable<Integer> {
 
     private final List<String> lostKeys = new ArrayList<>();
     private final Set<String> lackingKeys = new TreeSet<>();
+    private final List<String> largeKeys = new ArrayList<>();
+    private final Set<String> suspects = new TreeSet<>();
 
     enum Lost {
         refuse,
@@ -115,7 +120,7 @@ public final class TopicRevert implements Callable<Integer> {
     @Override
     public Integer call() {
         Selection selection = options.parse(System.currentTimeMillis());
-        ClientConfig config = cluster.clientConfig(Map.of());
+        ClientConfig config = cluster.clientConfig(CLIENT_DEFAULTS);
         try (Admin admin = session.clients().admin(config);
                 LogScanner scanner = new LogScanner(config, session.terminal()::progress);
                 ObjectStore store = backup == null ? null : backup.openStore()) {
@@ -145,6 +150,7 @@ public final class TopicRevert implements Callable<Integer> {
             Map<TransferPartition, Keys> plan = new LinkedHashMap<>();
             partitions.forEach(partition -> plan.put(partition, count(partition, searches.apply(partition))));
             plan.values().removeIf(keys -> keys.total() == 0);
+            warnOfSuspects(findings);
             if (findings.counts.isEmpty() && plan.isEmpty() && lackingKeys.isEmpty()) {
                 throw PlanText.nothingMatches(selection, partitions, findings);
             }
@@ -181,16 +187,37 @@ public final class TopicRevert implements Callable<Integer> {
         search.run(KeySearch.BYTES_MAX, history -> {
             history.values().values().forEach(value -> counts[value.bytes == null ? 1 : 0]++);
             counts[2] += history.unknownKeys().size();
+            history.suspects()
+                    .map(Producers::label)
+                    .filter(id -> suspects.size() < Producers.TRACKED_MAX)
+                    .forEach(suspects::add);
             noteLosses(partition, history);
         });
         return new Keys(partition.topic(), partition.partition(), counts[0], counts[1], counts[2]);
     }
 
+    /** A producer gets a new id when it restarts. A second revert would take the first one's writes for newer good values. */
+    private void warnOfSuspects(Findings findings) {
+        if (!suspects.isEmpty()) {
+            findings.warnings.add("producer " + Names.some(suspects, NAMED_MAX)
+                    + " wrote some of the earlier values in this window; if those are bad too, add --producer for them to this"
+                    + " command, because a second revert would keep what the first has written");
+        }
+    }
+
+    private static void note(List<String> keys, TransferPartition partition, ByteBuffer key) {
+        String name = Printable.inline(Producers.text(key) + " in " + partition);
+        if (keys.size() < NAMED_MAX && !keys.contains(name)) {
+            keys.add(name);
+        }
+    }
+
+    private static String named(List<String> keys) {
+        return (keys.size() < NAMED_MAX ? "the key " : "keys such as ") + String.join(", ", keys);
+    }
+
     private void noteLosses(TransferPartition partition, KeyHistory history) {
-        history.unknownKeys().stream()
-                .map(key -> Printable.inline(Producers.text(key) + " in " + partition))
-                .filter(key -> lostKeys.size() < NAMED_MAX && !lostKeys.contains(key))
-                .forEach(lostKeys::add);
+        history.unknownKeys().forEach(key -> note(lostKeys, partition, key));
         if (history.mayLackKeys()) {
             lackingKeys.add(partition.toString());
         }
@@ -200,8 +227,7 @@ public final class TopicRevert implements Callable<Integer> {
     private String losses() {
         List<String> losses = new ArrayList<>();
         if (!lostKeys.isEmpty()) {
-            losses.add("compaction may have removed the earlier value of "
-                    + (lostKeys.size() < NAMED_MAX ? "the key " : "keys such as ") + String.join(", ", lostKeys));
+            losses.add("compaction may have removed the earlier value of " + named(lostKeys));
         }
         if (!lackingKeys.isEmpty()) {
             losses.add("tombstones have expired in " + Names.brief(lackingKeys)
@@ -233,6 +259,11 @@ public final class TopicRevert implements Callable<Integer> {
         if (!losses().isEmpty()) {
             terminal.warn(losses());
         }
+        if (!largeKeys.isEmpty()) {
+            terminal.warn("the earlier value of " + named(largeKeys)
+                    + " was not written, because it is too large without compression; raise the topic's max.message.bytes, and run"
+                    + " the command again");
+        }
         if (written == null) {
             terminal.news(
                     plan.isEmpty()
@@ -247,7 +278,7 @@ public final class TopicRevert implements Callable<Integer> {
                             : " Wrote " + PlanText.count(written.repeated(), "newer value")
                                     + " again, which had arrived meanwhile."));
         }
-        return findings.isComplete() && losses().isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY;
+        return findings.isComplete() && losses().isEmpty() && largeKeys.isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY;
     }
 
     private void printPlan(Selection selection, Findings findings, List<Keys> plan) {
@@ -272,7 +303,8 @@ public final class TopicRevert implements Callable<Integer> {
         try (Producer producer =
                 session.clients().producer(config.with("acks", "all").with("enable.idempotence", "true"))) {
             for (TransferPartition partition : partitions) {
-                RevertWriter writer = new RevertWriter(scanner, producer, session.terminal(), partition);
+                RevertWriter writer = new RevertWriter(
+                        scanner, producer, session.terminal(), partition, key -> note(largeKeys, partition, key));
                 try {
                     searches.apply(partition).run(KeySearch.BYTES_MAX, history -> {
                         noteLosses(partition, history);

@@ -109,6 +109,43 @@ class RevertCommandTest {
     }
 
     @Test
+    void warnsOfEarlierValuesThatAnotherProducerWroteInTheWindow() {
+        run(0, "topic create limits --partitions 2 --config cleanup.policy=compact");
+        try (Producer beforeRestart = Producer.create(cluster.clientConfig());
+                Producer bad = faulty()) {
+            send(beforeRestart, "limits", "a", "bad");
+            send(bad, "limits", "a", "worse");
+        }
+        String revert = "topic revert limits --from -1h --to now";
+
+        assertThat(run(0, revert + " --producer none")).containsPattern("producer \\d+ wrote .* in this window");
+        assertThat(run(0, revert + " --producer none -o json")).containsPattern("\"producer \\d+ wrote");
+        assertThat(run(0, revert)).doesNotContain("in this window");
+    }
+
+    @Test
+    void writesValuesUpToTheTopicsLimitAndContinuesAfterLargerOnes() {
+        for (String topic : List.of("lowered", "roomy")) {
+            run(
+                    0,
+                    "topic create " + topic
+                            + " --partitions 2 --config cleanup.policy=compact --config max.message.bytes=2000000");
+            try (Producer good = Producer.create(cluster.clientConfig().with("max.request.size", "2000000"));
+                    Producer bad = faulty()) {
+                send(good, topic, "large", "x".repeat(600_000));
+                send(good, topic, "small", "1");
+                Stream.of("large", "small").forEach(key -> send(bad, topic, key, "bad"));
+            }
+        }
+        run(0, "topic alter lowered --set max.message.bytes=100000");
+
+        assertThat(run(3, "topic revert lowered roomy --from -1h --to now --producer none --yes"))
+                .contains("Reverted 3 keys.", "large in lowered-1", "max.message.bytes");
+        assertThat(run(0, "consume roomy --partition 1 --last 2").lines().map(String::length))
+                .containsExactly(600_000, 1);
+    }
+
+    @Test
     void repeatsAValueThatArrivesJustBeforeItsWrite() {
         run(0, "topic create rates --partitions 2 --config cleanup.policy=compact");
         ClientConfig config = cluster.clientConfig();
@@ -143,7 +180,8 @@ class RevertCommandTest {
                     silent,
                     LogScanner.partitionsOf(
                                     admin.describeTopics(List.of("rates")).get(0))
-                            .get(1));
+                            .get(1),
+                    key -> {});
 
             writer.write(Map.of(ByteBuffer.wrap(FakeLog.bytes("a")), new KeyHistory.Value(null)), 1);
 
