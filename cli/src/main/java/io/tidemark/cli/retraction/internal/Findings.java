@@ -29,6 +29,9 @@ final class Findings {
     /** Partitions that may still get records of the selection. */
     final Set<TopicPartition> unconfirmed = new TreeSet<>();
 
+    /** Partitions with selected records whose transactions are unknown. */
+    final Set<TopicPartition> undated = new TreeSet<>();
+
     /** The reasons that need {@code --allow-partial-transactions}. */
     final List<String> doubts = new ArrayList<>();
 
@@ -49,6 +52,9 @@ final class Findings {
         counts.put(partition, tally.counts());
         hiddenBy.addAll(tally.hiddenBy());
         isApproximate |= tally.isApproximate();
+        if (tally.lacksCommitTimes()) {
+            undated.add(partition);
+        }
         Optional<List<RetractedSpan>> built = tally.spans();
         spanCount += built.map(List::size).orElse(RetractedSpans.SPANS_MAX + 1);
         if (!hasTooManySpans()) {

@@ -70,6 +70,11 @@ record LogBatch(ByteBuffer bytes, long arrivalMs, boolean isExact, long abortedP
         return CommitTimes.of(bytes) != CommitTimes.NONE;
     }
 
+    /** Whether it may be of a transaction whose commit time a restore has removed. That leaves a producer without an epoch. */
+    boolean lacksCommitTime() {
+        return RecordBatch.producerId(bytes) >= 0 && RecordBatch.producerEpoch(bytes) == -1;
+    }
+
     /** The time by which it is selected: that of its commit, or else that of its arrival. */
     long timeMs() {
         return isCommittedTransaction() ? CommitTimes.of(bytes) : arrivalMs;

@@ -32,6 +32,7 @@ final class PartitionTally {
     private long keptBetween;
     private long keptSinceLast;
     private boolean isApproximate;
+    private boolean lacksCommitTimes;
 
     /**
      * @param records the selected records, without the aborted ones
@@ -102,6 +103,7 @@ final class PartitionTally {
         keptBetween += keptSinceLast;
         keptSinceLast = 0;
         isApproximate |= !batch.isExact();
+        lacksCommitTimes |= batch.lacksCommitTime();
     }
 
     boolean isEmpty() {
@@ -133,6 +135,10 @@ final class PartitionTally {
     /** The retractions that already hide selected records. */
     Set<String> hiddenBy() {
         return hiddenBy;
+    }
+
+    boolean lacksCommitTimes() {
+        return lacksCommitTimes;
     }
 
     boolean isApproximate() {

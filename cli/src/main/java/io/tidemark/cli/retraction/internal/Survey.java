@@ -116,6 +116,10 @@ final class Survey {
                                     + " have not confirmed that the selection's last"
                                     + " record has arrived; check 'tidemark cluster health' and the clocks, and run the command again");
         }
+        if (!findings.undated.isEmpty()) {
+            findings.doubts.add("the restored records in " + names(findings.undated)
+                    + " no longer show where their transactions begin and end; check the first and last offsets");
+        }
         if (findings.isApproximate() && selection.isByTime()) {
             findings.warnings.add("some arrival times are approximate; check the first and last offsets");
         }

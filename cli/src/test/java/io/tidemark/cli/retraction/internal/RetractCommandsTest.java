@@ -11,6 +11,7 @@ import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.client.producer.TransactionalProducer;
 import io.tidemark.testkit.EmbeddedCluster;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The commands against a broker. */
 @Tag("ci")
@@ -143,6 +145,29 @@ class RetractCommandsTest {
             run(0, "topic delete credits");
             assertThat(run(0, "topic reinstate " + id)).contains("hides nothing in debits.", "deleted topic credits");
         }
+    }
+
+    @Test
+    void refusesToSplitRestoredTransactions(@TempDir Path repository) {
+        run(0, "topic create ledger --partitions 1");
+        try (Producer plain = Producer.create(cluster.clientConfig());
+                TransactionalProducer producer =
+                        TransactionalProducer.create(cluster.clientConfig().with("transactional.id", "clerk"))) {
+            send(plain, "ledger", "single");
+            producer.begin();
+            send(producer, "ledger", "first", "second");
+            producer.commit();
+        }
+        run(0, "backup run --topic ledger --repo " + repository);
+        run(
+                0,
+                "backup restore --topic ledger --rename ledger=copy --skip-groups --allow-partial-transactions --yes --repo "
+                        + repository);
+        String retract = "topic retract copy --partition 0 --offsets ";
+
+        assertThat(run(1, retract + 1)).contains("restored", "copy-0", "--allow-partial-transactions");
+        run(0, retract + "1 --allow-partial-transactions");
+        run(0, retract + 0);
     }
 
     @Test
