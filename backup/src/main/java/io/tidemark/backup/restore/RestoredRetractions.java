@@ -122,7 +122,8 @@ final class RestoredRetractions {
                 "Retraction " + row.getId() + " of " + Times.format(row.getTimeMs())
                         + (row.getReason().isEmpty() ? "" : " (" + row.getReason() + ")")
                         + " also hides its records in "
-                        + name + ". 'tidemark topic reinstate " + row.getId() + "' shows them again.");
+                        + name + ". 'tidemark topic reinstate " + row.getId() + " --topic " + name
+                        + "' shows them again.");
     }
 
     private static PlanWarning unsupported(TopicPlan topic) {

@@ -11,9 +11,13 @@ import io.tidemark.text.internal.Names;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.RetractionChange;
 import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicOrigin;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds and changes the rows of a retraction. */
 final class Changes {
@@ -41,6 +45,26 @@ final class Changes {
             terminal.warn(problem);
         }
         return rows.stream().filter(row -> live.contains(row.getTopicId())).toList();
+    }
+
+    /** A restored or mounted topic has its original's retractions under the same ids, and a command may be meant for only one of them. */
+    static void requireNoCopies(List<Retraction> rows, Admin admin, String remedy) {
+        Map<ByteString, String> byLineage = new HashMap<>();
+        for (TopicDescription topic :
+                admin.describeTopics(rows.stream().map(Retraction::getTopic).toList())) {
+            Stream.concat(
+                            Stream.of(topic.getTopicId()),
+                            topic.getStatus().getOriginsList().stream().map(TopicOrigin::getTopicId))
+                    .distinct()
+                    .forEach(topicId -> {
+                        String other = byLineage.put(topicId, topic.getName());
+                        if (other != null) {
+                            throw CommandException.failed(
+                                    "retraction " + rows.get(0).getId() + " is in several copies of one topic: "
+                                            + Names.brief(List.of(other, topic.getName())) + "; " + remedy);
+                        }
+                    });
+        }
     }
 
     /** The rows without their content, which only a new retraction needs. */

@@ -63,6 +63,7 @@ public final class RetractedRecords {
                 throw CommandException.failed("retraction " + id
                         + " is reinstated, and hides nothing; 'tidemark topic retractions -o wide' shows its offsets");
             }
+            Changes.requireNoCopies(rows, admin, "name the topic to read");
             for (Retraction row : rows) {
                 RetractedSpans.enclosing(row.getSpansList()).stream()
                         .filter(span -> partition == null || span.getPartition() == partition)

@@ -3,6 +3,7 @@ package io.tidemark.cli.retraction.internal;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.cli.terminal.ClusterOptions;
+import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Printable;
@@ -19,6 +20,7 @@ import io.tidemark.v1.RetractionChange;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicState;
 import io.tidemark.wire.internal.RetractedSpans;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,18 +29,26 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code tidemark topic reinstate}. */
 @Command(
         name = "reinstate",
-        description = "Undo a retraction: make its records visible again, in all its topics.",
+        description = "Undo a retraction: make its records visible again.",
         footer = {"", "Example:", "  tidemark topic reinstate 5f0c9a41d2e7"})
 public final class TopicReinstate implements Callable<Integer> {
     private final Session session;
 
     @Parameters(paramLabel = "ID", description = "The retraction, as 'tidemark topic retractions' lists it.")
     private String id = "";
+
+    @Option(
+            names = "--topic",
+            paramLabel = "NAME",
+            description =
+                    "Only in this topic; may be repeated. Default: all its topics, unless one is a copy of another.")
+    private List<String> topics = new ArrayList<>();
 
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
@@ -64,7 +74,7 @@ public final class TopicReinstate implements Callable<Integer> {
         try (Admin admin = session.clients().admin(config);
                 RetractionClient retractions = new RetractionClient(config)) {
             List<Retraction> all = retractions.list(List.of());
-            List<Retraction> rows = withoutMirrors(config, Changes.find(all, id, admin, session.terminal()));
+            List<Retraction> rows = chosen(config, admin, Changes.find(all, id, admin, session.terminal()));
             retractions.validate(RetractionChange.RETRACTION_CHANGE_REINSTATE, Changes.keys(rows));
             // A repetition changes nothing, but waits for the brokers.
             Changes.apply(retractions, RetractionChange.RETRACTION_CHANGE_REINSTATE, Changes.keys(rows));
@@ -76,6 +86,28 @@ public final class TopicReinstate implements Callable<Integer> {
                     groupsPast(config, rows)));
         }
         return ExitCode.OK;
+    }
+
+    private List<Retraction> chosen(ClientConfig config, Admin admin, List<Retraction> found) {
+        if (topics.isEmpty()) {
+            List<Retraction> rows = withoutMirrors(config, found);
+            Changes.requireNoCopies(rows, admin, "choose with --topic");
+            return rows;
+        }
+        Set<String> unknown = new TreeSet<>(topics);
+        found.forEach(row -> unknown.remove(row.getTopic()));
+        if (!unknown.isEmpty()) {
+            throw CommandException.failed(
+                    "retraction " + id + " is not in " + Names.brief(unknown) + ": see 'tidemark topic retractions'");
+        }
+        List<String> others = found.stream()
+                .filter(row -> !row.getReinstated() && !topics.contains(row.getTopic()))
+                .map(Retraction::getTopic)
+                .toList();
+        if (!others.isEmpty()) {
+            session.terminal().warn("retraction " + id + " stays in force in " + Names.brief(others));
+        }
+        return found.stream().filter(row -> topics.contains(row.getTopic())).toList();
     }
 
     /** After a failback, a mirror topic and its diverged records share a retraction, and only those can be reinstated here. */

@@ -171,6 +171,32 @@ class RetractCommandsTest {
     }
 
     @Test
+    void aRestoredCopyIsReinstatedAndExportedApartFromItsOriginal(@TempDir Path repository) {
+        run(0, "topic create live --partitions 1");
+        try (Producer producer = Producer.create(cluster.clientConfig())) {
+            send(producer, "live", "bad");
+        }
+        String id = json("topic retract live --partition 0 --offsets 0 --reason x --yes")
+                .get("id")
+                .getAsString();
+        run(0, "backup run --topic live --repo " + repository);
+        String advice = "topic reinstate " + id + " --topic inspected";
+
+        assertThat(run(
+                        0,
+                        "backup restore --topic live --rename live=inspected --skip-groups --allow-partial-transactions --yes --repo "
+                                + repository))
+                .contains(advice);
+        assertThat(run(1, "topic reinstate " + id)).contains("inspected, live", "--topic");
+        assertThat(run(1, "consume --retracted " + id)).contains("inspected, live");
+        assertThat(run(0, "consume live --retracted " + id)).isEqualTo("bad\n");
+        assertThat(run(1, advice + " --topic typo")).contains("typo");
+        assertThat(run(0, advice)).contains("stays in force in live");
+        assertThat(run(0, "consume inspected")).isEqualTo("bad\n");
+        assertThat(run(0, "consume live")).isEmpty();
+    }
+
+    @Test
     void refusesTopicsThatItCannotRetract() {
         run(0, "topic create table --partitions 1 --config cleanup.policy=compact");
 
