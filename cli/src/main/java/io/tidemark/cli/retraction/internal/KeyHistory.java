@@ -3,6 +3,7 @@ package io.tidemark.cli.retraction.internal;
 
 import io.tidemark.client.Header;
 import io.tidemark.record.CompactedBatches;
+import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordView;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
@@ -62,6 +63,8 @@ final class KeyHistory {
 
         /** The first selected record that the log has after the earlier value; -1 if it has none. */
         long firstBadOffset = -1;
+
+        int firstBadEpoch;
 
         /** Compaction has removed nothing from here to the last bad record. */
         long intactFromOffset;
@@ -136,7 +139,10 @@ final class KeyHistory {
         holeEndOffset = batch.mayBeCompacted() ? batch.endOffset() : holeEndOffset;
         forEachEarlier(batch, (key, record) -> {
             if (isSelected(batch, record)) {
-                key.firstBadOffset = key.firstBadOffset < 0 ? record.offset() : key.firstBadOffset;
+                if (key.firstBadOffset < 0) {
+                    key.firstBadOffset = record.offset();
+                    key.firstBadEpoch = RecordBatch.leaderEpoch(batch.bytes());
+                }
                 key.intactFromOffset = Math.min(holeEndOffset, key.lastBadOffset);
             } else {
                 key.firstBadOffset = -1;
@@ -147,18 +153,20 @@ final class KeyHistory {
     }
 
     /**
-     * Step 3: marks the keys whose earlier value may have been in a hole. A pass removes a value only if it has reached the next one.
-     * A hole beyond the leader's own passes is the work of another replica or cluster, whose reach is unknown.
+     * Step 3: marks the keys whose earlier value may have been in a hole. Only a log without holes shows that a key had none.
+     * A value before a hole is the last one if no pass has reached the bad record. A leader knows that only of a record that it has
+     * appended itself, because any other may have come with the holes of another replica or cluster.
      *
      * @param compactingEndOffset as of a moment after step 2
      */
-    void judge(long logStartOffset, long compactingEndOffset) {
+    void judge(long logStartOffset, long compactingEndOffset, int leaderEpoch) {
         keys.values().removeIf(key -> key.lastBadOffset < logStartOffset);
         for (Key key : keys.values()) {
+            boolean isUnreached = key.firstBadEpoch == leaderEpoch
+                    && key.firstBadOffset >= compactingEndOffset
+                    && key.intactFromOffset <= compactingEndOffset;
             key.isUnknown = key.firstBadOffset < 0
-                    || (key.intactFromOffset > key.earlierOffset + 1
-                            && (key.firstBadOffset < compactingEndOffset
-                                    || key.intactFromOffset > compactingEndOffset));
+                    || (key.intactFromOffset > key.earlierOffset + 1 && !(key.earlierOffset >= 0 && isUnreached));
         }
     }
 

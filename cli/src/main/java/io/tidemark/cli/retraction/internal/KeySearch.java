@@ -113,7 +113,10 @@ final class KeySearch {
             throw CommandException.failed(partition + " cannot be read from offset " + values.offset() + "; try again");
         }
         LogWalk after = walk(LogWalk.Range.ofOffsets(0, LogWalk.CURRENT_END), batch -> false);
-        history.judge(after.logStartOffset(), Math.max(values.compactingEndOffset(), after.compactingEndOffset()));
+        history.judge(
+                after.logStartOffset(),
+                Math.max(values.compactingEndOffset(), after.compactingEndOffset()),
+                after.leaderEpoch());
         return after.logStartOffset();
     }
 

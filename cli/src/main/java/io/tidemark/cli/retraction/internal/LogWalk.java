@@ -37,6 +37,7 @@ final class LogWalk {
     private long endOffset;
     private long logStartOffset;
     private long compactingEndOffset;
+    private int leaderEpoch;
     private boolean hasTransactions;
 
     /** While searching, the range begins between these offsets. */
@@ -77,6 +78,11 @@ final class LogWalk {
         return compactingEndOffset;
     }
 
+    /** As of the last read. */
+    int leaderEpoch() {
+        return leaderEpoch;
+    }
+
     /** Whether the leader expects transactions in this partition. */
     boolean hasTransactions() {
         return hasTransactions;
@@ -96,6 +102,7 @@ final class LogWalk {
             throw result.toException();
         }
         TransferInfo info = result.response().getTransfer();
+        leaderEpoch = info.getLeaderEpoch();
         hasTransactions |= info.getHasTransactions();
         compactingEndOffset = Math.max(
                 compactingEndOffset, info.hasCompactingEndOffset() ? info.getCompactingEndOffset() : Long.MAX_VALUE);

@@ -32,6 +32,7 @@ final class FakeLog {
     long openFromOffset = Long.MAX_VALUE;
     long completeUntilMs = Long.MAX_VALUE - 1;
     long compactingEndOffset;
+    int leaderEpoch;
     int batchesPerRead = 3;
     int reads;
 
@@ -116,7 +117,9 @@ final class FakeLog {
         if (offset < startOffset || offset > endOffset()) {
             return new ReadResult(ReadResult.Status.OUT_OF_RANGE, from, from, response.build());
         }
-        TransferInfo.Builder info = response.getTransferBuilder().setCompactingEndOffset(compactingEndOffset);
+        TransferInfo.Builder info = response.getTransferBuilder()
+                .setCompactingEndOffset(compactingEndOffset)
+                .setLeaderEpoch(leaderEpoch);
         long next = offset;
         for (LogBatch batch : batches.stream()
                 .filter(each -> each.endOffset() > offset && each.endOffset() <= stableOffset)

@@ -83,11 +83,24 @@ class KeySearchTest {
         log.write(9, 110, "a=bad", "new=bad");
 
         log.compact(3);
-        assertThat(search()).isEqualTo(Map.of("a", "1", "new", "deleted"));
+        assertThat(search()).isEqualTo(Map.of("a", "1", "new", "?"));
         log.compact(4);
-        assertThat(search()).isEqualTo(Map.of("a", "?", "new", "deleted"));
+        assertThat(search()).isEqualTo(Map.of("a", "?", "new", "?"));
         log.compactingEndOffset = 0;
         assertThat(search()).as("compacted by another replica").isEqualTo(Map.of("a", "?", "new", "?"));
+    }
+
+    @Test
+    void aLeaderThatHasCompactedPartOfACompactedCopyEstablishesNothing() {
+        LogBatch copiedEarly = log.write(1, 10, "stale=1");
+        log.write(1, 20, "a=1", "stale=2");
+        log.write(9, 110, "a=bad", "stale=bad");
+        log.compact(5);
+        log.batches.set(0, copiedEarly);
+        log.compactingEndOffset = 3;
+        log.leaderEpoch = 1;
+
+        assertThat(search()).isEqualTo(Map.of("a", "?", "stale", "?"));
     }
 
     @Test
@@ -115,7 +128,7 @@ class KeySearchTest {
         backup.forEach(batch -> history.findKeys(batch, false));
         log.batches.forEach(batch -> history.findKeys(batch, true));
         log.batches.forEach(history::findValues);
-        history.judge(0, log.compactingEndOffset);
+        history.judge(0, log.compactingEndOffset, 0);
         backup.forEach(batch -> history.findLostValues(batch, 0));
         history.trust(backup.isEmpty() ? 0 : backup.get(backup.size() - 1).endOffset());
         return history;
