@@ -23,6 +23,7 @@ final class KeyHistory {
     private static final int HEADER_BYTES = 100;
 
     private final Selection selection;
+    private final RevertMarks marks;
     private final Shard shard;
     private final long bytesMax;
     private final Map<ByteBuffer, Key> keys = new LinkedHashMap<>();
@@ -50,10 +51,12 @@ final class KeyHistory {
     static final class Value {
         final byte @Nullable [] bytes;
         final List<Header> headers;
+        final long offset;
 
         /** A tombstone for null. */
         Value(@Nullable RecordView record) {
             this.bytes = record == null ? null : record.valueCopy();
+            this.offset = record == null ? -1 : record.offset();
             this.headers = record == null ? List.of() : LogBatch.headersOf(record);
         }
     }
@@ -78,9 +81,17 @@ final class KeyHistory {
         Value earlier = new Value(null);
         long valueBytes;
         boolean isUnknown;
+
+        /** If the latest record is not selected but a revert's, how far that had read. */
+        long readEndOffset = RevertMarks.NONE;
+
+        boolean isRevert() {
+            return readEndOffset != RevertMarks.NONE;
+        }
     }
 
-    KeyHistory(Selection selection, Shard shard, long bytesMax) {
+    KeyHistory(Selection selection, RevertMarks marks, Shard shard, long bytesMax) {
+        this.marks = marks;
         this.selection = selection;
         this.shard = shard;
         this.bytesMax = bytesMax;
@@ -102,18 +113,21 @@ final class KeyHistory {
                             ? endOffset
                             : expiryEndOffset;
         }
-        for (RecordView record : selects || !keys.isEmpty() ? batch.records() : List.<RecordView>of()) {
+        for (RecordView record : selects || isOfLog || !keys.isEmpty() ? batch.records() : List.<RecordView>of()) {
             ByteBuffer name = record.key();
             Key key = name == null ? null : keys.get(name);
             if (name == null || !shard.has(name) || (key != null && key.lastBadOffset > record.offset())) {
                 continue;
             }
-            if (selects && selection.hasOffset(record.offset())) {
+            boolean isBad = selects && selection.hasOffset(record.offset());
+            long readEndOffset = isBad || !isOfLog ? RevertMarks.NONE : marks.readEndOffset(record);
+            if (isBad || readEndOffset < record.offset()) {
                 if (key == null) {
                     key = new Key();
                     keys.put(ByteBuffer.wrap(Objects.requireNonNull(record.keyCopy())), key);
                     bytes += ENTRY_BYTES + name.remaining();
                 }
+                key.readEndOffset = readEndOffset;
                 key.lastBadOffset = record.offset();
                 key.intactFromOffset = record.offset();
                 lastBadOffset = Math.max(lastBadOffset, record.offset());
@@ -138,7 +152,7 @@ final class KeyHistory {
     boolean findValues(LogBatch batch) {
         holeEndOffset = batch.mayBeCompacted() ? batch.endOffset() : holeEndOffset;
         forEachEarlier(batch, (key, record) -> {
-            if (isSelected(batch, record)) {
+            if (isBad(batch, record, key) || record.offset() == key.lastBadOffset) {
                 if (key.firstBadOffset < 0) {
                     key.firstBadOffset = record.offset();
                     key.firstBadEpoch = RecordBatch.leaderEpoch(batch.bytes());
@@ -162,11 +176,13 @@ final class KeyHistory {
     void judge(long logStartOffset, long compactingEndOffset, int leaderEpoch) {
         keys.values().removeIf(key -> key.lastBadOffset < logStartOffset);
         for (Key key : keys.values()) {
+            long neededOffset =
+                    key.isRevert() ? Math.max(key.readEndOffset, key.earlierOffset + 1) : key.earlierOffset + 1;
             boolean isUnreached = key.firstBadEpoch == leaderEpoch
                     && key.firstBadOffset >= compactingEndOffset
                     && key.intactFromOffset <= compactingEndOffset;
             key.isUnknown = key.firstBadOffset < 0
-                    || (key.intactFromOffset > key.earlierOffset + 1 && !(key.earlierOffset >= 0 && isUnreached));
+                    || (key.intactFromOffset > neededOffset && !(neededOffset > 0 && isUnreached));
         }
     }
 
@@ -176,7 +192,8 @@ final class KeyHistory {
             if (key.isUnknown
                     && record.offset() > key.earlierOffset
                     && record.offset() >= logStartOffset
-                    && !isSelected(batch, record)) {
+                    && record.offset() < key.lastBadOffset
+                    && !isBad(batch, record, key)) {
                 remember(key, batch, record);
             }
         });
@@ -207,11 +224,16 @@ final class KeyHistory {
                 .toList();
     }
 
+    /** Whether the key's latest record is a revert's, which is more likely to be right than a tombstone. */
+    boolean isReverted(ByteBuffer key) {
+        return Objects.requireNonNull(keys.get(key)).isRevert();
+    }
+
     /** What to write for each of the other keys. */
     Map<ByteBuffer, Value> values() {
         Map<ByteBuffer, Value> values = new LinkedHashMap<>();
         keys.forEach((name, key) -> {
-            if (!key.isUnknown) {
+            if (!key.isUnknown && (!key.isRevert() || key.earlierOffset >= key.readEndOffset)) {
                 values.put(name, key.earlier);
             }
         });
@@ -223,8 +245,10 @@ final class KeyHistory {
         return keys.values().stream().filter(key -> !key.isUnknown).flatMap(key -> Stream.ofNullable(key.suspect));
     }
 
-    private boolean isSelected(LogBatch batch, RecordView record) {
-        return selection.selects(batch) && selection.hasOffset(record.offset());
+    /** Whether it is selected, or is a revert's that has overwritten a value unread. */
+    private boolean isBad(LogBatch batch, RecordView record, Key key) {
+        return (selection.selects(batch) && selection.hasOffset(record.offset()))
+                || marks.readEndOffset(record) <= key.earlierOffset;
     }
 
     private void forEachEarlier(LogBatch batch, BiConsumer<Key, RecordView> action) {

@@ -66,7 +66,7 @@ final class KeySearch {
         Deque<KeyHistory.Shard> shards = new ArrayDeque<>(List.of(KeyHistory.Shard.ALL));
         while (!shards.isEmpty()) {
             KeyHistory.Shard shard = shards.pop();
-            KeyHistory history = new KeyHistory(selection, shard, bytesMax);
+            KeyHistory history = new KeyHistory(selection, new RevertMarks(partition), shard, bytesMax);
             if (search(history)) {
                 action.accept(history);
             } else if (shard.bits() < SHARD_BITS_MAX) {

@@ -43,6 +43,9 @@ final class LogWalk {
     /** While searching, the range begins between these offsets. */
     private long lowOffset;
 
+    /** The highest offset before the range at which no transaction is open. */
+    private long boundaryOffset;
+
     private long highOffset = Long.MAX_VALUE;
 
     /** The visitor gets the batches in order, and returns whether to continue. */
@@ -53,6 +56,7 @@ final class LogWalk {
         this.state = range.fromMs() > 0 ? State.SEARCHING : State.READING;
         this.offset = range.startOffset();
         this.lowOffset = offset;
+        this.boundaryOffset = offset;
         this.endOffset = range.endOffset();
     }
 
@@ -108,28 +112,34 @@ final class LogWalk {
                 compactingEndOffset, info.hasCompactingEndOffset() ? info.getCompactingEndOffset() : Long.MAX_VALUE);
         endOffset = endOffset == CURRENT_END ? result.highWatermark() : endOffset;
         List<LogBatch> batches = LogBatch.of(result);
-        if (state != State.SEARCHING || findsStart(batches, result.lastStableOffset())) {
+        if (state != State.SEARCHING || findsStart(batches, result.lastStableOffset(), info.getMayEndInTransaction())) {
             offset = result.next().offset();
             state = visit(batches) ? stateAfter(result) : State.DONE;
         }
     }
 
     /** Whether reading begins with these batches. If not, moves the offset. */
-    private boolean findsStart(List<LogBatch> batches, long lastStableOffset) {
+    private boolean findsStart(List<LogBatch> batches, long lastStableOffset, boolean mayEndInTransaction) {
         highOffset = Math.min(highOffset, lastStableOffset);
         if (!batches.isEmpty()) {
             LogBatch first = batches.get(0);
             LogBatch last = batches.get(batches.size() - 1);
             if (last.arrivalMs() < range.fromMs()) {
                 lowOffset = last.endOffset();
+                boundaryOffset = mayEndInTransaction ? boundaryOffset : lowOffset;
             } else if (first.arrivalMs() >= range.fromMs() && first.baseOffset() > lowOffset) {
                 highOffset = first.baseOffset();
+            } else if (hasTransactions && first.baseOffset() > boundaryOffset) {
+                highOffset = lowOffset;
             } else {
                 return true;
             }
         }
         offset = lowOffset + Math.max(0, highOffset - lowOffset) / 2;
         state = lowOffset < highOffset ? State.SEARCHING : State.READING;
+        if (state == State.READING && hasTransactions) {
+            offset = boundaryOffset;
+        }
         return false;
     }
 

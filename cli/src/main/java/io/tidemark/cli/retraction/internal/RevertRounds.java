@@ -18,12 +18,14 @@ final class RevertRounds {
     private final Map<ByteBuffer, KeyHistory.Value> wanted;
     private final Set<ByteBuffer> wrong;
     private final Map<Long, KeyHistory.Value> written = new HashMap<>();
+    private final RevertMarks marks;
     private long offset;
     private long writtenEndOffset;
     private boolean mayHaveMissed;
 
     /** The values are right for the log below the offset. */
-    RevertRounds(Map<ByteBuffer, KeyHistory.Value> values, long offset) {
+    RevertRounds(Map<ByteBuffer, KeyHistory.Value> values, long offset, RevertMarks marks) {
+        this.marks = marks;
         this.wanted = new LinkedHashMap<>(values);
         this.wrong = new HashSet<>(values.keySet());
         this.offset = offset;
@@ -64,10 +66,13 @@ final class RevertRounds {
                 continue;
             }
             KeyHistory.Value own = written.remove(record.offset());
-            if (own == null) {
+            boolean isRight = own == null
+                    ? marks.readEndOffset(record) > Objects.requireNonNull(wanted.get(key)).offset
+                    : own == wanted.get(key);
+            if (own == null && isRight) {
                 wanted.put(key, new KeyHistory.Value(record));
             }
-            if (own == null || own == wanted.get(key)) {
+            if (isRight) {
                 wrong.remove(key);
             } else {
                 wrong.add(ByteBuffer.wrap(Objects.requireNonNull(record.keyCopy())));

@@ -65,7 +65,7 @@ final class RevertWriter {
 
     /** The values are right for the log below the offset. */
     void write(Map<ByteBuffer, KeyHistory.Value> values, long offset) {
-        RevertRounds rounds = new RevertRounds(values, offset);
+        RevertRounds rounds = new RevertRounds(values, offset, new RevertMarks(partition));
         catchUp(rounds);
         long firstOffset = rounds.offset();
         // A signal waits for the repetitions.
@@ -86,7 +86,7 @@ final class RevertWriter {
                 + ". Its writes may have replaced values that arrived just"
                 + " before them; check with 'tidemark consume " + partition.topic() + " --partition "
                 + partition.partition()
-                + " --from " + offset + " -o json', and run the command again for the other keys";
+                + " --from " + offset + " -o json', and run the command again to repair them and revert the other keys";
     }
 
     /** Returns what has gone wrong, if anything. */
@@ -119,7 +119,7 @@ final class RevertWriter {
                             OptionalLong.empty(),
                             ByteString.copyFrom(key.duplicate()).toByteArray(),
                             value.bytes,
-                            value.headers))));
+                            new RevertMarks(partition).headers(key, value, rounds.offset())))));
         } catch (TidemarkException e) {
             problem = e.getMessage();
         }

@@ -90,6 +90,8 @@ public final class TopicRevert implements Callable<Integer> {
     private final List<String> largeKeys = new ArrayList<>();
     private final Set<String> suspects = new TreeSet<>();
 
+    private final Set<String> unread = new TreeSet<>();
+
     enum Lost {
         refuse,
         skip,
@@ -141,12 +143,8 @@ public final class TopicRevert implements Callable<Integer> {
             Survey survey = new Survey(admin, scanner, partitions, selection, existing(config));
             Findings findings = survey.run(groups, options.allowsPartial());
             findings.warnings.addAll(warnings);
-            Function<TransferPartition, KeySearch> searches = partition -> new KeySearch(
-                    walk -> scanner.run(walk, LogScanner.PATIENCE_MS / 10),
-                    partition,
-                    selection,
-                    survey.range(),
-                    repository);
+            Function<TransferPartition, KeySearch> searches = partition ->
+                    new KeySearch(walk -> read(scanner, walk), partition, selection, survey.range(), repository);
             Map<TransferPartition, Keys> plan = new LinkedHashMap<>();
             partitions.forEach(partition -> plan.put(partition, count(partition, searches.apply(partition))));
             plan.values().removeIf(keys -> keys.total() == 0);
@@ -160,6 +158,16 @@ public final class TopicRevert implements Callable<Integer> {
                     List.copyOf(plan.values()),
                     () -> write(config, scanner, plan.keySet(), searches));
         }
+    }
+
+    /** An unfinished revert may have written behind an open transaction. */
+    private LogWalk read(LogScanner scanner, LogWalk walk) {
+        if (scanner.run(walk, LogScanner.PATIENCE_MS / (unread.isEmpty() ? 1 : 10))
+                        .state()
+                != LogWalk.State.DONE) {
+            unread.add(walk.partition().toString());
+        }
+        return walk;
     }
 
     /** The other parts of the selected transactions may be retracted. */
@@ -264,6 +272,10 @@ public final class TopicRevert implements Callable<Integer> {
                     + " was not written, because it is too large without compression; raise the topic's max.message.bytes, and run"
                     + " the command again");
         }
+        if (!unread.isEmpty()) {
+            terminal.warn("the end of " + Names.brief(unread)
+                    + " could not be read; run the command again once its open transactions have ended");
+        }
         if (written == null) {
             terminal.news(
                     plan.isEmpty()
@@ -278,7 +290,9 @@ public final class TopicRevert implements Callable<Integer> {
                             : " Wrote " + PlanText.count(written.repeated(), "newer value")
                                     + " again, which had arrived meanwhile."));
         }
-        return findings.isComplete() && losses().isEmpty() && largeKeys.isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY;
+        return findings.isComplete() && unread.isEmpty() && losses().isEmpty() && largeKeys.isEmpty()
+                ? ExitCode.OK
+                : ExitCode.UNHEALTHY;
     }
 
     private void printPlan(Selection selection, Findings findings, List<Keys> plan) {
@@ -311,7 +325,9 @@ public final class TopicRevert implements Callable<Integer> {
                         requireValues("The revert is unfinished");
                         Map<ByteBuffer, KeyHistory.Value> values = history.values();
                         if (lost == Lost.delete) {
-                            history.unknownKeys().forEach(key -> values.put(key, new KeyHistory.Value(null)));
+                            history.unknownKeys().stream()
+                                    .filter(key -> !history.isReverted(key))
+                                    .forEach(key -> values.put(key, new KeyHistory.Value(null)));
                         }
                         if (!values.isEmpty()) {
                             writer.write(values, history.endOffset());

@@ -2,6 +2,7 @@
 package io.tidemark.cli.retraction.internal;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.client.Header;
 import io.tidemark.client.transfer.ReadPosition;
 import io.tidemark.client.transfer.ReadResult;
 import io.tidemark.client.transfer.TransferPartition;
@@ -10,6 +11,7 @@ import io.tidemark.record.BatchSubset;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.record.Compression;
 import io.tidemark.record.RecordBatch;
+import io.tidemark.record.RecordHeader;
 import io.tidemark.record.RecordView;
 import io.tidemark.v1.AbortedTransaction;
 import io.tidemark.v1.FetchedPartition;
@@ -27,12 +29,18 @@ final class FakeLog {
     static final TransferPartition PARTITION =
             new TransferPartition("orders", ByteString.copyFromUtf8("0123456789abcdef"), 0);
 
+    static final RevertMarks MARKS = new RevertMarks(PARTITION);
+
     final List<LogBatch> batches = new ArrayList<>();
     long startOffset;
     long openFromOffset = Long.MAX_VALUE;
     long completeUntilMs = Long.MAX_VALUE - 1;
     long compactingEndOffset;
     int leaderEpoch;
+
+    /** Of a transaction that begins at offset 0; 0 for none. */
+    long markerOffset;
+
     int batchesPerRead = 3;
     int reads;
 
@@ -51,6 +59,26 @@ final class FakeLog {
             builder.append(1, bytes(parts[0]), parts.length == 1 ? null : bytes(parts[1]), List.of());
         }
         return add(new LogBatch(builder.build(endOffset(), 0), arrivalMs, true, -1, false));
+    }
+
+    /** A record with headers, and without idempotence. */
+    LogBatch write(long arrivalMs, ByteBuffer key, KeyHistory.Value value, List<Header> headers) {
+        BatchBuilder builder = new BatchBuilder(Compression.NONE);
+        builder.append(
+                1,
+                ByteString.copyFrom(key.duplicate()).toByteArray(),
+                value.bytes,
+                headers.stream()
+                        .map(header -> new RecordHeader(header.key(), header.value()))
+                        .toList());
+        return add(new LogBatch(builder.build(endOffset(), 0), arrivalMs, true, -1, false));
+    }
+
+    /** The tombstone of a revert that had read the log below the offset. */
+    void revert(long arrivalMs, String key, long readEndOffset) {
+        ByteBuffer name = ByteBuffer.wrap(bytes(key));
+        KeyHistory.Value value = new KeyHistory.Value(null);
+        write(arrivalMs, name, value, MARKS.headers(name, value, readEndOffset));
     }
 
     LogBatch commit(long producerId, long arrivalMs, long commitMs, String... records) {
@@ -137,6 +165,7 @@ final class FakeLog {
             }
             next = batch.endOffset();
         }
+        info.setHasTransactions(markerOffset > 0).setMayEndInTransaction(next <= markerOffset);
         if (next == endOffset()) {
             info.setCompleteUntilMs(completeUntilMs);
         }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.backup.catalog.Gap;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.Window;
+import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
@@ -104,6 +105,44 @@ class KeySearchTest {
     }
 
     @Test
+    void findsTheValuesThatAnUnfinishedRevertHasOverwritten() {
+        log.write(9, 110, "a=bad", "done=bad", "later=bad", "again=bad");
+        log.write(1, 300, "a=newer", "later=newer", "again=newer");
+        List.of("a", "done", "later", "again").forEach(key -> log.revert(310, key, 4));
+        log.write(1, 320, "later=newest");
+        assertThat(search()).isEqualTo(Map.of("a", "newer", "again", "newer"));
+
+        log.revert(330, "again", log.endOffset());
+        assertThat(search()).isEqualTo(Map.of("a", "newer"));
+    }
+
+    @Test
+    void anOverwrittenValueThatCompactionHasRemovedIsLost() {
+        log.write(9, 110, "a=bad", "done=bad");
+        log.revert(290, "done", 2);
+        log.write(1, 300, "a=newer");
+        log.revert(310, "a", 2);
+        List<LogBatch> backup = List.copyOf(log.batches);
+        log.compact(log.endOffset());
+
+        assertThat(search()).isEqualTo(Map.of("a", "?"));
+        assertThat(results(searchWithBackup(backup))).isEqualTo(Map.of("a", "newer"));
+    }
+
+    @Test
+    void ignoresTheHeaderOfARevertThatAnApplicationHasPassedOn() {
+        ByteBuffer key = ByteBuffer.wrap(FakeLog.bytes("a"));
+        KeyHistory.Value value = new KeyHistory.Value(
+                log.write(1, 300, "a=1").records().iterator().next());
+        RevertMarks elsewhere = new RevertMarks(new TransferPartition("orders", FakeLog.PARTITION.topicId(), 1));
+
+        log.write(310, key, value, elsewhere.headers(key, value, 0));
+        assertThat(search()).isEmpty();
+        log.write(320, key, value, FakeLog.MARKS.headers(key, new KeyHistory.Value(null), 0));
+        assertThat(search()).isEmpty();
+    }
+
+    @Test
     void anEarlierValueThatRetentionHasDeletedStaysDeleted() {
         log.write(1, 10, "a=1");
         log.write(9, 110, "a=bad");
@@ -124,7 +163,7 @@ class KeySearchTest {
 
     /** A backup has these first batches of the log. */
     private KeyHistory searchWithBackup(List<LogBatch> backup) {
-        KeyHistory history = new KeyHistory(BAD, KeyHistory.Shard.ALL, KeySearch.BYTES_MAX);
+        KeyHistory history = new KeyHistory(BAD, FakeLog.MARKS, KeyHistory.Shard.ALL, KeySearch.BYTES_MAX);
         backup.forEach(batch -> history.findKeys(batch, false));
         log.batches.forEach(batch -> history.findKeys(batch, true));
         log.batches.forEach(history::findValues);

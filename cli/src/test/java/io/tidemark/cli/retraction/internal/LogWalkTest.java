@@ -57,6 +57,17 @@ class LogWalkTest {
     }
 
     @Test
+    void beginsBeforeATransactionThatReachesIntoTheWindow() {
+        IntStream.rangeClosed(1, 200).forEach(ms -> log.write(1, ms, "a=1"));
+        log.markerOffset = 150;
+
+        walk(times(140, 160));
+        assertThat(seen).startsWith(1L).endsWith(160L).doesNotHaveDuplicates();
+        walk(times(190, 195));
+        assertThat(seen).contains(190L).doesNotContain(150L);
+    }
+
+    @Test
     void anOpenTransactionBlocksOnlyAWindowThatReachesIt() {
         LongStream.of(10, 20, 30, 40).forEach(ms -> log.write(1, ms, "a=1"));
         log.openFromOffset = 2;

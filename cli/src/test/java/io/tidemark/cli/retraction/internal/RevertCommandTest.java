@@ -100,10 +100,10 @@ class RevertCommandTest {
         assertThat(run(0, revert + " --yes -o json")).contains("\"keys\": 0");
         assertThat(run(0, "consume prices --partition 1 --from 7 -o json")
                         .lines()
-                        .map(line -> line.substring(line.indexOf("\"key\""))))
+                        .map(line -> line.substring(line.indexOf("\"key\"")).replaceAll("\"7:[0-9a-f]+\"", "MARK")))
                 .containsExactly(
-                        "\"key\":\"a\",\"value\":\"1\",\"headers\":[{\"key\":\"h\",\"value\":\"1\"}]}",
-                        "\"key\":\"new\",\"value\":null,\"headers\":[]}");
+                        "\"key\":\"a\",\"value\":\"1\",\"headers\":[{\"key\":\"h\",\"value\":\"1\"},{\"key\":\"tidemark.revert\",\"value\":MARK}]}",
+                        "\"key\":\"new\",\"value\":null,\"headers\":[{\"key\":\"tidemark.revert\",\"value\":MARK}]}");
         run(0, "topic create events");
         assertThat(run(1, "topic revert events --from -1h --to now")).contains("topic retract");
     }

@@ -25,7 +25,7 @@ class RevertRoundsTest {
         log.write(1, 1, earlier)
                 .records()
                 .forEach(record -> values.put(ByteBuffer.wrap(record.keyCopy()), new KeyHistory.Value(record)));
-        return new RevertRounds(values, log.endOffset());
+        return new RevertRounds(values, log.endOffset(), FakeLog.MARKS);
     }
 
     private void write(RevertRounds rounds, ByteBuffer key, KeyHistory.Value value) {
@@ -67,6 +67,17 @@ class RevertRoundsTest {
             assertThat(state).as("seed %d", seed).isEqualTo(expected);
             assertThat(rounds.mayHaveMissed()).isFalse();
         }
+    }
+
+    @Test
+    void repeatsAValueThatAnotherRevertHasOverwritten() {
+        RevertRounds rounds = start("a=earlier");
+        log.write(1, 1, "a=newer");
+        log.revert(1, "a", 1);
+
+        catchUp(rounds);
+
+        assertThat(rounds.pending().values()).map(KeySearchTest::text).containsExactly("newer");
     }
 
     @Test
