@@ -280,7 +280,9 @@ public final class SwitchDecision {
                                         + " ms may be missing here." + since));
         warn(WarningCode.NEW_TOPICS_NOT_COPIED.of(
                 "Topics and partitions that the source has created since the last contact are missing here."
-                        + " If a changelog of Kafka Streams is among them, delete that application's state.dir."));
+                        + (mirror.getTopicsList().stream().anyMatch(StreamsState::isChangelog)
+                                ? " If a changelog of Kafka Streams is among them, delete that application's state.dir."
+                                : "")));
         warn(WarningCode.SOURCE_STILL_WRITABLE.of(
                 "Producers that still reach the source can write there until it is read-only. Redirect or stop them."));
         AccessAge.warning(link, mirror.getReport(), wallMs).ifPresent(this::warn);

@@ -26,9 +26,9 @@ class StreamsWarningTest {
     @Test
     void aFailoverAndItsFailbackNameTheChangelog() {
         assertThat(warnings(MIRROR_SWITCH_FAILOVER, "payments", CHANGELOG))
-                .singleElement()
-                .asString()
-                .contains(CHANGELOG);
+                .satisfiesExactly(
+                        unknown -> assertThat(unknown).contains("since the last contact"),
+                        known -> assertThat(known).contains(CHANGELOG));
         west.enter(MIRROR_PHASE_FAILED_OVER);
         assertThat(warnings(MIRROR_SWITCH_FAILBACK, CHANGELOG)).hasSize(1);
     }

@@ -19,7 +19,7 @@ public enum WarningCode {
     // ## Failover
     /** Records that the source acknowledged after the given time may be missing. Write the time down, and reconcile from there. */
     RECORDS_NOT_COPIED(WARNING_SEVERITY_LOSS),
-    /** Topics and partitions that the source has created since the last contact are missing. */
+    /** Topics and partitions that the source has created since the last contact are missing. For a changelog among them, delete {@code state.dir}. */
     NEW_TOPICS_NOT_COPIED(WARNING_SEVERITY_LOSS),
     /** The source is or was itself a mirror, and the recovery point does not count the delay of its link. */
     SOURCE_IS_MIRROR(WARNING_SEVERITY_LOSS),
