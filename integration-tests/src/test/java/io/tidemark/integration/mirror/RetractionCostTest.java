@@ -37,7 +37,8 @@ class RetractionCostTest {
                 RetractionClient client = new RetractionClient(east.cluster.clientConfig());
                 Consumer near = Consumer.create(east.cluster.clientConfig());
                 Consumer far = Consumer.create(west.cluster.clientConfig())) {
-            String[] values = IntStream.rangeClosed(0, ROUNDS).mapToObj(String::valueOf).toArray(String[]::new);
+            String[] values =
+                    IntStream.rangeClosed(0, ROUNDS).mapToObj(String::valueOf).toArray(String[]::new);
             east.create(NAME, values);
             west.mirrors.create(east.spec(NAME).build());
             west.awaitRecords(NAME, values);
@@ -49,10 +50,14 @@ class RetractionCostTest {
                 client.change(RetractionChange.RETRACTION_CHANGE_RETRACT, List.of(row(east, offset, 1)));
                 nearMs.add(millisSince(startNs));
                 assertThat(firstOffset(near)).isEqualTo(next);
-                Polling.await().pollInSameThread().pollInterval(Duration.ofMillis(10)).until(() -> firstOffset(far) == next);
+                Polling.await()
+                        .pollInSameThread()
+                        .pollInterval(Duration.ofMillis(10))
+                        .until(() -> firstOffset(far) == next);
                 farMs.add(millisSince(startNs));
             }
-            System.out.printf(Locale.ROOT, "retraction in effect after %s ms; on the standby after %s ms%n", nearMs, farMs);
+            System.out.printf(
+                    Locale.ROOT, "retraction in effect after %s ms; on the standby after %s ms%n", nearMs, farMs);
         }
     }
 
@@ -77,14 +82,23 @@ class RetractionCostTest {
                 client.change(RetractionChange.RETRACTION_CHANGE_FORGET, rows);
                 withoutMs.add(readBulk(site));
             }
-            System.out.printf(Locale.ROOT, "retraction elsewhere: a read takes %s ms with it, %s ms without%n", withMs, withoutMs);
+            System.out.printf(
+                    Locale.ROOT,
+                    "retraction elsewhere: a read takes %s ms with it, %s ms without%n",
+                    withMs,
+                    withoutMs);
         }
     }
 
     private static Retraction row(LinkSite site, int firstOffset, int spans) {
-        Retraction.Builder row = Retraction.newBuilder().setId("r" + firstOffset).setTopicId(site.topic(NAME).getTopicId());
+        Retraction.Builder row = Retraction.newBuilder()
+                .setId("r" + firstOffset)
+                .setTopicId(site.topic(NAME).getTopicId());
         for (int offset = firstOffset; offset < firstOffset + spans; offset++) {
-            row.addSpans(RetractedSpan.newBuilder().setStartOffset(offset).setEndOffset(offset + 1L).setArrivedUntilMs(System.currentTimeMillis()));
+            row.addSpans(RetractedSpan.newBuilder()
+                    .setStartOffset(offset)
+                    .setEndOffset(offset + 1L)
+                    .setArrivedUntilMs(System.currentTimeMillis()));
         }
         return row.build();
     }
