@@ -35,6 +35,7 @@ import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.AdminServiceGrpc;
 import io.tidemark.v1.AlterConfigsRequest;
 import io.tidemark.v1.AlterTopicsRequest;
+import io.tidemark.v1.ChangeRetractionsRequest;
 import io.tidemark.v1.ConsumerHeartbeatRequest;
 import io.tidemark.v1.CreateTopicInStateRequest;
 import io.tidemark.v1.DeleteTopicRequest;
@@ -67,9 +68,9 @@ class ControlPermissionsTest {
     private static final String NAME = "orders";
     private static final UUID ID = new UUID(1, 1);
 
-    /** These omit what the caller may not see instead of failing; GroupWireTest covers ListGroups. */
+    /** These omit what the caller may not see instead of failing; GroupWireTest and AccessRulesTest cover them. */
     private static final List<String> FILTERING =
-            List.of("ListTopics", "DescribeTopics", "ListGroups", "ListGroupConfigs");
+            List.of("ListTopics", "DescribeTopics", "ListGroups", "ListGroupConfigs", "ListRetractions");
 
     private Authorizer authorizer = Authorizer.ALLOW_ALL;
 
@@ -100,6 +101,9 @@ class ControlPermissionsTest {
                 .filter(field ->
                         List.of("name", "topic", "group_id", "member_id").contains(field.getName()))
                 .forEach(field -> request.setField(field, NAME));
+        if (request instanceof ChangeRetractionsRequest.Builder change) {
+            change.addRetractionsBuilder().setTopicId(WireIds.toWire(ID));
+        }
 
         assertThatThrownBy(() -> method.invoke(service, request.build(), null))
                 .cause()
