@@ -1,3 +1,4 @@
+// SPDX-License-Identifier: Apache-2.0
 package io.tidemark.integration.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -45,7 +46,7 @@ class RetractionCostTest {
             List<Long> nearMs = new ArrayList<>();
             List<Long> farMs = new ArrayList<>();
             for (int offset = 0; offset < ROUNDS; offset++) {
-                long next = offset + 1;
+                long next = offset + 1L;
                 long startNs = System.nanoTime();
                 client.change(RetractionChange.RETRACTION_CHANGE_RETRACT, List.of(row(east, offset, 1)));
                 nearMs.add(millisSince(startNs));
