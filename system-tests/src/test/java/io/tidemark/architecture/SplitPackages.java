@@ -20,8 +20,7 @@ final class SplitPackages implements SliceAssignment {
             "io.tidemark.engine.replication.internal",
             "io.tidemark.engine.runtime.internal.coordinator",
             "io.tidemark.engine.runtime.internal.tier",
-            "io.tidemark.metadata.command.internal",
-            "io.tidemark.metadata.control.internal");
+            "io.tidemark.metadata.command.internal");
 
     static SliceRule ignoringUsesOfOwners(SliceRule rule) {
         for (String part : PARTS) {

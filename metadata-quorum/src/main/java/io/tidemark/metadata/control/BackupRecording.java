@@ -2,7 +2,6 @@
 package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.BackupCommands;
-import io.tidemark.metadata.control.internal.ClusterDraft;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.v1.BackupLocation;
 import io.tidemark.v1.BackupStatus;

@@ -3,8 +3,6 @@ package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.ClusterCommand.UnregisterBroker;
 import io.tidemark.metadata.control.internal.BrokerIds;
-import io.tidemark.metadata.control.internal.ClusterDraft;
-import io.tidemark.metadata.control.internal.PartitionDraft;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;

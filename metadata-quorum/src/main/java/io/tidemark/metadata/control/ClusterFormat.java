@@ -2,7 +2,6 @@
 package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.ClusterCommand.FormatCluster;
-import io.tidemark.metadata.control.internal.ClusterDraft;
 import io.tidemark.v1.ErrorCode;
 
 /** Gives a cluster its id, once. */

@@ -2,7 +2,6 @@
 package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.ClusterCommand.BeginShutdown;
-import io.tidemark.metadata.control.internal.ClusterDraft;
 import io.tidemark.metadata.image.BrokerImage;
 import java.util.List;
 

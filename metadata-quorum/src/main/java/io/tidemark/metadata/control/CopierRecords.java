@@ -10,7 +10,6 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.CommandAnswer.PartitionOutcome;
 import io.tidemark.metadata.command.TopicStateCommands;
-import io.tidemark.metadata.control.internal.ClusterDraft;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;

@@ -3,7 +3,6 @@ package io.tidemark.metadata.control;
 
 import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
 
-import io.tidemark.metadata.control.internal.ClusterDraft;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorCuts;
 import io.tidemark.metadata.image.MirrorLinks;

@@ -2,8 +2,6 @@
 package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.ClusterCommand.DrainBroker;
-import io.tidemark.metadata.control.internal.ClusterDraft;
-import io.tidemark.metadata.control.internal.PartitionDraft;
 import io.tidemark.metadata.image.BrokerImage;
 
 /**

@@ -5,8 +5,6 @@ import io.tidemark.metadata.command.ClusterCommand.FailedReplica;
 import io.tidemark.metadata.command.ClusterCommand.ReportFailedReplicas;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.CommandAnswer.PartitionOutcome;
-import io.tidemark.metadata.control.internal.ClusterDraft;
-import io.tidemark.metadata.control.internal.PartitionDraft;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;

@@ -4,7 +4,6 @@ package io.tidemark.metadata.control;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_RESTORING;
 
-import io.tidemark.metadata.control.internal.ClusterDraft;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.PartitionKey;

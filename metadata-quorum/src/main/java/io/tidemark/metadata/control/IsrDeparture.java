@@ -2,9 +2,6 @@
 package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.control.internal.BrokerIds;
-import io.tidemark.metadata.control.internal.ClusterDraft;
-import io.tidemark.metadata.control.internal.ElrRules;
-import io.tidemark.metadata.control.internal.PartitionDraft;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.Collection;

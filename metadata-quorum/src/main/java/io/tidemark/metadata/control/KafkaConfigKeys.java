@@ -103,28 +103,32 @@ final class KafkaConfigKeys {
                 "Whether committed records are uploaded to the cluster's object store.");
         ALL.define(
                 TierConfigs.LOCAL_RETENTION_MS,
-                "-2",
+                TierConfigs.builtIn(TierConfigs.LOCAL_RETENTION_MS),
                 millis(-2, MAX),
                 "How long uploaded records stay on the brokers' disks; -2 for retention.ms, -1 for no limit.");
         ALL.define(
                 TierConfigs.LOCAL_RETENTION_BYTES,
-                "-2",
+                TierConfigs.builtIn(TierConfigs.LOCAL_RETENTION_BYTES),
                 bytes(-2, MAX),
                 "Size per replica above which uploaded segments leave the disk; -2 for retention.bytes, -1 for no limit.");
         ALL.define(
                 TierConfigs.COPY_LAG_MS,
-                "0",
+                TierConfigs.builtIn(TierConfigs.COPY_LAG_MS),
                 millis(-1, MAX),
                 "The age at which a segment is uploaded; 0 for no delay, -1 for local.retention.ms.");
         ALL.define(
                 TierConfigs.COPY_LAG_BYTES,
-                "-1",
+                TierConfigs.builtIn(TierConfigs.COPY_LAG_BYTES),
                 bytes(-1, MAX),
                 "The bytes after a segment at which it is uploaded whatever its age; 0 for no delay, -1 for local.retention.bytes.");
-        ALL.define(TierConfigs.COPY_DISABLE, "false", BOOLEAN, "Stops uploads. Uploaded records stay readable.");
+        ALL.define(
+                TierConfigs.COPY_DISABLE,
+                TierConfigs.builtIn(TierConfigs.COPY_DISABLE),
+                BOOLEAN,
+                "Stops uploads. Uploaded records stay readable.");
         ALL.define(
                 TierConfigs.DELETE_ON_DISABLE,
-                "false",
+                TierConfigs.builtIn(TierConfigs.DELETE_ON_DISABLE),
                 BOOLEAN,
                 "Allows turning off remote.storage.enable, which deletes the records that are only in the tier.");
     }

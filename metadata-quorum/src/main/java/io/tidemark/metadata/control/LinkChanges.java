@@ -8,7 +8,6 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_PROMOTING;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
 
 import io.tidemark.metadata.command.TopicStateCommands;
-import io.tidemark.metadata.control.internal.ClusterDraft;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.MirrorLinks;
 import io.tidemark.metadata.image.TopicImage;

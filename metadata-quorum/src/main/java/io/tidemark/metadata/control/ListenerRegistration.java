@@ -2,7 +2,6 @@
 package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.SetListeners;
-import io.tidemark.metadata.control.internal.ClusterDraft;
 import io.tidemark.metadata.image.BrokerListeners;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.v1.BrokerListenersRecord;

@@ -5,7 +5,6 @@ import static io.tidemark.v1.ErrorCode.ERROR_CODE_OVERLOADED;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_TOPIC_ALREADY_EXISTS;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_WRITABLE;
 
-import io.tidemark.metadata.control.internal.ClusterDraft;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.StayingNames;
 import io.tidemark.v1.MirrorNameClaim;

@@ -3,7 +3,6 @@ package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.AddWithinShare;
 import io.tidemark.metadata.command.CommandAnswer;
-import io.tidemark.metadata.control.internal.ClusterDraft;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;

@@ -4,7 +4,6 @@ package io.tidemark.metadata.control;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_PROMOTING;
 
 import io.tidemark.metadata.command.TopicStateCommands;
-import io.tidemark.metadata.control.internal.ClusterDraft;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.v1.PartitionFork;

@@ -3,7 +3,6 @@ package io.tidemark.metadata.control;
 
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_REQUEST;
 
-import io.tidemark.metadata.control.internal.ClusterDraft;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.internal.SiteMoves;
 import io.tidemark.v1.MirrorRedirect;

@@ -3,6 +3,7 @@ package io.tidemark.metadata.control;
 
 import io.tidemark.config.Setting;
 import io.tidemark.config.ValueType;
+import io.tidemark.metadata.control.internal.StoredLimits;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import java.util.List;
@@ -49,7 +50,7 @@ public final class ReplicationThrottles {
 
     /** The cluster config that holds one broker's rate. */
     public static String configName(int brokerId, String rate) {
-        return "broker." + brokerId + "." + rate;
+        return StoredLimits.configName(brokerId, rate);
     }
 
     /** Whether a cluster config is a rate, of one broker or of all. */

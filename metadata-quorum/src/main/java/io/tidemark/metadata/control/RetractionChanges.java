@@ -6,7 +6,6 @@ import static io.tidemark.v1.RetractionChange.RETRACTION_CHANGE_COPY_PARTS;
 import static io.tidemark.v1.RetractionChange.RETRACTION_CHANGE_FORGET;
 
 import io.tidemark.metadata.command.internal.AlterRetractions;
-import io.tidemark.metadata.control.internal.ClusterDraft;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;

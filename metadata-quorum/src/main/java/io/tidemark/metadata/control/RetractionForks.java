@@ -5,7 +5,6 @@ import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_RESTORING;
 
 import io.tidemark.metadata.command.internal.AlterRetractions;
-import io.tidemark.metadata.control.internal.ClusterDraft;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;

@@ -5,7 +5,6 @@ import io.tidemark.metadata.command.ClusterCommand.BeginShutdown;
 import io.tidemark.metadata.command.ClusterCommand.BrokerLife;
 import io.tidemark.metadata.command.RequestStop;
 import io.tidemark.metadata.control.internal.BrokerIds;
-import io.tidemark.metadata.control.internal.ClusterDraft;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;

@@ -8,7 +8,6 @@ import static io.tidemark.metadata.image.SecurityTables.USERS;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnknownFieldSet;
 import io.tidemark.metadata.command.SecurityCommands;
-import io.tidemark.metadata.control.internal.ClusterDraft;
 import io.tidemark.metadata.image.ClientQuotaRules;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.Table;

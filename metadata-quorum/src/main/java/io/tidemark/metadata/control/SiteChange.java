@@ -2,8 +2,6 @@
 package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.control.internal.BrokerIds;
-import io.tidemark.metadata.control.internal.ClusterDraft;
-import io.tidemark.metadata.control.internal.PartitionDraft;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;

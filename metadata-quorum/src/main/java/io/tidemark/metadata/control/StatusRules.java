@@ -4,8 +4,6 @@ package io.tidemark.metadata.control;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_UNSPECIFIED;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_WRITABLE;
 
-import io.tidemark.metadata.control.internal.ClusterDraft;
-import io.tidemark.metadata.control.internal.PartitionDraft;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.TopicStates;

@@ -2,7 +2,6 @@
 package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.internal.BeginTerm;
-import io.tidemark.metadata.control.internal.ClusterDraft;
 import io.tidemark.metadata.image.internal.ControllerTerms;
 import io.tidemark.v1.ControllerTerm;
 

@@ -4,7 +4,6 @@ package io.tidemark.metadata.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.metadata.command.ClusterCommand;
-import io.tidemark.metadata.control.internal.ClusterDraft;
 import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.Table;
 import io.tidemark.v1.BrokerLife;

@@ -14,7 +14,7 @@ import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.TopicStateCommands;
 import io.tidemark.metadata.command.internal.TierCommands;
-import io.tidemark.metadata.control.internal.TierRules;
+import io.tidemark.metadata.control.internal.TierObstacles;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
@@ -202,11 +202,11 @@ class TierCommandsTest {
         set(TOPIC, ON);
         commit(0, change());
         TopicImage topic = Objects.requireNonNull(cluster.image.topics().get(TOPIC));
-        assertThat(TierRules.obstacleToTurningOff(cluster.image, topic)).isNull();
+        assertThat(TierObstacles.toTurningOff(cluster.image, topic)).isNull();
 
         commit(0, upload(0, 0, 10));
 
-        assertThat(TierRules.obstacleToTurningOff(cluster.image, topic)).contains("feature level 12");
+        assertThat(TierObstacles.toTurningOff(cluster.image, topic)).contains("feature level 12");
         set(TOPIC, "remote.storage.enable=false", "remote.log.delete.on.disable=true");
         assertThat(row().getClosed()).isTrue();
     }

@@ -73,7 +73,7 @@ public final class Mutants {
                 core("InSyncReplicas", "isProposed", no()),
                 core("PartitionLeader", "isAboutToJoin", no()));
         add("r63-one-rack-commits-alone", "R63", core("PartitionAssignment", "spansEnoughRacks", yes()));
-        add("r63-other-rack-loses-eligibility", "R63", control("internal.ElrRules", "lacksRacks", no()));
+        add("r63-other-rack-loses-eligibility", "R63", control("ElrRules", "lacksRacks", no()));
         add("g14-watermark-falls", "G14", core("HighWatermark", "wouldFall", no()));
         add("g17-fetches-of-any-epoch", "G17", core("LeaderReads", "fence", nothing()));
         add(

@@ -6,7 +6,7 @@ import io.tidemark.backup.store.StoreException;
 import io.tidemark.engine.broker.BrokerContext;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.metadata.command.internal.TierCommands;
-import io.tidemark.metadata.control.internal.TierRenewal;
+import io.tidemark.metadata.control.internal.TierObstacles;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.InitTierResponse;
@@ -32,7 +32,7 @@ final class NewStore {
             if (objects.find(MarkedStore.MARKERS + oldId).isPresent()) {
                 return response.setUnchanged(true).build();
             }
-            String problem = TierRenewal.problem(image);
+            String problem = TierObstacles.toNewStore(image);
             if (problem != null) {
                 throw new Commands.Refused(problem);
             }

@@ -15,7 +15,7 @@ import io.tidemark.metadata.control.ReplicationThrottles;
 import io.tidemark.metadata.control.TopicConfigKey;
 import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.control.internal.StoredLimits;
-import io.tidemark.metadata.control.internal.TierRules;
+import io.tidemark.metadata.control.internal.TierObstacles;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.Sites;
@@ -250,8 +250,7 @@ public final class ConfigRequests {
                     .ifPresent(problems::add);
         }
         if (topic != null && turnsTieringOff(values.configs, request.getRemoveList())) {
-            Optional.ofNullable(
-                            TierRules.obstacleToTurningOff(backend.metadata().image(), topic))
+            Optional.ofNullable(TierObstacles.toTurningOff(backend.metadata().image(), topic))
                     .ifPresent(problems::add);
         }
         if (!problems.isEmpty()) {

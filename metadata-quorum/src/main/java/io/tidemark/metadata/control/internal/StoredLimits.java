@@ -3,7 +3,6 @@ package io.tidemark.metadata.control.internal;
 
 import io.tidemark.config.Setting;
 import io.tidemark.config.ValueType;
-import io.tidemark.metadata.control.ReplicationThrottles;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import java.util.LinkedHashMap;
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The limits on client connections and on the tier's traffic that an operator can change at run time.
- * Like the rates of {@link ReplicationThrottles}, they
+ * Like the rates of replication throttles, they
  * are cluster configs, under Kafka's name for all brokers and with a prefix for one.
  */
 public final class StoredLimits {
@@ -72,9 +71,14 @@ public final class StoredLimits {
         return ofBroker.matches() ? ofBroker.group(2) : configName;
     }
 
+    /** The name of the cluster config that sets a limit for one broker. */
+    public static String configName(int brokerId, String limit) {
+        return "broker." + brokerId + "." + limit;
+    }
+
     /** The value that is stored for the broker, or else for all brokers; null if there is neither. */
     public static @Nullable String stored(Map<String, String> clusterConfigs, int brokerId, String limit) {
-        String own = clusterConfigs.get(ReplicationThrottles.configName(brokerId, limit));
+        String own = clusterConfigs.get(configName(brokerId, limit));
         return own == null ? clusterConfigs.get(limit) : own;
     }
 

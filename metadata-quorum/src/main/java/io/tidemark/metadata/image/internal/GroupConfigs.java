@@ -10,6 +10,7 @@ import io.tidemark.metadata.image.Table;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.GroupConfigKey.Bounds;
 import io.tidemark.metadata.image.internal.GroupConfigKey.Use;
+import io.tidemark.v1.ChangeGroupConfigs;
 import io.tidemark.v1.DeadLetterAuthor;
 import io.tidemark.v1.GroupConfigRecord;
 import java.nio.ByteBuffer;
@@ -321,5 +322,31 @@ public final class GroupConfigs {
     private static GroupConfigKey add(GroupConfigKey key) {
         KEYS.put(key.name(), key);
         return key;
+    }
+
+    /** The row after a change. It has no configs if it is to be removed. */
+    public static GroupConfigRecord apply(GroupConfigRecord before, ChangeGroupConfigs change) {
+        GroupConfigRecord set = change.getSet();
+        Map<String, String> configs = new TreeMap<>();
+        if (!change.getReplace()) {
+            configs.putAll(before.getConfigsMap());
+        }
+        change.getRemoveList().forEach(configs::remove);
+        configs.putAll(set.getConfigsMap());
+        GroupConfigRecord.Builder row = GroupConfigRecord.newBuilder()
+                .setGroupId(set.getGroupId())
+                .putAllConfigs(configs)
+                .setUser(set.getConfigsCount() == 0 ? before.getUser() : set.getUser())
+                .setMirror(set.getMirror());
+        GroupConfigRecord authored = hasDeadLetters(set.getConfigsMap()) ? set : before;
+        if (hasDeadLetters(configs)) {
+            row.addAllDeadLetterAuthors(authored.getDeadLetterAuthorsList())
+                    .setDeadLetterTopicId(authored.getDeadLetterTopicId());
+        }
+        return row.build();
+    }
+
+    private static boolean hasDeadLetters(Map<String, String> configs) {
+        return configs.keySet().stream().anyMatch(GroupConfigs::concernsDeadLetters);
     }
 }

@@ -14,7 +14,6 @@ import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.command.internal.AlterGroupConfigs;
 import io.tidemark.metadata.control.ClusterController;
-import io.tidemark.metadata.control.internal.GroupConfigChanges;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.TopicImage;
@@ -288,7 +287,7 @@ public final class GroupConfigRequests {
         }
         if (problems.isEmpty()) {
             GroupConfigs.InForce after = new GroupConfigs.InForce(
-                    GroupConfigChanges.apply(inForce(request.getGroupId()).stored(), change), backend.nodeConfigs());
+                    GroupConfigs.apply(inForce(request.getGroupId()).stored(), change), backend.nodeConfigs());
             requireLonger(
                     after,
                     GroupConfigs.CONSUMER_SESSION_TIMEOUT_MS,

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.metadata.control.internal;
+package io.tidemark.metadata.control;
 
 import io.tidemark.metadata.command.internal.AlterGroupConfigs;
-import io.tidemark.metadata.control.Decision;
 import io.tidemark.metadata.image.internal.GroupConfigs;
 import io.tidemark.security.FairShare;
 import io.tidemark.v1.ChangeGroupConfigs;
@@ -14,7 +13,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 
 /** Changes the configs of a group, within the size of their table and each user's fair share of it. */
-public final class GroupConfigChanges {
+final class GroupConfigChanges {
     private static final int GROUP_ID_MAX_CHARS = 255;
 
     /** What a row costs beside its encoded fields. */
@@ -22,7 +21,7 @@ public final class GroupConfigChanges {
 
     private GroupConfigChanges() {}
 
-    public static Decision decide(ClusterDraft cluster, AlterGroupConfigs command) {
+    static Decision decide(ClusterDraft cluster, AlterGroupConfigs command) {
         ChangeGroupConfigs change = command.change();
         String groupId = change.getSet().getGroupId();
         if (groupId.isEmpty() || groupId.length() > GROUP_ID_MAX_CHARS) {
@@ -40,7 +39,7 @@ public final class GroupConfigChanges {
         }
         Map<String, GroupConfigRecord> rows = cluster.rows(GroupConfigs.TABLE);
         GroupConfigRecord before = rows.getOrDefault(groupId, GroupConfigRecord.getDefaultInstance());
-        GroupConfigRecord after = apply(before, change);
+        GroupConfigRecord after = GroupConfigs.apply(before, change);
         if (after.getConfigsCount() == 0) {
             if (rows.containsKey(groupId)) {
                 cluster.remove(GroupConfigs.TABLE, groupId);
@@ -55,32 +54,6 @@ public final class GroupConfigChanges {
             cluster.put(GroupConfigs.TABLE, after);
         }
         return cluster.done();
-    }
-
-    /** The row after a change. It has no configs if it is to be removed. */
-    public static GroupConfigRecord apply(GroupConfigRecord before, ChangeGroupConfigs change) {
-        GroupConfigRecord set = change.getSet();
-        Map<String, String> configs = new TreeMap<>();
-        if (!change.getReplace()) {
-            configs.putAll(before.getConfigsMap());
-        }
-        change.getRemoveList().forEach(configs::remove);
-        configs.putAll(set.getConfigsMap());
-        GroupConfigRecord.Builder row = GroupConfigRecord.newBuilder()
-                .setGroupId(set.getGroupId())
-                .putAllConfigs(configs)
-                .setUser(set.getConfigsCount() == 0 ? before.getUser() : set.getUser())
-                .setMirror(set.getMirror());
-        GroupConfigRecord authored = hasDeadLetters(set.getConfigsMap()) ? set : before;
-        if (hasDeadLetters(configs)) {
-            row.addAllDeadLetterAuthors(authored.getDeadLetterAuthorsList())
-                    .setDeadLetterTopicId(authored.getDeadLetterTopicId());
-        }
-        return row.build();
-    }
-
-    private static boolean hasDeadLetters(Map<String, String> configs) {
-        return configs.keySet().stream().anyMatch(GroupConfigs::concernsDeadLetters);
     }
 
     private static boolean fits(Map<String, GroupConfigRecord> rows, GroupConfigRecord changed) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.metadata.control.internal;
+package io.tidemark.metadata.control;
 
+import io.tidemark.metadata.control.internal.BrokerIds;
 import java.util.Collection;
 import java.util.List;
 
@@ -9,7 +10,7 @@ import java.util.List;
  * below the high watermark, because the high watermark stops advancing (guard G12). It may therefore lead when the ISR is
  * empty.
  */
-public final class ElrRules {
+final class ElrRules {
     private ElrRules() {}
 
     /**
@@ -17,7 +18,7 @@ public final class ElrRules {
      *
      * @param unclean brokers that may have lost records they held: they become last known ones (guard G31)
      */
-    public static void changeIsr(PartitionDraft partition, List<Integer> newIsr, Collection<Integer> unclean) {
+    static void changeIsr(PartitionDraft partition, List<Integer> newIsr, Collection<Integer> unclean) {
         List<Integer> oldIsr = partition.isr;
         List<Integer> oldElr = partition.elr;
         List<Integer> oldLastKnown = partition.lastKnownElr;
@@ -38,7 +39,7 @@ public final class ElrRules {
     }
 
     /** Forgets all candidates when the in-sync replicas reach the minimum: from then on they alone hold what is committed. */
-    public static boolean clearIfEnough(PartitionDraft partition) {
+    static boolean clearIfEnough(PartitionDraft partition) {
         if (partition.isr.size() < partition.minIsr || lacksRacks(partition)) {
             return false;
         }

@@ -1,56 +1,42 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control.internal;
 
-import io.tidemark.metadata.control.Decision;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.Tiers;
-import io.tidemark.v1.ErrorCode;
-import io.tidemark.v1.TierIdentity;
 import io.tidemark.v1.TierRecord;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Gives a cluster a new tier id, for a new store. The old store lacks that id's marker, so a broker that still has its URL, or gets it
- * again, commits no upload there and deletes nothing.
- */
-public final class TierRenewal {
+/** What forbids a change of the tier, for those who check before they ask the controller. */
+public final class TierObstacles {
     private static final int NAMES_MAX = 10;
 
-    private TierRenewal() {}
+    private TierObstacles() {}
 
-    public static Decision decide(ClusterDraft cluster, TierIdentity next) {
-        ClusterImage image = cluster.before();
-        if (Tiers.id(image).equals(next.getTierId())) {
-            return cluster.done();
-        }
-        String problem = Tiers.id(image).equals(next.getReplacedTierId())
-                ? problem(image)
-                : "the cluster's tier id has changed meanwhile; repeat the command";
-        if (problem != null) {
-            return cluster.refused(ErrorCode.ERROR_CODE_INVALID_REQUEST, problem);
-        }
-        cluster.put(
-                Tiers.IDENTITY,
-                TierIdentity.newBuilder().setTierId(next.getTierId()).build());
-        for (TierRecord row : image.rows(Tiers.TABLE).values()) {
-            // No upload in flight to the old store can be committed under the next version.
-            cluster.put(
-                    Tiers.TABLE,
-                    row.toBuilder()
-                            .setVersion(row.getVersion() + 1)
-                            .clearAdoptedPrefixes()
-                            .clearAdoptedEndOffset()
-                            .build());
-        }
-        return cluster.done();
+    /**
+     * Why a broker refuses to turn tiering off for a topic; null if it does not. Below the feature level, voters must close its rows
+     * at once, as older ones do.
+     */
+    public static @Nullable String toTurningOff(ClusterImage image, TopicImage topic) {
+        boolean isUnsafe = image.featureLevel() < FeatureLevel.GRADUAL_TIER_EXIT
+                && Tiers.rowsOf(image.rows(Tiers.TABLE), topic.topicId()).stream()
+                        .anyMatch(
+                                row -> !row.getMounted() && mayHaveShortReplica(image.partition(Tiers.key(row)), row));
+        return isUnsafe
+                ? "turning off " + Tiers.ENABLE + " for a replicated topic needs feature level "
+                        + FeatureLevel.GRADUAL_TIER_EXIT
+                        + ", or a replica that has only the newest records would delete"
+                        + " the others; run `tidemark features upgrade` first, or set " + TierConfigs.COPY_DISABLE
+                        + "=true"
+                : null;
     }
 
     /** Why the cluster cannot leave its store, and what to do; null if it can. */
-    public static @Nullable String problem(ClusterImage image) {
+    public static @Nullable String toNewStore(ClusterImage image) {
         if (image.featureLevel() < FeatureLevel.NEW_TIER_STORES) {
             return "a new store needs feature level " + FeatureLevel.NEW_TIER_STORES
                     + "; upgrade all nodes, then run 'tidemark features upgrade'";
@@ -70,5 +56,14 @@ public final class TierRenewal {
                         + String.join(", ", names.stream().limit(NAMES_MAX).toList())
                         + ". Copy every object to the new store instead. To give those records up, turn off "
                         + Tiers.ENABLE + " or delete the topics first";
+    }
+
+    /** Only the leader learns where each disk begins and whether its own is intact, so it is the leader that closes such a row. */
+    public static boolean hasObjects(TierRecord row) {
+        return !row.getContent().getRootKey().isEmpty();
+    }
+
+    private static boolean mayHaveShortReplica(@Nullable PartitionImage partition, TierRecord row) {
+        return partition != null && partition.replicas().size() > 1 && hasObjects(row);
     }
 }

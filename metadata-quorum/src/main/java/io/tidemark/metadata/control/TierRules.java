@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.metadata.control.internal;
+package io.tidemark.metadata.control;
 
-import io.tidemark.metadata.control.Decision;
+import io.tidemark.metadata.control.internal.TierConfigs;
+import io.tidemark.metadata.control.internal.TierObstacles;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
@@ -21,7 +22,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the outcome of any command against the rules of tiered topics, and adjusts their rows in the same entry. */
-public final class TierRules {
+final class TierRules {
     private final ClusterDraft cluster;
     private final ClusterImage before;
     private final ClusterImage after;
@@ -33,7 +34,7 @@ public final class TierRules {
         this.after = ClusterImages.apply(before, delta);
     }
 
-    public static Decision complete(ClusterDraft cluster, Decision decision) {
+    static Decision complete(ClusterDraft cluster, Decision decision) {
         ClusterDelta delta = decision.delta();
         if (delta == null
                 || cluster.before().featureLevel() < FeatureLevel.TIERED_STORAGE
@@ -43,24 +44,6 @@ public final class TierRules {
             return decision;
         }
         return new TierRules(cluster, delta).complete(delta, decision);
-    }
-
-    /**
-     * Why a broker refuses to turn tiering off for a topic; null if it does not. Below the feature level, voters must close its rows
-     * at once, as older ones do.
-     */
-    public static @Nullable String obstacleToTurningOff(ClusterImage image, TopicImage topic) {
-        boolean isUnsafe = image.featureLevel() < FeatureLevel.GRADUAL_TIER_EXIT
-                && Tiers.rowsOf(image.rows(Tiers.TABLE), topic.topicId()).stream()
-                        .anyMatch(
-                                row -> !row.getMounted() && mayHaveShortReplica(image.partition(Tiers.key(row)), row));
-        return isUnsafe
-                ? "turning off " + Tiers.ENABLE + " for a replicated topic needs feature level "
-                        + FeatureLevel.GRADUAL_TIER_EXIT
-                        + ", or a replica that has only the newest records would delete"
-                        + " the others; run `tidemark features upgrade` first, or set " + TierConfigs.COPY_DISABLE
-                        + "=true"
-                : null;
     }
 
     private Decision complete(ClusterDelta delta, Decision decision) {
@@ -123,7 +106,7 @@ public final class TierRules {
             next = isFailback && (configs.isEnabled() || Tiers.isLeaving(row)) ? truncated(topic.status(), next) : next;
             changes = next.equals(row) ? changes : changes.put(Tiers.TABLE, next);
         }
-        return configs.isEnabled() ? configs.problem() : null;
+        return configs.isEnabled() ? problem(configs) : null;
     }
 
     private @Nullable String turnOff(TierConfigs configs, Collection<TierRecord> rows) {
@@ -136,22 +119,15 @@ public final class TierRules {
             PartitionImage partition = after.partition(Tiers.key(row));
             changes = changes.put(
                     Tiers.TABLE,
-                    partition != null && before.featureLevel() >= FeatureLevel.GRADUAL_TIER_EXIT && hasObjects(row)
+                    partition != null
+                                    && before.featureLevel() >= FeatureLevel.GRADUAL_TIER_EXIT
+                                    && TierObstacles.hasObjects(row)
                             ? row.toBuilder()
                                     .setLeavingEpoch(partition.leaderEpoch() + 1)
                                     .build()
                             : Tiers.closed(row));
         }
         return null;
-    }
-
-    /** Only the leader learns where each disk begins and whether its own is intact, so it is the leader that closes such a row. */
-    private static boolean hasObjects(TierRecord row) {
-        return !row.getContent().getRootKey().isEmpty();
-    }
-
-    private static boolean mayHaveShortReplica(@Nullable PartitionImage partition, TierRecord row) {
-        return partition != null && partition.replicas().size() > 1 && hasObjects(row);
     }
 
     /** A failback is the only change that takes records out of the tier's end. The new version makes garbage of the uploads in flight. */
@@ -165,5 +141,33 @@ public final class TierRules {
                 .setVersion(row.getVersion() + 1)
                 .setContent(Tiers.below(row.getContent(), forkOffset))
                 .build();
+    }
+
+    /** Why a tiered topic cannot have these configs; null if it can. */
+    private static @Nullable String problem(TierConfigs configs) {
+        TopicConfigs all = TopicConfigs.of(configs.topic(), configs.cluster());
+        if (all.get(TopicConfigs.CLEANUP_POLICY).contains("compact")) {
+            return "a compacted topic cannot be tiered, because the uploaded objects would keep its replaced and deleted"
+                    + " keys; use cleanup.policy=delete, or leave " + Tiers.ENABLE + " off";
+        }
+        String problem = problem(
+                configs, TierConfigs.LOCAL_RETENTION_BYTES, configs.localRetentionBytes(), all.retentionBytes());
+        return problem != null
+                ? problem
+                : problem(configs, TierConfigs.LOCAL_RETENTION_MS, configs.localRetentionMs(), all.retentionMs());
+    }
+
+    private static @Nullable String problem(TierConfigs configs, String name, long local, long total) {
+        String totalName = name.substring("local.".length());
+        if (local == TierConfigs.AS_TOTAL || local == total) {
+            return null;
+        }
+        if (total >= 0 && (local < 0 || local > total)) {
+            return name + "=" + local + " exceeds " + totalName + "=" + total + "; lower the first or raise the second";
+        }
+        return configs.isCopyDisabled()
+                ? name + " must be -2 or equal " + totalName + " while " + TierConfigs.COPY_DISABLE
+                        + "=true, because new records are not uploaded"
+                : null;
     }
 }

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.metadata.control.internal;
+package io.tidemark.metadata.control;
 
 import com.google.protobuf.MessageLite;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.CommandContext;
-import io.tidemark.metadata.control.Decision;
-import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
@@ -33,7 +31,7 @@ import org.pcollections.TreePMap;
  * A mutable view of the image while one command is decided: the previous image plus the command's changes so far. Reads see
  * earlier changes. Used for one decision, on one thread.
  */
-public final class ClusterDraft {
+final class ClusterDraft {
     private final ClusterImage image;
     private final CommandContext context;
     private final SortedMap<Integer, BrokerImage> brokers = new TreeMap<>();
@@ -51,33 +49,34 @@ public final class ClusterDraft {
     private @Nullable String clusterId;
     private @Nullable Integer featureLevel;
 
-    public ClusterDraft(ClusterImage image, CommandContext context) {
+    ClusterDraft(ClusterImage image, CommandContext context) {
         this.image = image;
         this.context = context;
         this.tables = image.tables();
     }
 
     /** The image as it was before the command. */
-    public ClusterImage before() {
+    ClusterImage before() {
         return image;
     }
 
     /** Metadata index of the command. */
-    public long index() {
+    long index() {
         return context.index();
     }
 
     /** When the command was submitted, in milliseconds since 1970-01-01 UTC. */
-    public long timeMs() {
+    long timeMs() {
         return context.timeMs();
     }
 
     /** The command's random number. */
-    public long entropy() {
+    long entropy() {
         return context.entropy();
     }
 
-    public @Nullable BrokerImage broker(int brokerId) {
+    @Nullable
+    BrokerImage broker(int brokerId) {
         if (removedBrokers.contains(brokerId)) {
             return null;
         }
@@ -86,19 +85,19 @@ public final class ClusterDraft {
     }
 
     /** Whether the broker may lead and be in sync. */
-    public boolean isEligible(int brokerId) {
+    boolean isEligible(int brokerId) {
         BrokerImage broker = broker(brokerId);
         return broker != null && broker.isEligible();
     }
 
     /** Whether the broker is to be elected before those that are only eligible. */
-    public boolean takesLeaders(int brokerId) {
+    boolean takesLeaders(int brokerId) {
         BrokerImage broker = broker(brokerId);
         return broker != null && broker.takesLeaders() && !rows(Demotion.TABLE).containsKey(brokerId);
     }
 
     /** Whether a broker makes a better leader than another: a working one is best, and a full one at least serves reads. */
-    public boolean isHealthier(int brokerId, int otherId) {
+    boolean isHealthier(int brokerId, int otherId) {
         return impairment(brokerId) < impairment(otherId);
     }
 
@@ -110,26 +109,26 @@ public final class ClusterDraft {
         return demotion.state() == Demotion.State.DISK_FULL ? 1 : 2;
     }
 
-    public void put(BrokerImage broker) {
+    void put(BrokerImage broker) {
         brokers.put(broker.brokerId(), broker);
     }
 
-    public void remove(int brokerId) {
+    void remove(int brokerId) {
         removedBrokers.add(brokerId);
     }
 
     /** The rows of a table, by key. */
-    public <K extends Comparable<K>, V extends MessageLite> TreePMap<K, V> rows(Table<K, V> table) {
+    <K extends Comparable<K>, V extends MessageLite> TreePMap<K, V> rows(Table<K, V> table) {
         return tables.rows(table);
     }
 
     /** Inserts or replaces a row. The caller must have checked the feature level that introduced the table. */
-    public <K extends Comparable<K>, V extends MessageLite> void put(Table<K, V> table, V row) {
+    <K extends Comparable<K>, V extends MessageLite> void put(Table<K, V> table, V row) {
         tables = tables.apply(TableChanges.NONE.put(table, row));
     }
 
     /** Removes a row if it exists. */
-    public <K extends Comparable<K>, V extends MessageLite> void remove(Table<K, V> table, K key) {
+    <K extends Comparable<K>, V extends MessageLite> void remove(Table<K, V> table, K key) {
         V row = rows(table).get(key);
         if (row != null) {
             tables = tables.apply(TableChanges.NONE.remove(table, row));
@@ -137,24 +136,26 @@ public final class ClusterDraft {
     }
 
     /** The topic, if it was there before the command and is not deleted. */
-    public @Nullable TopicImage liveTopic(UUID topicId) {
+    @Nullable
+    TopicImage liveTopic(UUID topicId) {
         TopicImage topic = image.topics().get(topicId);
         return topic == null || topic.isDeleted() ? null : topic;
     }
 
     /** Whether the topic is deleted, with a grace period that has not ended. */
-    public boolean isDeleted(UUID topicId) {
+    boolean isDeleted(UUID topicId) {
         TopicImage topic = image.topics().get(topicId);
         return topic != null && topic.isDeleted();
     }
 
-    public @Nullable PartitionImage partition(PartitionKey key) {
+    @Nullable
+    PartitionImage partition(PartitionKey key) {
         PartitionImage changed = partitions.get(key);
         return changed == null ? image.partition(key) : changed;
     }
 
     /** Takes over a partition; one that came out as it was is no change. */
-    public void put(PartitionKey key, PartitionDraft partition) {
+    void put(PartitionKey key, PartitionDraft partition) {
         PartitionImage result = partition.result();
         if (!result.equals(image.partition(key))) {
             partitions.put(key, result);
@@ -162,14 +163,14 @@ public final class ClusterDraft {
     }
 
     /** Visits every partition that was there before the command, in order of its key. */
-    public void forEachPartition(BiConsumer<PartitionKey, PartitionImage> visitor) {
+    void forEachPartition(BiConsumer<PartitionKey, PartitionImage> visitor) {
         for (TopicImage topic : image.topics().values()) {
             forEachPartition(topic, visitor);
         }
     }
 
     /** Visits every partition of a topic that was there before the command. */
-    public void forEachPartition(TopicImage topic, BiConsumer<PartitionKey, PartitionImage> visitor) {
+    void forEachPartition(TopicImage topic, BiConsumer<PartitionKey, PartitionImage> visitor) {
         int number = 0;
         for (PartitionImage partition : topic.partitions()) {
             PartitionKey key = new PartitionKey(topic.topicId(), number);
@@ -180,45 +181,45 @@ public final class ClusterDraft {
     }
 
     /** Adds a topic, or puts it in place of what it was. */
-    public void add(TopicImage topic) {
+    void add(TopicImage topic) {
         newTopics.add(topic);
     }
 
-    public void delete(UUID topicId) {
+    void delete(UUID topicId) {
         deletedTopics.add(topicId);
     }
 
-    public void setTopicConfig(UUID topicId, String key, @Nullable String value) {
+    void setTopicConfig(UUID topicId, String key, @Nullable String value) {
         knownConfigs.remove(topicId);
         topicConfigs
                 .computeIfAbsent(topicId, unused -> new TreeMap<String, @Nullable String>())
                 .put(key, value);
     }
 
-    public void setClusterConfig(String key, @Nullable String value) {
+    void setClusterConfig(String key, @Nullable String value) {
         knownConfigs.clear();
         clusterConfigs.put(key, value);
     }
 
-    public void setNextProducerId(long producerId) {
+    void setNextProducerId(long producerId) {
         nextProducerId = producerId;
     }
 
-    public void setClusterId(String id) {
+    void setClusterId(String id) {
         clusterId = id;
     }
 
     /** The feature level, which this command may have raised. */
-    public int featureLevel() {
+    int featureLevel() {
         return featureLevel == null ? image.featureLevel() : featureLevel;
     }
 
-    public void setFeatureLevel(int level) {
+    void setFeatureLevel(int level) {
         featureLevel = level == image.featureLevel() ? null : level;
     }
 
     /** The configs of a topic that was there before, or of one with these configs when it is new. */
-    public TopicConfigs configs(UUID topicId) {
+    TopicConfigs configs(UUID topicId) {
         return knownConfigs.computeIfAbsent(topicId, this::readConfigs);
     }
 
@@ -230,7 +231,7 @@ public final class ClusterDraft {
     }
 
     /** The cluster-wide defaults. */
-    public TreePMap<String, String> clusterConfigs() {
+    TreePMap<String, String> clusterConfigs() {
         return patched(image.clusterConfigs(), clusterConfigs);
     }
 
@@ -245,12 +246,12 @@ public final class ClusterDraft {
     }
 
     /** The decision with a plain success. */
-    public Decision done() {
+    Decision done() {
         return done(CommandAnswer.ok(index()));
     }
 
     /** The decision with this answer. */
-    public Decision done(CommandAnswer answer) {
+    Decision done(CommandAnswer answer) {
         ClusterDelta delta = new ClusterDelta(
                 image.index(),
                 index(),
@@ -270,14 +271,14 @@ public final class ClusterDraft {
     }
 
     /** The refusal of a command for a topic that is not there or is deleted. */
-    public Decision noSuchTopic(UUID topicId) {
+    Decision noSuchTopic(UUID topicId) {
         return refused(
                 ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION,
                 "there is no topic with id " + topicId + "; it may have been deleted");
     }
 
     /** A refusal: nothing of the draft comes to pass. */
-    public Decision refused(ErrorCode error, String message) {
+    Decision refused(ErrorCode error, String message) {
         return unchanged(CommandAnswer.failed(error, message, index()));
     }
 

@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.metadata.control.internal;
+package io.tidemark.metadata.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.entry;
 
 import io.tidemark.metadata.command.CommandContext;
 import io.tidemark.metadata.command.internal.AlterGroupConfigs;
-import io.tidemark.metadata.control.ClusterController;
-import io.tidemark.metadata.control.Decision;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.ClusterImages;
 import io.tidemark.metadata.image.FeatureLevel;

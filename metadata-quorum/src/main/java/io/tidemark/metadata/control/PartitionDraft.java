@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.metadata.control.internal;
+package io.tidemark.metadata.control;
 
+import io.tidemark.metadata.control.internal.BrokerIds;
 import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.RecoveryState;
 import java.util.Collection;
@@ -11,32 +12,32 @@ import java.util.SortedMap;
  * A partition while one command is decided. However many steps the command takes, the result is one change: the
  * partition epoch grows by one, and the leader epoch by one if leadership moved, unless it is raised further.
  */
-public final class PartitionDraft {
+final class PartitionDraft {
     final PartitionImage before;
-    public List<Integer> replicas;
-    public List<Integer> adding;
-    public List<Integer> removing;
-    public List<Integer> isr;
-    public List<Integer> elr;
-    public List<Integer> lastKnownElr;
+    List<Integer> replicas;
+    List<Integer> adding;
+    List<Integer> removing;
+    List<Integer> isr;
+    List<Integer> elr;
+    List<Integer> lastKnownElr;
     /** Entries that are no longer in {@link #elr} are dropped from the result. */
-    public List<Integer> unverifiedElr;
+    List<Integer> unverifiedElr;
 
-    public int leader;
-    public int minIsr;
-    public int minRacks;
-    public SortedMap<Integer, String> racks;
-    public RecoveryState recovery;
-    public long throttleBytesPerS;
+    int leader;
+    int minIsr;
+    int minRacks;
+    SortedMap<Integer, String> racks;
+    RecoveryState recovery;
+    long throttleBytesPerS;
     /** A replica that must not be elected by this command; {@link PartitionImage#NO_LEADER} for none. */
-    public int barred = PartitionImage.NO_LEADER;
+    int barred = PartitionImage.NO_LEADER;
 
     private boolean uncleanElection;
     private boolean bumpLeaderEpoch;
     private boolean bumpPartitionEpoch;
     private int lowestLeaderEpoch;
 
-    public PartitionDraft(PartitionImage before) {
+    PartitionDraft(PartitionImage before) {
         this.before = before;
         this.replicas = before.replicas();
         this.adding = before.adding();
@@ -53,38 +54,38 @@ public final class PartitionDraft {
         this.throttleBytesPerS = before.throttleBytesPerS();
     }
 
-    public boolean hasLeader() {
+    boolean hasLeader() {
         return leader != PartitionImage.NO_LEADER;
     }
 
     /** See {@link PartitionImage#racksCovered}. */
-    public int racksCovered(Collection<Integer> brokerIds) {
+    int racksCovered(Collection<Integer> brokerIds) {
         return minRacks == 1 ? 1 : image(0, 0).racksCovered(brokerIds);
     }
 
     /** Makes the result differ even if nothing else does. */
-    public void bumpPartitionEpoch() {
+    void bumpPartitionEpoch() {
         bumpPartitionEpoch = true;
     }
 
     /** Fences everyone who acts in the present leader epoch, also when the leader stays. */
-    public void bumpLeaderEpoch() {
+    void bumpLeaderEpoch() {
         bumpLeaderEpoch = true;
     }
 
     /** Skips leader epochs, if that is needed to reach this one. */
-    public void raiseLeaderEpochTo(int leaderEpoch) {
+    void raiseLeaderEpochTo(int leaderEpoch) {
         lowestLeaderEpoch = Math.max(lowestLeaderEpoch, leaderEpoch);
     }
 
     /** As {@link #bumpLeaderEpoch}, to an epoch that is also above one of another cluster. */
-    public void bumpLeaderEpochAbove(int leaderEpoch) {
+    void bumpLeaderEpochAbove(int leaderEpoch) {
         bumpLeaderEpoch = true;
         raiseLeaderEpochTo(leaderEpoch + 1);
     }
 
     /** Makes an eligible leader replica the leader and the only member of the ISR. */
-    public void electFromElr(int brokerId) {
+    void electFromElr(int brokerId) {
         leader = brokerId;
         isr = List.of(brokerId);
         elr = BrokerIds.without(elr, isr);
@@ -93,7 +94,7 @@ public final class PartitionDraft {
     }
 
     /** Makes the broker the only member, accepting that records may be lost (KIP-704). */
-    public void electUncleanly(int brokerId) {
+    void electUncleanly(int brokerId) {
         leader = brokerId;
         isr = List.of(brokerId);
         elr = List.of();
@@ -102,7 +103,7 @@ public final class PartitionDraft {
         uncleanElection = true;
     }
 
-    public PartitionImage result() {
+    PartitionImage result() {
         boolean newLeadership = leader != before.leader() || bumpLeaderEpoch || uncleanElection;
         int leaderEpoch = Math.max(before.leaderEpoch() + (newLeadership ? 1 : 0), lowestLeaderEpoch);
         PartitionImage unnumbered = image(leaderEpoch, before.partitionEpoch());
