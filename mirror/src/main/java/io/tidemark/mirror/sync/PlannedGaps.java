@@ -106,7 +106,9 @@ final class PlannedGaps {
                             reused,
                             "New records take the offsets of lost ones in " + Names.brief(reused)
                                     + ". A consumer that commits without leader epochs, or stores offsets itself, can skip them."
-                                    + " Stop it first, and lower what it has stored to the fork offset."));
+                                    + " To rule that out, first run `tidemark config set " + OffsetGaps.CONFIG
+                                    + "=1000000000` here."
+                                    + " Otherwise stop it, and lower what it has stored to the fork offset."));
         }
     }
 

@@ -85,6 +85,22 @@ class FailoverGapsTest {
     }
 
     @Test
+    void aDefaultOfTheStandbyGivesEveryTopicAGapWithoutTheSource() {
+        east.create("orders", TopicStatus.getDefaultInstance());
+        topics.add("orders");
+        west.follow(east);
+
+        west.apply(new ClusterCommand.AlterConfigs(
+                List.of(new ClusterCommand.ConfigChange(null, OffsetGaps.CONFIG, "1000000000"))));
+
+        MirrorPlan plan = plan(MIRROR_SWITCH_FAILOVER);
+        assertThat(subjects(plan, WarningCode.OFFSETS_REUSED)).isEmpty();
+        assertThat(plan.getOffsetGapsList())
+                .extracting(PlannedOffsetGap::getTopic)
+                .contains("orders");
+    }
+
+    @Test
     void aCopyOfATopicThatTheSourceHasRestoredSincePromisesNoRebuild() {
         report.addProblemsBuilder()
                 .setKind(MirrorProblemKind.MIRROR_PROBLEM_KIND_SOURCE_RECREATED)

@@ -34,7 +34,8 @@ public enum WarningCode {
     SOURCE_STILL_WRITABLE(WARNING_SEVERITY_WARNING),
     /**
      * These topics have no offset gap, so new records take the offsets of lost ones. A running consumer that commits without leader
-     * epochs can then skip records, and so can one that stores offsets itself. Stop those consumers first, and lower stored offsets.
+     * epochs can then skip records, and so can one that stores offsets itself. Set {@code fork.offset.gap} as a default of this
+     * cluster before the failover, or stop those consumers and lower stored offsets.
      */
     OFFSETS_REUSED(WARNING_SEVERITY_WARNING),
 
