@@ -113,6 +113,27 @@ class UnredirectedNamesTest {
     }
 
     @Test
+    void aNameIsFreeAsSoonAsASiteThatWasSilentHasDeletedItsTopic() {
+        switchOver();
+        east.stop(1);
+        assertRefused(() -> create(westAdmin, "audit"));
+
+        east.start(1);
+        eventually(() -> eastAdmin.deleteTopic("audit"));
+        create(westAdmin, "audit");
+        assertThat(westAdmin.describeTopics(List.of("audit"))).hasSize(1);
+    }
+
+    @Test
+    void theRefusalOfANameThatWasJustTakenSaysWhenItEnds() {
+        switchOver();
+        create(westAdmin, "brief");
+        westAdmin.deleteTopic("brief");
+
+        assertThatThrownBy(() -> create(eastAdmin, "brief")).hasMessageContaining("retry in 30 s");
+    }
+
+    @Test
     void afterAFailoverTheTopicsOfALostSiteCanBeCreated() {
         east.stop(1);
         westAdmin.mirrors().failover("dr");

@@ -23,9 +23,11 @@ final class DataSteps {
     private static final int PARTITIONS_MAX = 3;
     private static final long HOUR_MS = 3_600_000;
     private static final int GENERATIONS_MAX = 100;
+    private static final long CLAIM_MS = 30_000;
 
     private final World world;
     private final long startMs = System.currentTimeMillis();
+    private final Map<String, Long> createdMs = new TreeMap<>();
     private int written;
 
     /** Each generation's timestamps are an hour newer, so that one retention time expires exactly the earlier ones. */
@@ -92,14 +94,28 @@ final class DataSteps {
     }
 
     private String create(Side side, String name, SplittableRandom random) {
-        if (!succeeds(name, world.wire(side).create(name, random.nextInt(4) == 0 ? 2 : 1))) {
+        int partitions = random.nextInt(4) == 0 ? 2 : 1;
+        if (!succeeds(name, NotYet.get(() -> createUnlessClaimed(side, name, partitions)))) {
             return "refused";
         }
+        createdMs.put(side + name, System.currentTimeMillis());
         NotYet.await(() -> NotYet.unless(
                 world.site(side).list(name).stream()
                         .anyMatch(topic -> topic.family().equals(name)),
                 name + " is not listed"));
         return "created";
+    }
+
+    /** Another history's switched link reserves a new name on the other side. A refusal at any other time is not waited for. */
+    private Errors createUnlessClaimed(Side side, String name, int partitions) {
+        boolean mayBeClaimed = System.currentTimeMillis() - createdMs.getOrDefault(side.other() + name, 0L) < CLAIM_MS;
+        var result = world.wire(side).create(name, partitions);
+        Errors error = Errors.forCode(result.errorCode());
+        NotYet.unless(error != Errors.POLICY_VIOLATION || !mayBeClaimed, name + " is still reserved");
+        if (error != Errors.NONE) {
+            world.note("  " + result.errorMessage());
+        }
+        return error;
     }
 
     String delete(Side side, Topic topic) {

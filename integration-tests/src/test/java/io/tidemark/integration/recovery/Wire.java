@@ -60,7 +60,7 @@ final class Wire implements AutoCloseable {
         return new Uuid(topic.id().getMostSignificantBits(), topic.id().getLeastSignificantBits());
     }
 
-    Errors create(String name, int partitions) {
+    CreateTopicsResponseData.CreatableTopicResult create(String name, int partitions) {
         var topic = new CreateTopicsRequestData.CreatableTopic()
                 .setName(name)
                 .setNumPartitions(partitions)
@@ -71,10 +71,7 @@ final class Wire implements AutoCloseable {
                         .setValue("-1"));
         var request = new CreateTopicsRequestData().setTimeoutMs(TIMEOUT_MS);
         request.topics().add(topic);
-        return Errors.forCode(call(7, request, new CreateTopicsResponseData())
-                .topics()
-                .find(name)
-                .errorCode());
+        return call(7, request, new CreateTopicsResponseData()).topics().find(name);
     }
 
     Errors delete(Listing topic) {

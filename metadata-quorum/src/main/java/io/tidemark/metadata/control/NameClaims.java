@@ -48,7 +48,7 @@ final class NameClaims {
                 ? null
                 : "topic " + topic.name() + " was just created on cluster " + claim.getClusterId()
                         + ", which shares this cluster's names since a switch; write to that cluster, or choose"
-                        + " another name";
+                        + " another name. If it has been deleted there, retry in " + CLAIM_MS / 1_000 + " s";
     }
 
     /** No claim holds in a trial decision, which has the time 0. */

@@ -43,7 +43,7 @@ final class SourceVeto implements AutoCloseable {
     /** Shorter than a client waits for one attempt. */
     private static final long WAIT_MS = 3_000;
 
-    /** How long the stored names stand in for an old source that has not responded. It may be down for weeks. */
+    /** How long an old source that has not responded is asked only about its stored names. It may be down for weeks. */
     private static final long SILENCE_MS = 30_000;
 
     private static final int THREADS = 4;
@@ -116,8 +116,11 @@ final class SourceVeto implements AutoCloseable {
             ClusterImage image, MirrorLink link, String name, boolean isStored) {
         long nowMs = target.broker().clock().monotonicMs();
         silentUntilMs.values().removeIf(untilMs -> untilMs <= nowMs);
-        if (isDown(image, link) || silentUntilMs.containsKey(link.getSpec().getName())) {
-            return CompletableFuture.completedFuture(isStored);
+        // A refusal is worth the wait, because the source may have returned and deleted that topic.
+        if (!isStored
+                && (isDown(image, link)
+                        || silentUntilMs.containsKey(link.getSpec().getName()))) {
+            return CompletableFuture.completedFuture(false);
         }
         return listing(link).thenCompose(listed -> {
             if (listed.isEmpty()) {
