@@ -47,7 +47,7 @@ final class GrpcShareConsumer implements ShareConsumer {
     private final int apiTimeoutMs;
 
     /** Its monitor guards it, and {@link #isTending}. */
-    private final ShareFetcher fetcher;
+    private final ShareFetcher<ConsumerRecord> fetcher;
 
     /** Gives back unseen records while the application is busy. Its thread starts on first use, and it holds one task. */
     private final ScheduledThreadPoolExecutor tender = new ScheduledThreadPoolExecutor(1, task -> {
@@ -76,7 +76,7 @@ final class GrpcShareConsumer implements ShareConsumer {
                 .setMaxRecords(config.get(ClientKeys.MAX_POLL_RECORDS))
                 .setExactMaxRecords(true)
                 .build();
-        this.fetcher = new ShareFetcher(
+        this.fetcher = new ShareFetcher<>(
                 template,
                 config.get(ClientKeys.REQUEST_TIMEOUT_MS),
                 new GrpcShareTransport(connections, metadata, inbox::wake));
@@ -104,7 +104,7 @@ final class GrpcShareConsumer implements ShareConsumer {
         try {
             for (boolean isFirst = true; ; isFirst = false) {
                 long leftMs = timeoutMs - (MonotonicClock.nowMs() - startMs);
-                List<ShareDelivery> records = pollOnce(isFirst, leftMs <= 0);
+                List<ShareDelivery<ConsumerRecord>> records = pollOnce(isFirst, leftMs <= 0);
                 if (records != null) {
                     return records.stream().map(ShareRecord::new).collect(Collectors.toCollection(ArrayList::new));
                 }
@@ -115,7 +115,7 @@ final class GrpcShareConsumer implements ShareConsumer {
         }
     }
 
-    private @Nullable List<ShareDelivery> pollOnce(boolean isFirst, boolean isOver) {
+    private @Nullable List<ShareDelivery<ConsumerRecord>> pollOnce(boolean isFirst, boolean isOver) {
         List<TopicPartitions> assignment = member.onPoll();
         synchronized (fetcher) {
             if (isWoken.getAndSet(false)) {

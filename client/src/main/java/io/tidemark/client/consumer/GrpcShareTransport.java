@@ -20,7 +20,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Carries a share consumer's sessions over gRPC. */
-record GrpcShareTransport(Connections connections, ClusterMetadata metadata, Runnable wake) implements ShareTransport {
+record GrpcShareTransport(Connections connections, ClusterMetadata metadata, Runnable wake)
+        implements ShareTransport<ConsumerRecord> {
     private static final class GrpcStream implements Stream {
         private final Connections connections;
         private final NodeAddress node;
@@ -85,6 +86,11 @@ record GrpcShareTransport(Connections connections, ClusterMetadata metadata, Run
     @Override
     public void onLeader(TopicPartition partition, LeaderHint leader) {
         metadata.onHint(partition, leader);
+    }
+
+    @Override
+    public long offsetOf(ConsumerRecord record) {
+        return record.offset();
     }
 
     @Override

@@ -5,9 +5,9 @@ import io.tidemark.client.consumer.internal.share.ShareDelivery;
 
 /** One delivery of a record to a {@link ShareConsumer}. */
 public final class ShareRecord {
-    final ShareDelivery delivery;
+    final ShareDelivery<ConsumerRecord> delivery;
 
-    ShareRecord(ShareDelivery delivery) {
+    ShareRecord(ShareDelivery<ConsumerRecord> delivery) {
         this.delivery = delivery;
     }
 

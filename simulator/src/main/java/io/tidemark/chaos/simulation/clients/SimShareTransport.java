@@ -27,7 +27,7 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Carries the Java client's share sessions over the simulated network, for a topic in which every offset has a record. */
-final class SimShareTransport implements ShareTransport {
+final class SimShareTransport implements ShareTransport<ConsumerRecord> {
     private final SimClient client;
     private final Runnable wake;
     private boolean hasBroken;
@@ -140,6 +140,11 @@ final class SimShareTransport implements ShareTransport {
     @Override
     public void onLeader(TopicPartition partition, LeaderHint leader) {
         client.refresh();
+    }
+
+    @Override
+    public long offsetOf(ConsumerRecord record) {
+        return record.offset();
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.tidemark.chaos.simulation.cluster.Stage;
 import io.tidemark.chaos.simulation.cluster.World;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
+import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.client.consumer.internal.share.AssignedPartition;
 import io.tidemark.client.consumer.internal.share.ShareDelivery;
 import io.tidemark.client.consumer.internal.share.ShareFetcher;
@@ -57,7 +58,7 @@ public final class SimShareWorker extends SimClient {
     /** For each partition, the polls that others have served since its last turn. */
     private final int[] passed;
 
-    private ShareFetcher fetcher;
+    private ShareFetcher<ConsumerRecord> fetcher;
     private int starts;
     private boolean isFinished;
 
@@ -80,8 +81,8 @@ public final class SimShareWorker extends SimClient {
         return isFinished;
     }
 
-    private ShareFetcher start() {
-        ShareFetcher started = new ShareFetcher(
+    private ShareFetcher<ConsumerRecord> start() {
+        ShareFetcher<ConsumerRecord> started = new ShareFetcher<>(
                 ShareFetchRequest.newBuilder()
                         .setGroupId(SimShares.LONE)
                         .setMemberId("worker" + starts++ + "-" + prng().below(1_000))
@@ -171,14 +172,14 @@ public final class SimShareWorker extends SimClient {
             close(() -> isFinished = true);
             return;
         }
-        List<ShareDelivery> jobs = new ArrayList<>();
+        List<ShareDelivery<ConsumerRecord>> jobs = new ArrayList<>();
         long startMicros = world().nowMicros();
         long timeoutMicros = prng().chance(0.2) ? 0 : 300_000;
         boolean isWoken = prng().chance(0.04);
         call(
                 () -> {
                     long waitedMicros = world().nowMicros() - startMicros;
-                    List<ShareDelivery> polled =
+                    List<ShareDelivery<ConsumerRecord>> polled =
                             fetcher.poll(this::leaders, waitedMicros == 0, waitedMicros >= timeoutMicros);
                     jobs.addAll(polled == null ? List.of() : polled);
                     return polled != null || isWoken;
@@ -186,7 +187,7 @@ public final class SimShareWorker extends SimClient {
                 () -> onPolled(jobs, isWoken));
     }
 
-    private void onPolled(List<ShareDelivery> jobs, boolean wasWoken) {
+    private void onPolled(List<ShareDelivery<ConsumerRecord>> jobs, boolean wasWoken) {
         check(jobs);
         if (wasWoken && fetcher.hasUnseen()) {
             world().reached("worker leaves a poll that is acquiring");
@@ -198,7 +199,7 @@ public final class SimShareWorker extends SimClient {
         }
     }
 
-    private void work(List<ShareDelivery> jobs, long leftMs) {
+    private void work(List<ShareDelivery<ConsumerRecord>> jobs, long leftMs) {
         after(Math.min(leftMs, RENEW_MS), () -> {
             boolean isDone = leftMs <= RENEW_MS;
             jobs.forEach(job ->
@@ -244,7 +245,7 @@ public final class SimShareWorker extends SimClient {
         return Arrays.stream(partition).anyMatch(times -> times == 0);
     }
 
-    private void check(List<ShareDelivery> jobs) {
+    private void check(List<ShareDelivery<ConsumerRecord>> jobs) {
         Set<Integer> opening = new HashSet<>();
         leaders().forEach((leader, led) -> led.stream()
                 .filter(partition -> transport.isOpening(leader))
@@ -253,7 +254,7 @@ public final class SimShareWorker extends SimClient {
             // The other leaders rightly serve while one has not opened its session yet.
             passed[partition] += opening.contains(partition) ? 0 : 1;
         }
-        for (ShareDelivery job : jobs) {
+        for (ShareDelivery<ConsumerRecord> job : jobs) {
             int partition = job.record().partition();
             passed[partition] = 0;
             // A repeated write of the backlog adds further jobs.

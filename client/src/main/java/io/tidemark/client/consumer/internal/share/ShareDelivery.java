@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.consumer.internal.share;
 
-import io.tidemark.client.consumer.ConsumerRecord;
-
 /** One delivery of a record, and the state of its lock. */
-public final class ShareDelivery {
-    private final ConsumerRecord record;
+public final class ShareDelivery<R> {
+    private final R record;
+    private final long offset;
     private final int deliveryCount;
 
-    final ShareSession session;
+    final ShareSession<R> session;
     final AssignedPartition partition;
 
     /** The lock has certainly expired after this time on the monotonic clock. */
@@ -17,20 +16,26 @@ public final class ShareDelivery {
     boolean isDecided;
 
     ShareDelivery(
-            ConsumerRecord record,
+            R record,
+            long offset,
             int deliveryCount,
-            ShareSession session,
+            ShareSession<R> session,
             AssignedPartition partition,
             long lockedUntilMs) {
         this.record = record;
+        this.offset = offset;
         this.deliveryCount = deliveryCount;
         this.session = session;
         this.partition = partition;
         this.lockedUntilMs = lockedUntilMs;
     }
 
-    public ConsumerRecord record() {
+    public R record() {
         return record;
+    }
+
+    long offset() {
+        return offset;
     }
 
     public int deliveryCount() {
@@ -39,6 +44,7 @@ public final class ShareDelivery {
 
     @Override
     public String toString() {
-        return "offset " + record.offset() + " of " + record.topic() + "-" + record.partition();
+        return "offset " + offset + " of " + partition.name().topic() + "-"
+                + partition.name().partition();
     }
 }

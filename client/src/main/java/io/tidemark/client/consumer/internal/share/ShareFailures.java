@@ -36,7 +36,7 @@ public final class ShareFailures {
     }
 
     /** The verdicts on these records have failed. */
-    void onLost(List<ShareDelivery> records, ErrorCode error, String reason, Outcome outcome) {
+    void onLost(List<? extends ShareDelivery<?>> records, ErrorCode error, String reason, Outcome outcome) {
         if (records.isEmpty()) {
             return;
         }
@@ -49,7 +49,7 @@ public final class ShareFailures {
     }
 
     /** The broker counts a delivery of these records, which no poll has returned. */
-    void onUnseenLost(List<ShareDelivery> records, String reason) {
+    void onUnseenLost(List<? extends ShareDelivery<?>> records, String reason) {
         if (!records.isEmpty()) {
             LOG.warn(
                     "Share group {} counts a delivery of {} records that no poll returned, starting with {}: {}",

@@ -23,15 +23,15 @@ import org.jspecify.annotations.Nullable;
  * to return: it waits at all leaders without locking, and acquires from one at a time, in turn. Records that still miss their poll
  * are given back as unseen. No method blocks; the caller repeats a step until it has a result. Not thread-safe.
  */
-public final class ShareFetcher {
+public final class ShareFetcher<R> {
     /** How often the caller repeats a step without news, and calls {@link #tend}. */
     public static final int STEP_MS = 50;
 
     private static final int RETRY_FIRST_MS = 20;
     private static final int RETRY_MAX_MS = 500;
 
-    private final ShareSession.Owner owner;
-    private final Map<NodeAddress, ShareSession> sessions = new LinkedHashMap<>();
+    private final ShareSession.Owner<R> owner;
+    private final Map<NodeAddress, ShareSession<R>> sessions = new LinkedHashMap<>();
     private final Map<NodeAddress, Backoff> backoffs = new HashMap<>();
     private List<String> topics = List.of();
     private long turns;
@@ -39,9 +39,9 @@ public final class ShareFetcher {
     private boolean hasDelivered;
 
     /** {@code template} is a fetch without partitions and epoch. */
-    public ShareFetcher(ShareFetchRequest template, int requestTimeoutMs, ShareTransport transport) {
-        this.owner =
-                new ShareSession.Owner(template, requestTimeoutMs, transport, new ShareFailures(template.getGroupId()));
+    public ShareFetcher(ShareFetchRequest template, int requestTimeoutMs, ShareTransport<R> transport) {
+        this.owner = new ShareSession.Owner<>(
+                template, requestTimeoutMs, transport, new ShareFailures(template.getGroupId()));
     }
 
     /** Polls return only records of these topics from now on. */
@@ -57,11 +57,11 @@ public final class ShareFetcher {
      * @param isFirst whether the poll begins with this step
      * @param isOver whether its timeout has passed
      */
-    public @Nullable List<ShareDelivery> poll(
+    public @Nullable List<ShareDelivery<R>> poll(
             Supplier<Map<NodeAddress, Set<AssignedPartition>>> leaders, boolean isFirst, boolean isOver) {
         long nowMs = receive();
         owner.failures().throwRefusal();
-        List<ShareDelivery> records = new ArrayList<>();
+        List<ShareDelivery<R>> records = new ArrayList<>();
         sessions.values()
                 .forEach(session -> session.drainTo(records, owner.template().getMaxRecords()));
         hasDelivered |= !records.isEmpty();
@@ -117,16 +117,16 @@ public final class ShareFetcher {
     }
 
     /** A session whose acknowledgements had to go first keeps its turn. */
-    private void endTurn(ShareSession session) {
+    private void endTurn(ShareSession<R> session) {
         if (session.isAcquiring()) {
             session.turn = ++turns;
         }
     }
 
     /** Members begin with different leaders, because each may poll only once. */
-    private ShareSession open(NodeAddress node) {
+    private ShareSession<R> open(NodeAddress node) {
         SplittableRandom order = new SplittableRandom((owner.template().getMemberId() + node).hashCode());
-        return new ShareSession(node, owner, order.nextLong(Long.MIN_VALUE, 0));
+        return new ShareSession<>(node, owner, order.nextLong(Long.MIN_VALUE, 0));
     }
 
     /** A leader keeps its turn until it is late, also for its first response, or the fastest one would always be first. */
@@ -157,7 +157,7 @@ public final class ShareFetcher {
     }
 
     /** Records a verdict for the next request. */
-    public void acknowledge(ShareDelivery record, ShareAcknowledgeType type) {
+    public void acknowledge(ShareDelivery<R> record, ShareAcknowledgeType type) {
         if (!record.session.belongsTo(owner)) {
             throw new IllegalArgumentException("another consumer has received " + record);
         } else if (record.isDecided) {

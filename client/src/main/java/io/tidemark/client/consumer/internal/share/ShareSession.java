@@ -3,7 +3,6 @@ package io.tidemark.client.consumer.internal.share;
 
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
-import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.client.metadata.CallFault;
 import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.client.metadata.UnaryCall;
@@ -33,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * A share consumer's session with one broker: a stream with at most one request in flight. The broker releases the session's records
  * when it ends, so an instance is never reopened. Not thread-safe.
  */
-final class ShareSession {
+final class ShareSession<R> {
     private static final int CLOSING = -1;
 
     /** A response that is this much later than its long poll may come from a broker that has lost its partitions. */
@@ -52,11 +51,11 @@ final class ShareSession {
     long turn;
 
     private final NodeAddress node;
-    private final Owner owner;
+    private final Owner<R> owner;
     private final ShareTransport.Stream stream;
 
     /** The acquired records that no poll has returned; at most those of one response. */
-    private final Deque<ShareDelivery> ready = new ArrayDeque<>();
+    private final Deque<ShareDelivery<R>> ready = new ArrayDeque<>();
 
     private ShareVerdicts unsent = new ShareVerdicts();
     private Set<AssignedPartition> fetched = Set.of();
@@ -92,16 +91,17 @@ final class ShareSession {
     }
 
     /** What the sessions of a consumer share. {@code template} is a fetch without partitions and epoch. */
-    record Owner(ShareFetchRequest template, int requestTimeoutMs, ShareTransport transport, ShareFailures failures) {}
+    record Owner<R>(
+            ShareFetchRequest template, int requestTimeoutMs, ShareTransport<R> transport, ShareFailures failures) {}
 
-    ShareSession(NodeAddress node, Owner owner, long turn) {
+    ShareSession(NodeAddress node, Owner<R> owner, long turn) {
         this.node = node;
         this.owner = owner;
         this.turn = turn;
         this.stream = owner.transport().streamTo(node);
     }
 
-    boolean belongsTo(Owner consumer) {
+    boolean belongsTo(Owner<?> consumer) {
         return owner.failures().equals(consumer.failures());
     }
 
@@ -136,7 +136,7 @@ final class ShareSession {
     }
 
     /** Moves acquired records to a poll's result. */
-    void drainTo(List<ShareDelivery> records, int limit) {
+    void drainTo(List<ShareDelivery<R>> records, int limit) {
         while (records.size() < limit && !ready.isEmpty()) {
             records.add(ready.remove());
         }
@@ -144,16 +144,18 @@ final class ShareSession {
 
     /** Gives up the acquired records that no poll will return, or that have used a quarter of their lock's duration. */
     void giveBackUnseen(Predicate<String> isWanted, long nowMs) {
-        List<ShareDelivery> counted = new ArrayList<>();
-        for (Iterator<ShareDelivery> records = ready.iterator(); records.hasNext(); ) {
-            ShareDelivery record = records.next();
+        List<ShareDelivery<R>> counted = new ArrayList<>();
+        for (Iterator<ShareDelivery<R>> records = ready.iterator(); records.hasNext(); ) {
+            ShareDelivery<R> record = records.next();
             boolean isExpired = record.lockedUntilMs <= nowMs;
-            if (isExpired || !isWanted.test(record.record().topic()) || (canGiveBack() && nowMs >= keepReadyUntilMs)) {
+            if (isExpired
+                    || !isWanted.test(record.partition.name().topic())
+                    || (canGiveBack() && nowMs >= keepReadyUntilMs)) {
                 records.remove();
                 if (isExpired || !canGiveBack()) {
                     counted.add(record);
                 } else {
-                    unsent.add(record.partition, record.record().offset(), unseen(), null);
+                    unsent.add(record.partition, record.offset(), unseen(), null);
                 }
             }
         }
@@ -170,7 +172,7 @@ final class ShareSession {
                 : ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_RELEASE;
     }
 
-    void acknowledge(ShareDelivery record, ShareAcknowledgeType type) {
+    void acknowledge(ShareDelivery<R> record, ShareAcknowledgeType type) {
         if (isEnded) {
             owner.failures()
                     .onLost(
@@ -180,7 +182,7 @@ final class ShareSession {
                             Outcome.NOT_WRITTEN);
         } else {
             boolean isUnseen = type == ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_UNSEEN;
-            unsent.add(record.partition, record.record().offset(), isUnseen ? unseen() : type, record);
+            unsent.add(record.partition, record.offset(), isUnseen ? unseen() : type, record);
         }
     }
 
@@ -392,17 +394,18 @@ final class ShareSession {
         long offset = 0;
         long endOffset = 0;
         try {
-            LongFunction<@Nullable ConsumerRecord> records = null;
-            ConsumerRecord next = null;
+            LongFunction<@Nullable R> records = null;
+            R next = null;
             while (ranges.hasNext()) {
                 AcquiredRecords range = ranges.next();
                 offset = range.getFirstOffset();
                 endOffset = range.getEndOffset();
                 records = records != null ? records : owner.transport().decode(partition.name(), result.getBatches());
                 for (; offset < endOffset; offset++) {
-                    next = next != null && next.offset() >= offset ? next : records.apply(offset);
-                    if (next != null && next.offset() == offset) {
-                        ready.add(new ShareDelivery(next, range.getDeliveryCount(), this, partition, lockedUntilMs));
+                    next = next != null && owner.transport().offsetOf(next) >= offset ? next : records.apply(offset);
+                    if (next != null && owner.transport().offsetOf(next) == offset) {
+                        ready.add(new ShareDelivery<>(
+                                next, offset, range.getDeliveryCount(), this, partition, lockedUntilMs));
                     } else {
                         unsent.add(partition, offset, ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_GAP, null);
                     }

@@ -3,7 +3,6 @@ package io.tidemark.client.consumer.internal.share;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.client.TopicPartition;
-import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.v1.LeaderHint;
 import io.tidemark.v1.ShareFetchRequest;
@@ -12,8 +11,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link ShareFetcher} needs of the network, the metadata and the clock. No method blocks. */
-public interface ShareTransport {
+/**
+ * What a {@link ShareFetcher} needs of the network, the metadata and the clock. No method blocks.
+ *
+ * @param <R> a decoded record
+ */
+public interface ShareTransport<R> {
     /** A stream to one broker, with one request at a time. */
     interface Stream {
         /** Returns false, and sends nothing, if the stream has ended. The answer may complete on any thread. */
@@ -42,5 +45,7 @@ public interface ShareTransport {
     void onLeader(TopicPartition partition, LeaderHint leader);
 
     /** Maps rising offsets to the first record at or after each. Both throw {@code TidemarkException} for a corrupt batch. */
-    LongFunction<@Nullable ConsumerRecord> decode(TopicPartition partition, ByteString batches);
+    LongFunction<@Nullable R> decode(TopicPartition partition, ByteString batches);
+
+    long offsetOf(R record);
 }

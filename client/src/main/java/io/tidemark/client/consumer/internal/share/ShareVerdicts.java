@@ -21,9 +21,9 @@ final class ShareVerdicts {
 
     /** A gap, or a record that the application never saw, has no {@code record}. */
     private record Verdict(
-            ShareAcknowledgeType type, @Nullable ShareDelivery record) {}
+            ShareAcknowledgeType type, @Nullable ShareDelivery<?> record) {}
 
-    void add(AssignedPartition partition, long offset, ShareAcknowledgeType type, @Nullable ShareDelivery record) {
+    void add(AssignedPartition partition, long offset, ShareAcknowledgeType type, @Nullable ShareDelivery<?> record) {
         byPartition.computeIfAbsent(partition, absent -> new TreeMap<>()).put(offset, new Verdict(type, record));
     }
 
@@ -42,7 +42,7 @@ final class ShareVerdicts {
     }
 
     /** The records that the application has acknowledged in a partition. */
-    List<ShareDelivery> records(AssignedPartition partition) {
+    List<ShareDelivery<?>> records(AssignedPartition partition) {
         return of(partition).values().stream()
                 .map(Verdict::record)
                 .filter(Objects::nonNull)
@@ -50,8 +50,8 @@ final class ShareVerdicts {
     }
 
     /** Removes and returns the records whose lock has expired. A broker would refuse all verdicts of their partition. */
-    List<ShareDelivery> removeExpired(long nowMs) {
-        List<ShareDelivery> expired = new ArrayList<>();
+    List<ShareDelivery<?>> removeExpired(long nowMs) {
+        List<ShareDelivery<?>> expired = new ArrayList<>();
         for (SortedMap<Long, Verdict> verdicts : byPartition.values()) {
             verdicts.values()
                     .removeIf(verdict -> verdict.record != null

@@ -30,7 +30,7 @@ class ShareFetcherTest {
     private static final int LOCK_MS = 30_000;
 
     private final List<Pending> pending = new ArrayList<>();
-    private final ShareFetcher fetcher = new ShareFetcher(
+    private final ShareFetcher<ConsumerRecord> fetcher = new ShareFetcher<>(
             ShareFetchRequest.newBuilder().setMaxRecords(1).setMaxWaitMs(500).build(), 30_000, new Network());
     private long nowMs;
     private boolean isUpgraded = true;
@@ -98,7 +98,7 @@ class ShareFetcherTest {
         isUpgraded = false;
         startAcquiring();
         respond();
-        ShareDelivery first = Objects.requireNonNull(poll()).get(0);
+        ShareDelivery<ConsumerRecord> first = Objects.requireNonNull(poll()).get(0);
 
         fetcher.acknowledge(first, SHARE_ACKNOWLEDGE_TYPE_UNSEEN);
         poll();
@@ -119,7 +119,7 @@ class ShareFetcherTest {
         assertThat(pending).singleElement().matches(each -> each.request().getMaxRecords() == 1);
     }
 
-    private @Nullable List<ShareDelivery> poll() {
+    private @Nullable List<ShareDelivery<ConsumerRecord>> poll() {
         return fetcher.poll(ShareFetcherTest::leaders, true, false);
     }
 
@@ -156,7 +156,7 @@ class ShareFetcherTest {
         pending.clear();
     }
 
-    private final class Network implements ShareTransport {
+    private final class Network implements ShareTransport<ConsumerRecord> {
         @Override
         public Stream streamTo(NodeAddress node) {
             return new Stream() {
@@ -191,6 +191,11 @@ class ShareFetcherTest {
 
         @Override
         public void onLeader(TopicPartition partition, LeaderHint leader) {}
+
+        @Override
+        public long offsetOf(ConsumerRecord record) {
+            return record.offset();
+        }
 
         @Override
         public LongFunction<@Nullable ConsumerRecord> decode(TopicPartition partition, ByteString batches) {
