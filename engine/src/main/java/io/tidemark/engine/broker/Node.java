@@ -96,7 +96,7 @@ public final class Node {
             loops = new EventLoops(ThreadCounts.ofJvm().network(), NodeMemory.of(MemoryLimits.ofJvm()), tls);
             closing.add("network", loops);
             loops.listenOn(listeners.named());
-            LimitsInForce limits = new LimitsInForce(config.values(), loops.clients());
+            LimitsInForce limits = limitsOf(config, loops);
             closing.add("connection limits", limits);
             directory = DataDirectory.open(config);
             closing.add("directory lock", DirectoryLock.take(directory.path()));
@@ -147,8 +147,24 @@ public final class Node {
                         : "");
     }
 
+    private static LimitsInForce limitsOf(NodeConfig config, EventLoops loops) throws StartupException {
+        try {
+            return new LimitsInForce(config.values(), loops.clients());
+        } catch (IOException unresolved) {
+            throw new StartupException(unresolved);
+        }
+    }
+
+    static @Nullable NodeTls tlsOf(NodeConfig config) throws StartupException {
+        try {
+            return ConfigKey.TLS.load(config.values());
+        } catch (IOException unusable) {
+            throw new StartupException(unusable);
+        }
+    }
+
     private @Nullable NodeTls loadTls() throws StartupException {
-        NodeTls tls = ConfigKey.TLS.load(config.values());
+        NodeTls tls = tlsOf(config);
         if (tls != null) {
             closing.add("TLS", tls);
         }

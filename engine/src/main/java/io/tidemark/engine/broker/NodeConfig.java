@@ -6,6 +6,7 @@ import io.tidemark.engine.broker.internal.config.ConfigKey;
 import io.tidemark.engine.broker.internal.config.ConfigSources;
 import io.tidemark.engine.broker.internal.config.ConfigType;
 import io.tidemark.engine.broker.internal.config.IgnoredVariables;
+import io.tidemark.engine.broker.internal.config.InvalidConfig;
 import io.tidemark.engine.broker.internal.config.ListenerAddress;
 import io.tidemark.engine.broker.internal.config.ListenerOverrides;
 import io.tidemark.engine.broker.internal.config.NodeValues;
@@ -89,9 +90,13 @@ public final class NodeConfig {
      */
     public static NodeConfig load(@Nullable Path file, Map<String, String> environment, Map<String, String> overrides)
             throws ConfigException {
-        NodeConfig config = new NodeConfig(ConfigSources.load(file, environment, overrides));
-        config.check();
-        return config;
+        try {
+            NodeConfig config = new NodeConfig(ConfigSources.load(file, environment, overrides));
+            config.check();
+            return config;
+        } catch (InvalidConfig invalid) {
+            throw new ConfigException(invalid);
+        }
     }
 
     /**
@@ -104,12 +109,16 @@ public final class NodeConfig {
             Map<String, String> overrides,
             Function<Endpoint, Map<String, String>> derive)
             throws ConfigException {
-        ConfigSources sources = ConfigSources.of(null, environment, overrides);
-        NodeConfig partial = new NodeConfig(sources.values());
-        ConfigKey.LISTENER_ROLES.checkRoles(partial.values);
-        NodeConfig config = new NodeConfig(sources.complete(derive.apply(partial.listener())));
-        config.check();
-        return config;
+        try {
+            ConfigSources sources = ConfigSources.of(null, environment, overrides);
+            NodeConfig partial = new NodeConfig(sources.values());
+            ConfigKey.LISTENER_ROLES.checkRoles(partial.values);
+            NodeConfig config = new NodeConfig(sources.complete(derive.apply(partial.listener())));
+            config.check();
+            return config;
+        } catch (InvalidConfig invalid) {
+            throw new ConfigException(invalid);
+        }
     }
 
     /** Warnings about variables that resemble a setting but are none, such as a misspelled one or one of Kafka's. */
@@ -117,7 +126,7 @@ public final class NodeConfig {
         return IgnoredVariables.in(environment);
     }
 
-    private void check() throws ConfigException {
+    private void check() throws ConfigException, InvalidConfig {
         require(
                 !get(ConfigKey.FORMAT_IF_EMPTY) || !clusterId().isEmpty(),
                 "format.if.empty needs cluster.id, the same on every node; 'tidemark cluster new-id' makes one");

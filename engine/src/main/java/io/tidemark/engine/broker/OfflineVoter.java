@@ -2,7 +2,6 @@
 package io.tidemark.engine.broker;
 
 import io.tidemark.disk.internal.FileFaults;
-import io.tidemark.engine.broker.internal.config.ConfigKey;
 import io.tidemark.metadata.ratis.DirectoryFormat;
 import io.tidemark.metadata.ratis.FormattedDirectory;
 import io.tidemark.metadata.ratis.QuorumNodeConfig;
@@ -38,7 +37,7 @@ public final class OfflineVoter {
                         + " or the other voters can be restarted, no recovery is needed. Otherwise stop every node,"
                         + " including this one, and run the command again");
         try (lock;
-                NodeTls tls = ConfigKey.TLS.load(config.values())) {
+                NodeTls tls = Node.tlsOf(config)) {
             QuorumRebuild rebuild = QuorumRebuild.prepare(
                     QuorumNodeConfig.of(directory, config.voters()).withTls(tls), surviving);
             if (commit) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
+import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** The node cannot start. The message is one line that says what to do. */
@@ -15,5 +16,10 @@ public final class StartupException extends Exception {
     /** With the one line and what lies behind it. */
     public StartupException(String message, @Nullable Throwable cause) {
         super(message, cause);
+    }
+
+    /** For a failure whose message is already the one line. */
+    StartupException(IOException explained) {
+        super(explained.getMessage(), explained.getCause());
     }
 }

@@ -4,7 +4,6 @@ package io.tidemark.engine.broker.internal.config;
 import io.tidemark.config.Setting;
 import io.tidemark.config.Settings;
 import io.tidemark.config.ValueType;
-import io.tidemark.engine.broker.ConfigException;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.security.audit.AuditFiles;
 import io.tidemark.security.SecurityNames;
@@ -102,14 +101,14 @@ public final class AccessKeys {
                         directory, config.number(auditFileBytes), (int) config.number(auditFileCount)));
     }
 
-    public void check(NodeValues config) throws ConfigException {
+    public void check(NodeValues config) throws InvalidConfig {
         if (isEnabled(config) && !ConfigKey.TLS.authenticatesNodes(config)) {
-            throw new ConfigException(
+            throw new InvalidConfig(
                     "authorizer.mode=" + config.get(mode)
                             + " needs ssl.certificate.location and ssl.node.mode=require; otherwise any client can act as a node");
         }
         if (isEnabled(config) && superUsers(config).isEmpty()) {
-            throw new ConfigException("authorizer.mode=" + config.get(mode)
+            throw new InvalidConfig("authorizer.mode=" + config.get(mode)
                     + " needs super.users; otherwise nobody can create the first ACL");
         }
     }

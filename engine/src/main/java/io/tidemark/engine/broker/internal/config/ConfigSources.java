@@ -2,7 +2,6 @@
 package io.tidemark.engine.broker.internal.config;
 
 import io.tidemark.config.Setting;
-import io.tidemark.engine.broker.ConfigException;
 import io.tidemark.text.TextFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,14 +24,13 @@ public final class ConfigSources {
 
     /** Returns the explicitly set values, valid and in canonical form. Each source overrides those before it. */
     public static Map<String, String> load(
-            @Nullable Path file, Map<String, String> environment, Map<String, String> overrides)
-            throws ConfigException {
+            @Nullable Path file, Map<String, String> environment, Map<String, String> overrides) throws InvalidConfig {
         return of(file, environment, overrides).complete(Map.of());
     }
 
     /** Reads all sources and checks each value. Required settings may still be missing. */
     public static ConfigSources of(@Nullable Path file, Map<String, String> environment, Map<String, String> overrides)
-            throws ConfigException {
+            throws InvalidConfig {
         ConfigSources sources = new ConfigSources();
         if (file != null) {
             sources.add(read(file), file.toString());
@@ -61,12 +59,12 @@ public final class ConfigSources {
     }
 
     /** The final values, with valid ones on top that were derived from the others. */
-    public Map<String, String> complete(Map<String, String> derived) throws ConfigException {
+    public Map<String, String> complete(Map<String, String> derived) throws InvalidConfig {
         values.putAll(derived);
         // Reported last, because a missing key is often a misspelled one.
         List<Setting<?>> missing = missing();
         if (!missing.isEmpty()) {
-            throw new ConfigException(missing.stream()
+            throw new InvalidConfig(missing.stream()
                             .map(setting -> setting.name() + " is not set")
                             .collect(Collectors.joining(", "))
                     + "; use the config file, --set or an environment variable such as "
@@ -75,11 +73,11 @@ public final class ConfigSources {
         return values();
     }
 
-    private static Map<String, String> read(Path file) throws ConfigException {
+    private static Map<String, String> read(Path file) throws InvalidConfig {
         try {
             return TextFiles.readProperties(file);
         } catch (IOException e) {
-            throw new ConfigException(
+            throw new InvalidConfig(
                     String.valueOf(e.getMessage()).replaceFirst("^cannot read ", "cannot read config file "));
         }
     }
@@ -116,13 +114,13 @@ public final class ConfigSources {
                 .toList();
     }
 
-    private void validate() throws ConfigException {
+    private void validate() throws InvalidConfig {
         values.replaceAll(this::checked);
         if (problems.size() == 1) {
-            throw new ConfigException(problems.get(0));
+            throw new InvalidConfig(problems.get(0));
         }
         if (!problems.isEmpty()) {
-            throw new ConfigException(problems.stream()
+            throw new InvalidConfig(problems.stream()
                     .limit(PROBLEMS_SHOWN_MAX)
                     .collect(Collectors.joining(
                             "\n  ", "the configuration has " + problems.size() + " problems:\n  ", "")));

@@ -4,7 +4,6 @@ package io.tidemark.engine.broker.internal.config;
 import io.tidemark.config.Setting;
 import io.tidemark.config.Settings;
 import io.tidemark.config.ValueType;
-import io.tidemark.engine.broker.ConfigException;
 import io.tidemark.metadata.control.ReplicationThrottles;
 import io.tidemark.metadata.control.internal.StoredLimits;
 import io.tidemark.v1.ConfigEntry;
@@ -49,9 +48,9 @@ public final class ConnectionKeys {
                         + " false if they lock you out.");
     }
 
-    public void check(NodeValues config) throws ConfigException {
+    public void check(NodeValues config) throws InvalidConfig {
         if (config.number(perAddress) == 0 && config.get(overrides).isEmpty()) {
-            throw new ConfigException(
+            throw new InvalidConfig(
                     "max.connections.per.ip=0 needs max.connections.per.ip.overrides; otherwise no client can connect");
         }
     }

@@ -2,11 +2,11 @@
 package io.tidemark.engine.broker.internal.config;
 
 import io.netty.util.NetUtil;
-import io.tidemark.engine.broker.StartupException;
 import io.tidemark.engine.runtime.NamedThreads;
 import io.tidemark.engine.transport.connection.ConnectionLimits;
 import io.tidemark.metadata.control.internal.StoredLimits;
 import io.tidemark.v1.ConfigEntry;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -51,11 +51,11 @@ public final class LimitsInForce implements AutoCloseable {
     }
 
     /** Applies the node's own settings. */
-    public LimitsInForce(NodeValues config, ConnectionLimits target) throws StartupException {
+    public LimitsInForce(NodeValues config, ConnectionLimits target) throws IOException {
         this(config, target, InetAddress::getAllByName);
     }
 
-    LimitsInForce(NodeValues config, ConnectionLimits target, Names names) throws StartupException {
+    LimitsInForce(NodeValues config, ConnectionLimits target, Names names) throws IOException {
         this.names = names;
         this.config = config;
         this.target = target;
@@ -64,7 +64,7 @@ public final class LimitsInForce implements AutoCloseable {
             try {
                 resolved.put(host, List.of(names.addresses(host)));
             } catch (UnknownHostException unknown) {
-                throw new StartupException("cannot resolve " + host + "; correct " + StoredLimits.OVERRIDES, unknown);
+                throw new IOException("cannot resolve " + host + "; correct " + StoredLimits.OVERRIDES, unknown);
             }
         }
         apply();

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker.internal.config;
 
-import io.tidemark.engine.broker.ConfigException;
 import io.tidemark.engine.security.login.LoginSettings;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.tls.ListenerTls;
@@ -69,26 +68,26 @@ public record ListenerConfig(
     }
 
     /** Refuses security that the listener cannot provide, or that would silently undo the node's. */
-    void check(boolean hasOwnSettings) throws ConfigException {
+    void check(boolean hasOwnSettings) throws InvalidConfig {
         String required = ListenerOverrides.key(name, "authentication.required");
         boolean needsTls = hasOwnSettings || (protocol != null && protocol != SecurityProtocol.PLAINTEXT);
         if (needsTls && !ConfigKey.TLS.hasNodeCa(settings)) {
-            throw new ConfigException(
+            throw new InvalidConfig(
                     "the security of the listener " + name
                             + " needs ssl.certificate.location and ssl.ca.location for the node itself; 'tidemark cert' issues them");
         }
         if (protocol == SecurityProtocol.PLAINTEXT && requiresLogin()) {
-            throw new ConfigException("the listener " + name + " is PLAINTEXT and has no logins, but authentication is"
+            throw new InvalidConfig("the listener " + name + " is PLAINTEXT and has no logins, but authentication is"
                     + " required; choose another protocol, or admit anonymous clients with " + required + "=false");
         }
         if (usesSasl() && hasOwn("authentication.required") && !settings.get(ConfigKey.LOGIN.required)) {
-            throw new ConfigException(
+            throw new InvalidConfig(
                     "the listener " + name + " is " + protocol + " and always requires a login; remove " + required);
         }
         if (usesSasl()
                 && logins().mechanisms().stream()
                         .noneMatch(mechanism -> allowsTls() || mechanism.startsWith("SCRAM-"))) {
-            throw new ConfigException(
+            throw new InvalidConfig(
                     "the listener " + name + " is " + protocol + " and has no usable mechanism; list one in "
                             + ListenerOverrides.key(name, ListenerOverrides.MECHANISMS)
                             + " (without TLS, only SCRAM is offered)");
@@ -97,20 +96,20 @@ public record ListenerConfig(
     }
 
     /** A setting that the protocol ignores would make the listener look stricter than it is. */
-    private void checkSettingsApply() throws ConfigException {
+    private void checkSettingsApply() throws InvalidConfig {
         String subject = "the listener " + name + " is " + protocol;
         if (!allowsTls() && hasOwn(ListenerOverrides.CERTIFICATE)) {
-            throw new ConfigException(subject + " and would not use its certificate;"
+            throw new InvalidConfig(subject + " and would not use its certificate;"
                     + " map it to SSL or SASL_SSL in listener.security.protocol.map");
         }
         for (String setting : List.of(ListenerOverrides.CLIENT_CA, ListenerOverrides.RULES)) {
             if ((usesSasl() || !allowsTls()) && hasOwn(setting)) {
-                throw new ConfigException(subject + " and asks clients for no certificate; map it to SSL, or remove "
+                throw new InvalidConfig(subject + " and asks clients for no certificate; map it to SSL, or remove "
                         + ListenerOverrides.key(name, setting));
             }
         }
         if (protocol == SecurityProtocol.PLAINTEXT && hasOwn(ListenerOverrides.MECHANISMS)) {
-            throw new ConfigException(subject + " and requires no login; map it to SASL_PLAINTEXT, or remove "
+            throw new InvalidConfig(subject + " and requires no login; map it to SASL_PLAINTEXT, or remove "
                     + ListenerOverrides.key(name, ListenerOverrides.MECHANISMS));
         }
     }

@@ -4,7 +4,6 @@ package io.tidemark.engine.broker.internal.config;
 import io.tidemark.config.Setting;
 import io.tidemark.config.Settings;
 import io.tidemark.config.ValueType;
-import io.tidemark.engine.broker.ConfigException;
 import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.image.Endpoint;
 import java.util.ArrayList;
@@ -141,14 +140,14 @@ public final class ListenerKeys {
     }
 
     /** Checks what {@link NodeValues#listener} needs. Call it before any other check. */
-    public void checkRoles(NodeValues config) throws ConfigException {
+    public void checkRoles(NodeValues config) throws InvalidConfig {
         List<ListenerAddress> entries = withoutRaft(config);
         require(!entries.isEmpty(), "listeners has only the Raft port; add a port for gRPC, which every node needs");
         require(
                 entries.size() + 1 >= config.get(ConfigKey.LISTENERS).size(),
                 "listeners has several entries of controller.listener.names; a node has one Raft port");
         ListenerAddress node = node(config)
-                .orElseThrow(() -> new ConfigException(
+                .orElseThrow(() -> new InvalidConfig(
                         "set inter.broker.listener.name to the listener that other nodes connect to, one of "
                                 + entries.stream().map(ListenerAddress::name).toList()));
         require(
@@ -161,7 +160,7 @@ public final class ListenerKeys {
                 "named listeners serve the clients of a broker; remove them from listeners, or add the broker role");
     }
 
-    public void check(NodeValues config) throws ConfigException {
+    public void check(NodeValues config) throws InvalidConfig {
         ListenerAddress node = node(config).orElseThrow();
         checkAdvertised(config);
         checkNodeSecurity(config, node);
@@ -197,7 +196,7 @@ public final class ListenerKeys {
         }
     }
 
-    private void checkAdvertised(NodeValues config) throws ConfigException {
+    private void checkAdvertised(NodeValues config) throws InvalidConfig {
         for (ListenerAddress entry : advertised(config)) {
             if (config.get(raftNames).contains(entry.name())) {
                 require(
@@ -222,7 +221,7 @@ public final class ListenerKeys {
     }
 
     /** The node's own ports follow the ssl.* settings. A protocol that is stated for them must agree. */
-    private void checkNodeSecurity(NodeValues config, ListenerAddress node) throws ConfigException {
+    private void checkNodeSecurity(NodeValues config, ListenerAddress node) throws InvalidConfig {
         for (String name : config.get(raftNames)) {
             SecurityProtocol raft = mapped(config).getOrDefault(name, SecurityProtocol.PLAINTEXT);
             require(
@@ -251,7 +250,7 @@ public final class ListenerKeys {
     }
 
     /** A connection's port identifies its listener, so ports differ even on different interfaces. */
-    private static void checkPorts(NodeValues config, List<ListenerConfig> named) throws ConfigException {
+    private static void checkPorts(NodeValues config, List<ListenerConfig> named) throws InvalidConfig {
         Map<Integer, String> taken = new HashMap<>();
         taken.put(config.listener().port(), "the listener for nodes");
         config.get(ConfigKey.KAFKA_LISTENER).ifPresent(bind -> taken.put(bind.port(), "kafka.listener"));
@@ -263,9 +262,9 @@ public final class ListenerKeys {
         }
     }
 
-    private static void require(boolean condition, String fault) throws ConfigException {
+    private static void require(boolean condition, String fault) throws InvalidConfig {
         if (!condition) {
-            throw new ConfigException(fault);
+            throw new InvalidConfig(fault);
         }
     }
 }

@@ -2,7 +2,6 @@
 package io.tidemark.engine.broker.internal.config;
 
 import io.tidemark.config.Setting;
-import io.tidemark.engine.broker.ConfigException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -99,15 +98,14 @@ public final class ListenerOverrides {
         return applied;
     }
 
-    public static void check(Map<String, String> values, String listener) throws ConfigException {
+    public static void check(Map<String, String> values, String listener) throws InvalidConfig {
         String certificate = key(listener, CERTIFICATE);
         if ("".equals(values.get(certificate))) {
-            throw new ConfigException(
-                    certificate + " is empty; name a file, or remove it to use the node's certificate");
+            throw new InvalidConfig(certificate + " is empty; name a file, or remove it to use the node's certificate");
         }
         for (String setting : KEY_SETTINGS) {
             if (values.containsKey(key(listener, setting)) && !values.containsKey(certificate)) {
-                throw new ConfigException(key(listener, setting) + " needs " + certificate);
+                throw new InvalidConfig(key(listener, setting) + " needs " + certificate);
             }
         }
     }

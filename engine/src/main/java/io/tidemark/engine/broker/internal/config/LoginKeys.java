@@ -4,7 +4,6 @@ package io.tidemark.engine.broker.internal.config;
 import io.tidemark.config.Setting;
 import io.tidemark.config.Settings;
 import io.tidemark.config.ValueType;
-import io.tidemark.engine.broker.ConfigException;
 import io.tidemark.engine.security.login.LoginSettings;
 import io.tidemark.engine.security.login.PrincipalRules;
 import java.net.URI;
@@ -114,20 +113,20 @@ public final class LoginKeys {
         return location;
     }
 
-    public void check(NodeValues config, TlsKeys tls) throws ConfigException {
+    public void check(NodeValues config, TlsKeys tls) throws InvalidConfig {
         if (config.get(required) && !tls.authenticatesNodes(config)) {
-            throw new ConfigException(
+            throw new InvalidConfig(
                     "authentication.required needs ssl.certificate.location and ssl.node.mode=require, because nodes authenticate with their certificates");
         }
         boolean tokens = config.get(keys).isPresent();
         if (tokens == config.get(issuer).isEmpty()
                 || tokens == config.get(audiences).isEmpty()) {
-            throw new ConfigException(
+            throw new InvalidConfig(
                     "set all or none of " + keys.name() + ", " + issuer.name() + " and " + audiences.name());
         }
         for (Setting<?> key : List.of(keys, mechanisms, rules)) {
             if (!tls.isEnabled(config) && !config.text(key).equals(key.defaultText())) {
-                throw new ConfigException(
+                throw new InvalidConfig(
                         key.name() + " has no effect without TLS; set ssl.certificate.location or remove it");
             }
         }

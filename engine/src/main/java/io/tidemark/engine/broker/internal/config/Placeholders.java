@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker.internal.config;
 
-import io.tidemark.engine.broker.ConfigException;
 import io.tidemark.text.TextFiles;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -36,7 +35,7 @@ public final class Placeholders {
     }
 
     /** Replaces the placeholders in {@code values}. */
-    public static void expand(Map<String, String> values, Map<String, String> environment) throws ConfigException {
+    public static void expand(Map<String, String> values, Map<String, String> environment) throws InvalidConfig {
         Placeholders placeholders = new Placeholders(values, environment);
         if ("hostname".equalsIgnoreCase(values.get(ConfigKey.NODE_ID.name()))) {
             values.put(ConfigKey.NODE_ID.name(), placeholders.ordinal());
@@ -50,28 +49,28 @@ public final class Placeholders {
         }
     }
 
-    private String ordinal() throws ConfigException {
+    private String ordinal() throws InvalidConfig {
         Matcher name = ORDINAL.matcher(hostname());
         // The first number of an IP address is the same on every node.
         if (!name.matches() || name.group().matches("[\\d.]+")) {
-            throw new ConfigException(
+            throw new InvalidConfig(
                     "node.id=hostname needs a host name that ends in a number, such as broker-2, but it is "
                             + hostname() + "; set node.id to a number");
         }
         return name.group(1);
     }
 
-    private String hostname() throws ConfigException {
+    private String hostname() throws InvalidConfig {
         String name = environment.getOrDefault("HOSTNAME", "").strip();
         try {
             return name.isEmpty() ? InetAddress.getLocalHost().getHostName() : name;
         } catch (UnknownHostException unresolved) {
-            throw new ConfigException(
+            throw new InvalidConfig(
                     "cannot determine the host name (" + unresolved.getMessage() + "); set the variable HOSTNAME");
         }
     }
 
-    private String substitute(Map.Entry<String, String> setting) throws ConfigException {
+    private String substitute(Map.Entry<String, String> setting) throws InvalidConfig {
         Matcher found = PLACEHOLDER.matcher(setting.getValue());
         StringBuilder result = new StringBuilder();
         while (found.find()) {
@@ -82,15 +81,15 @@ public final class Placeholders {
         return found.appendTail(result).toString();
     }
 
-    private long id(String neededBy) throws ConfigException {
+    private long id(String neededBy) throws InvalidConfig {
         try {
             return ConfigKey.NODE_ID.parse(values.getOrDefault(ConfigKey.NODE_ID.name(), ""));
         } catch (IllegalArgumentException invalid) {
-            throw new ConfigException(neededBy + " uses {id}, which needs a valid node.id: " + invalid.getMessage());
+            throw new InvalidConfig(neededBy + " uses {id}, which needs a valid node.id: " + invalid.getMessage());
         }
     }
 
-    private static String readFiles(String addresses) throws ConfigException {
+    private static String readFiles(String addresses) throws InvalidConfig {
         List<String> entries = new ArrayList<>();
         for (String entry : addresses.split(",", -1)) {
             Matcher reference = FROM_FILE.matcher(entry);
@@ -105,22 +104,22 @@ public final class Placeholders {
     }
 
     /** The line break shows that the writer has finished, so that a partly written port is never advertised. */
-    private static String read(String file) throws ConfigException {
+    private static String read(String file) throws InvalidConfig {
         try {
             String text = Files.notExists(Path.of(file)) ? "" : TextFiles.read(Path.of(file));
             if (!text.contains("\n")) {
-                ConfigException incomplete = new ConfigException(
+                InvalidConfig incomplete = new InvalidConfig(
                         "the advertised address is not in " + file + " yet; write HOST:PORT and a line break to it");
                 incomplete.initCause(new NotWritten());
                 throw incomplete;
             }
             return text.strip();
         } catch (IOException | IllegalArgumentException unreadable) {
-            throw new ConfigException("cannot read an advertised address: " + unreadable.getMessage());
+            throw new InvalidConfig("cannot read an advertised address: " + unreadable.getMessage());
         }
     }
 
-    /** The cause of a {@link ConfigException} that ends when a file has been written. */
+    /** The cause of a {@link InvalidConfig} that ends when a file has been written. */
     public static final class NotWritten extends Exception {
         private static final long serialVersionUID = 1L;
     }

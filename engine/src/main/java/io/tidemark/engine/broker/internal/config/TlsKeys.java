@@ -4,8 +4,6 @@ package io.tidemark.engine.broker.internal.config;
 import io.tidemark.config.Setting;
 import io.tidemark.config.Settings;
 import io.tidemark.config.ValueType;
-import io.tidemark.engine.broker.ConfigException;
-import io.tidemark.engine.broker.StartupException;
 import io.tidemark.tls.NodeFiles;
 import io.tidemark.tls.NodeIdentity;
 import io.tidemark.tls.NodeTls;
@@ -125,26 +123,24 @@ public final class TlsKeys {
         return config.number(reloadIntervalMs);
     }
 
-    public void check(NodeValues config) throws ConfigException {
+    public void check(NodeValues config) throws InvalidConfig {
         if (!isEnabled(config)) {
             for (Setting<?> setting : List.of(
                     key, nodeCa, clientCa, keyPassword, trustStorePassword, revocations, mode, identity, provider)) {
                 if (!config.text(setting).equals(setting.defaultText())) {
-                    throw new ConfigException(
-                            setting.name() + " needs ssl.certificate.location; without it, TLS is off");
+                    throw new InvalidConfig(setting.name() + " needs ssl.certificate.location; without it, TLS is off");
                 }
             }
         } else if (config.get(nodeCa).isEmpty()) {
-            throw new ConfigException(
-                    "ssl.certificate.location needs ssl.ca.location, the CA of the node certificates");
+            throw new InvalidConfig("ssl.certificate.location needs ssl.ca.location, the CA of the node certificates");
         } else if (mode(config).acceptsPlaintext() && !config.get(plaintextClients)) {
-            throw new ConfigException("ssl.node.mode=" + mode(config)
+            throw new InvalidConfig("ssl.node.mode=" + mode(config)
                     + " admits plaintext on the port that clients share; also set ssl.allow.plaintext.clients=true");
         }
     }
 
     /** Null if TLS is off. */
-    public @Nullable NodeTls load(NodeValues config) throws StartupException {
+    public @Nullable NodeTls load(NodeValues config) throws IOException {
         if (!isEnabled(config)) {
             return null;
         }
@@ -157,7 +153,7 @@ public final class TlsKeys {
                     config.get(plaintextClients),
                     new TlsOptions(config.get(identity), provider(config)));
         } catch (IOException unusable) {
-            throw new StartupException("cannot enable TLS: " + unusable.getMessage(), unusable);
+            throw new IOException("cannot enable TLS: " + unusable.getMessage(), unusable);
         }
     }
 
