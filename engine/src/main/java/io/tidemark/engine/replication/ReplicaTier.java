@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaTier {
     private final ReplicaLog log;
     private @Nullable TierBounds bounds;
+    private final EpochHistory uploadedEpochs = new EpochHistory();
     private long wantedStartOffset;
     private long requestedStartOffset;
     private TierInputs.@Nullable Reset awaitedReset;
@@ -88,7 +89,7 @@ final class ReplicaTier {
         if (bounds == null) {
             return log.epochs().copy();
         }
-        EpochHistory all = bounds.epochs().copy();
+        EpochHistory all = uploadedEpochs.copy();
         List<EpochHistory.Start> local = log.epochs().starts();
         all.truncateFromEnd(
                 local.isEmpty() ? log.logStartOffset() : local.get(0).startOffset());
@@ -113,7 +114,7 @@ final class ReplicaTier {
         return bounds != null
                 && last >= bounds.startOffset()
                 && last < bounds.endOffset()
-                && bounds.epochs().leaderEpochAt(last) >= 0
+                && uploadedEpochs.leaderEpochAt(last) >= 0
                 && !epochs().beginsAbove(leaderEpoch);
     }
 
@@ -191,7 +192,7 @@ final class ReplicaTier {
         if (lastShared < log.logStartOffset()) {
             return false;
         }
-        int uploaded = tier.epochs().leaderEpochAt(lastShared);
+        int uploaded = uploadedEpochs.leaderEpochAt(lastShared);
         int local = log.epochs().leaderEpochAt(lastShared);
         return (uploaded < 0 || local < 0) ? log.logEndOffset() < tier.endOffset() : uploaded != local;
     }
@@ -208,11 +209,11 @@ final class ReplicaTier {
         return Math.min(offset, tierEndOffset);
     }
 
-    TierInputs inputs(Supplier<@Nullable PartitionLeader> leader) {
+    TierInputs<Effects> inputs(Supplier<@Nullable PartitionLeader> leader) {
         return new Inputs(leader);
     }
 
-    private final class Inputs implements TierInputs {
+    private final class Inputs implements TierInputs<Effects> {
         private final Supplier<@Nullable PartitionLeader> role;
 
         Inputs(Supplier<@Nullable PartitionLeader> role) {
@@ -223,6 +224,10 @@ final class ReplicaTier {
         public void onBounds(@Nullable TierBounds next, Effects out) {
             long before = firstOffset();
             bounds = next;
+            uploadedEpochs.clear();
+            if (next != null) {
+                next.epochStarts().forEach(uploadedEpochs::assign);
+            }
             trim(next == null ? wantedStartOffset : next.startOffset(), out);
             PartitionLeader leader = role.get();
             if (leader != null) {

@@ -2,6 +2,7 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.replication.Effects;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.engine.replication.internal.TierBounds;
 import io.tidemark.engine.replication.internal.TierInputs;
@@ -28,7 +29,7 @@ final class HostTier {
 
     private final PartitionHost host;
     private final TierService service;
-    private final TierInputs core;
+    private final TierInputs<Effects> core;
     private final TierReads reads;
     private final LocalDeletion deletion;
     private final Runnable replaceLog;
@@ -47,7 +48,7 @@ final class HostTier {
         this.replaceLog = replaceLog;
         this.host = host;
         this.service = service;
-        this.core = TierInputs.of(host.replica);
+        this.core = TierEpochs.inputsOf(host.replica);
         this.row = row;
         this.topic = topic;
         this.reads = new TierReads(host, service, core, row);
@@ -84,7 +85,7 @@ final class HostTier {
             tier.close();
         }
         host.tier = row == null ? null : tier;
-        TierInputs core = tier.core;
+        TierInputs<Effects> core = tier.core;
         TierBounds bounds = row == null ? null : TierEpochs.bounds(row);
         // The old leader must not act on a row that may be of a later leader epoch.
         if (host.replica.leaderEpoch()

@@ -32,7 +32,7 @@ final class TierExit {
 
     private final PartitionHost host;
     private final TierService service;
-    private final TierInputs core;
+    private final TierInputs<?> core;
 
     /** Null unless this replica saw tiering being turned off. */
     private final @Nullable Moment moment;
@@ -50,7 +50,7 @@ final class TierExit {
     /** The time, the log end and the local retention when tiering was turned off. */
     record Moment(long wallMs, long logEndOffset, RetentionPolicy retention) {}
 
-    TierExit(PartitionHost host, TierService service, TierInputs core, @Nullable Moment moment) {
+    TierExit(PartitionHost host, TierService service, TierInputs<?> core, @Nullable Moment moment) {
         this.host = host;
         this.service = service;
         this.core = core;

@@ -52,7 +52,7 @@ final class TierLeader {
 
     private final PartitionHost host;
     private final TierService service;
-    private final TierInputs core;
+    private final TierInputs<?> core;
     private final int leaderEpoch;
     private final HeadWriter head;
     private final TierAudit audit = new TierAudit();
@@ -114,7 +114,7 @@ final class TierLeader {
         IN_DOUBT
     }
 
-    TierLeader(PartitionHost host, TierService service, TierInputs core) {
+    TierLeader(PartitionHost host, TierService service, TierInputs<?> core) {
         this.host = host;
         this.service = service;
         this.core = core;

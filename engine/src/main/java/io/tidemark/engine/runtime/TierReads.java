@@ -47,7 +47,7 @@ final class TierReads {
 
     private final PartitionHost host;
     private final TierService service;
-    private final TierInputs core;
+    private final TierInputs<?> core;
     private final Map<Reply, Waiting> waiting = new LinkedHashMap<>();
     private volatile TierRecord row;
     private String error = "";
@@ -55,7 +55,7 @@ final class TierReads {
 
     private record Waiting(Effect.ServeFetch effect, ReadReply reply, TierRead read, long untilMs) {}
 
-    TierReads(PartitionHost host, TierService service, TierInputs core, TierRecord row) {
+    TierReads(PartitionHost host, TierService service, TierInputs<?> core, TierRecord row) {
         this.host = host;
         this.service = service;
         this.core = core;

@@ -23,7 +23,7 @@ final class TierStart {
 
     private final PartitionHost host;
     private final TierService service;
-    private final TierInputs core;
+    private final TierInputs<?> core;
 
     /** Adds the partition and the leader epoch to a change. */
     private final UnaryOperator<TierChange.Builder> addressed;
@@ -43,7 +43,8 @@ final class TierStart {
     /** A start of at most {@link #submittedStart} is not sent again before this time, so that the image can catch up. */
     private long resubmitMs;
 
-    TierStart(PartitionHost host, TierService service, TierInputs core, UnaryOperator<TierChange.Builder> addressed) {
+    TierStart(
+            PartitionHost host, TierService service, TierInputs<?> core, UnaryOperator<TierChange.Builder> addressed) {
         this.host = host;
         this.service = service;
         this.core = core;

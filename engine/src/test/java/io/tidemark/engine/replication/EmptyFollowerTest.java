@@ -5,9 +5,11 @@ import static io.tidemark.engine.replication.ReplicaFixture.assigned;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.engine.replication.internal.TierBounds;
-import io.tidemark.engine.replication.internal.TierInputs;
+import io.tidemark.engine.tier.internal.TierEpochs;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** A follower's log is empty at offset 100, and has no epoch that shows whether it preceded an unclean election or a failback. */
@@ -136,9 +138,9 @@ class EmptyFollowerTest {
 
     private static ReplicaFixture returningUnderRecoveredTier(long tierEnd) {
         ReplicaFixture returning = ReplicaFixture.over(ReplicaFixture.log(80, 120, 120, 3, 80));
-        EpochHistory uploaded = new EpochHistory();
-        uploaded.assign(3, 0);
-        TierInputs.of(returning.replica)
+        SortedMap<Integer, Long> uploaded = new TreeMap<>();
+        uploaded.put(3, 0L);
+        TierEpochs.inputsOf(returning.replica)
                 .onBounds(new TierBounds(0, tierEnd, 0, true, uploaded, TierBounds.Phase.ON), effect -> {});
         assertThat(fetchIn(returning.assign(afterUncleanElection())).highWatermark())
                 .isZero();

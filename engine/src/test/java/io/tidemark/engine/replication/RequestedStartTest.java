@@ -5,9 +5,11 @@ import static io.tidemark.engine.replication.ReplicaFixture.assigned;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.engine.replication.internal.TierBounds;
-import io.tidemark.engine.replication.internal.TierInputs;
+import io.tidemark.engine.tier.internal.TierEpochs;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Which deletions a leader vouches for to a mirror. */
@@ -27,9 +29,9 @@ class RequestedStartTest {
 
     @Test
     void anExpiryWhileTheTierIsInUseDoesNotBecauseItMayBeOnlyLocalRetention() {
-        EpochHistory uploaded = new EpochHistory();
-        uploaded.assign(0, 0);
-        TierInputs.of(leader.replica)
+        SortedMap<Integer, Long> uploaded = new TreeMap<>();
+        uploaded.put(0, 0L);
+        TierEpochs.inputsOf(leader.replica)
                 .onBounds(new TierBounds(0, 80, 0, false, uploaded, TierBounds.Phase.ON), effect -> {});
 
         leader.trim(40);

@@ -22,6 +22,7 @@ import io.tidemark.chaos.simulation.faults.Fault;
 import io.tidemark.chaos.simulation.faults.FaultPlan;
 import io.tidemark.chaos.simulation.faults.Operator;
 import io.tidemark.engine.log.PartitionLog;
+import io.tidemark.engine.replication.EpochHistory;
 import io.tidemark.engine.replication.ReplicaState;
 import io.tidemark.engine.replication.internal.TierBounds;
 import io.tidemark.engine.tier.internal.TierEpochs;
@@ -170,8 +171,10 @@ class FailbackSimulationTest {
                 return;
             }
             TierBounds bounds = TierEpochs.bounds(row);
+            EpochHistory uploaded = new EpochHistory();
+            bounds.epochStarts().forEach(uploaded::assign);
             forks.subMap(bounds.startOffset(), bounds.endOffset()).forEach((offset, leaderEpoch) -> {
-                if (bounds.epochs().leaderEpochAt(offset) < leaderEpoch) {
+                if (uploaded.leaderEpochAt(offset) < leaderEpoch) {
                     world().violated("voided records leave the tier", "offset " + offset + " of " + bounds);
                 }
             });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.replication.internal;
 
-import io.tidemark.engine.replication.EpochHistory;
+import java.util.SortedMap;
 
 /**
  * The records of a partition that the metadata shows to be in the tier.
@@ -9,14 +9,14 @@ import io.tidemark.engine.replication.EpochHistory;
  * @param startOffset the partition's log start
  * @param looseEndOffset up to here, a replica may have deleted records before the partition was tiered
  * @param mayLackCommits whether the store may have records above the end, after a quorum recovery
- * @param epochs the last leader epochs of the records; never changed
+ * @param epochStarts the first offset of each of the records' last leader epochs; never changed
  */
 public record TierBounds(
         long startOffset,
         long endOffset,
         long looseEndOffset,
         boolean mayLackCommits,
-        EpochHistory epochs,
+        SortedMap<Integer, Long> epochStarts,
         Phase phase) {
     /** Whether tiering is on. */
     public enum Phase {

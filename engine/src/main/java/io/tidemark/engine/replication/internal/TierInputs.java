@@ -1,22 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.replication.internal;
 
-import io.tidemark.engine.replication.Effects;
-import io.tidemark.engine.replication.PartitionReplica;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** The inputs of a tiered {@link PartitionReplica}. Like its others, they are for its owner thread. */
-public interface TierInputs {
-    static TierInputs of(PartitionReplica replica) {
-        return replica.part(TierInputs.class);
-    }
-
+/**
+ * The inputs of a tiered replica. Like its others, they are for its owner thread.
+ *
+ * @param <E> what takes the replica's effects
+ */
+public interface TierInputs<E> {
     /** Precedes the assignment from the same image. Null means that the topic is not tiered. */
-    void onBounds(@Nullable TierBounds bounds, Effects out);
+    void onBounds(@Nullable TierBounds bounds, E out);
 
     /** Local retention asks to delete the records below an offset from the disk. Only those in the tier go. */
-    void onLocalRetention(long offset, Effects out);
+    void onLocalRetention(long offset, E out);
 
     /** The reset of the log that waits for the store; null for none. */
     @Nullable

@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.tier.internal;
 
+import io.tidemark.engine.replication.Effects;
 import io.tidemark.engine.replication.EpochHistory;
+import io.tidemark.engine.replication.PartitionReplica;
 import io.tidemark.engine.replication.internal.TierBounds;
+import io.tidemark.engine.replication.internal.TierInputs;
 import io.tidemark.metadata.image.internal.Tiers;
 import io.tidemark.v1.TierContent;
 import io.tidemark.v1.TierRecord;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** The leader epochs of tiered records. Two logs that have the same epoch at an offset are equal up to it. */
 public final class TierEpochs {
@@ -18,13 +23,21 @@ public final class TierEpochs {
      */
     public static TierBounds bounds(TierRecord row) {
         TierContent content = row.getClosed() ? Tiers.emptyAt(0) : row.getContent();
+        SortedMap<Integer, Long> epochStarts = new TreeMap<>();
+        of(content).starts().forEach(start -> epochStarts.put(start.leaderEpoch(), start.startOffset()));
         return new TierBounds(
                 content.getStartOffset(),
                 content.getEndOffset(),
                 row.getClosed() ? Long.MAX_VALUE : row.getLooseEndOffset(),
                 row.getRecovered(),
-                of(content),
+                epochStarts,
                 phase(row));
+    }
+
+    /** Where a replica takes its bounds. */
+    @SuppressWarnings("unchecked") // A class literal has no type argument.
+    public static TierInputs<Effects> inputsOf(PartitionReplica replica) {
+        return replica.part(TierInputs.class);
     }
 
     private static TierBounds.Phase phase(TierRecord row) {

@@ -2,7 +2,7 @@
 package io.tidemark.chaos.simulation.invariants;
 
 import io.tidemark.engine.replication.ReplicaState;
-import io.tidemark.engine.replication.internal.TierInputs;
+import io.tidemark.engine.tier.internal.TierEpochs;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +24,7 @@ record StableOffsetFollowsTheLog(TransactionModel model) implements Invariant {
             return null;
         }
         long stable = step.host().replica().transactions().lastStableOffset();
-        long localStart = TierInputs.of(step.host().replica()).localStartOffset();
+        long localStart = TierEpochs.inputsOf(step.host().replica()).localStartOffset();
         long logged = partition.stableOffsetAt(now.highWatermark());
         long expected = Math.max(localStart, logged);
         // The tier has the outcome of each uploaded transaction, even if an unclean election has lost its marker.
