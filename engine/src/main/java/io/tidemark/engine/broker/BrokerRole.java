@@ -455,8 +455,8 @@ final class BrokerRole {
                 Math.min(disk.getUsableSpace(), limitBytes),
                 totalBytes,
                 snapshots(),
-                TierPort.of(engine.directory()).deletionFailures(),
-                TierPort.of(engine.directory()).removedReplicas(),
+                engine.directory().part(TierPort.class).deletionFailures(),
+                engine.directory().part(TierPort.class).removedReplicas(),
                 engine.unacknowledgedLosses());
     }
 

@@ -137,7 +137,7 @@ public final class PartitionEngine {
                 new PartitionDirectory.Lifetime(
                         parts.clock(), new RemovedReplicas(parts.identity().brokerId())),
                 topic -> configOf(topic, topics, settings.replication()));
-        TierService tiers = new TierService(parts.identity(), metadata, topics, parts.clock());
+        TierService tiers = new TierService(new TieredBroker(parts.identity(), topics, parts.clock()), metadata);
         directory.useTiers(tiers);
         damaged.repairs()
                 .attach(new LogRepairs.Broker(

@@ -20,7 +20,7 @@ public final class TierExtension implements BrokerExtension {
     public void open(BrokerContext broker) throws StartupException {
         NodeValues settings = new NodeValues(broker.config().effective());
         String url = settings.get(ConfigKey.TIER.url);
-        TierPort port = TierPort.of(broker.dataPath().directory());
+        TierPort port = broker.dataPath().directory().part(TierPort.class);
         if (url.isEmpty()) {
             port.explain(TierService.withoutStore(broker));
         } else {

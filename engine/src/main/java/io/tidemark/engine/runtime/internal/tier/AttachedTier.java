@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime.internal.tier;
 
-import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.tier.internal.Garbage;
 import io.tidemark.engine.tier.internal.IndexCache;
 import io.tidemark.engine.tier.internal.StoredCopy;
@@ -42,7 +41,7 @@ public final class AttachedTier {
     private final int uploadKiB;
     private final Semaphore freeUploadKiB;
 
-    AttachedTier(TierStore raw, TierSetup setup, Clock clock) {
+    AttachedTier(TierStore raw, TierSetup setup, TierBroker broker) {
         long readBytes = setup.sizes().readBytes();
         this.store = new GuardedStore(raw);
         this.setup = setup;
@@ -53,7 +52,7 @@ public final class AttachedTier {
                 setup.reads(),
                 readBytes - readBytes / INDEX_FRACTION,
                 setup.sizes().blockBytes(),
-                clock);
+                broker::monotonicMs);
         this.uploadKiB =
                 (int) Math.min(Integer.MAX_VALUE, Math.max(1, setup.sizes().uploadBytes() / KIB));
         this.freeUploadKiB = new Semaphore(uploadKiB, true);

@@ -2,7 +2,6 @@
 package io.tidemark.engine.runtime.internal.tier;
 
 import io.tidemark.engine.log.TimestampedOffset;
-import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.internal.tier.LoadedBlocks.Loaded;
 import io.tidemark.engine.runtime.internal.tier.LoadedBlocks.Place;
 import io.tidemark.engine.runtime.internal.tier.LoadedBlocks.Use;
@@ -25,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +52,7 @@ public final class BlockCache {
     private final Executor threads;
     private final long capacityBytes;
     private final int blockBytes;
-    private final Clock clock;
+    private final LongSupplier monotonicMs;
     private final LoadedBlocks loaded = new LoadedBlocks();
     private final Map<Place, BlockLoad> loads = new HashMap<>();
     private final Set<Load> queued = new LinkedHashSet<>();
@@ -80,12 +80,12 @@ public final class BlockCache {
         TimestampedOffset run(TierTree tree, TierTimes.Blocks blocks) throws TierException;
     }
 
-    BlockCache(TierTree tree, Executor threads, long capacityBytes, int blockBytes, Clock clock) {
+    BlockCache(TierTree tree, Executor threads, long capacityBytes, int blockBytes, LongSupplier monotonicMs) {
         this.tree = tree;
         this.threads = threads;
         this.capacityBytes = capacityBytes;
         this.blockBytes = blockBytes;
-        this.clock = clock;
+        this.monotonicMs = monotonicMs;
     }
 
     synchronized long usedBytes() {
@@ -94,7 +94,7 @@ public final class BlockCache {
 
     /** The block that holds the offset; null while it is being loaded. */
     public synchronized @Nullable TierBlock read(Reader reader, long offset, int maxBytes) throws TierException {
-        long nowMs = clock.monotonicMs();
+        long nowMs = monotonicMs.getAsLong();
         Place place = new Place(reader.key, reader.leaderEpoch, offset);
         Loaded hit = loaded.at(place);
         if (hit != null) {
@@ -160,7 +160,7 @@ public final class BlockCache {
     void tick() {
         List<SearchLoad> overdue = new ArrayList<>();
         synchronized (this) {
-            long nowMs = clock.monotonicMs();
+            long nowMs = monotonicMs.getAsLong();
             if (nowMs < nextTickMs) {
                 return;
             }
@@ -223,7 +223,7 @@ public final class BlockCache {
     /** Any legal batch has to pass, so a block that exceeds the budget may have all of it. */
     private boolean makeRoom(Load load, long othersBytes) {
         long limitBytes = capacityBytes - othersBytes - Math.min(load.bytes, capacityBytes);
-        return loaded.shrinkTo(limitBytes, load.isAhead ? Use.FINISHED : Use.BEGUN, clock.monotonicMs());
+        return loaded.shrinkTo(limitBytes, load.isAhead ? Use.FINISHED : Use.BEGUN, monotonicMs.getAsLong());
     }
 
     /** Whether a running load has the memory for a block. If not, it has to start over when that is free. */
@@ -270,7 +270,7 @@ public final class BlockCache {
 
     private abstract class Load {
         final String user;
-        final long createdMs = clock.monotonicMs();
+        final long createdMs = monotonicMs.getAsLong();
         long askedMs = createdMs;
 
         long bytes = LoadedBlocks.estimate(blockBytes);
@@ -331,7 +331,7 @@ public final class BlockCache {
         @Override
         void end(@Nullable TierException failed) {
             failure = failed;
-            failedMs = clock.monotonicMs();
+            failedMs = monotonicMs.getAsLong();
             askedMs = failedMs;
             if (block != null) {
                 loads.remove(place);

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime.internal.tier;
 
-import io.tidemark.engine.runtime.BrokerIdentity;
-import io.tidemark.engine.runtime.Clock;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.internal.TierCommands;
@@ -27,9 +25,8 @@ public final class CommitQueue {
     /** With all their epochs, these fit in one entry of the metadata log. */
     private static final int CHANGES_MAX = 200;
 
-    private final BrokerIdentity identity;
     private final MetadataClient metadata;
-    private final Clock clock;
+    private final TierBroker broker;
     private final Deque<Queued> queue = new ArrayDeque<>();
     private boolean isSending;
     private boolean isUrgent;
@@ -37,10 +34,9 @@ public final class CommitQueue {
 
     private record Queued(TierChange change, Consumer<ErrorCode> done) {}
 
-    CommitQueue(BrokerIdentity identity, MetadataClient metadata, Clock clock) {
-        this.identity = identity;
+    CommitQueue(TierBroker broker, MetadataClient metadata) {
         this.metadata = metadata;
-        this.clock = clock;
+        this.broker = broker;
     }
 
     /** Queues a change. Its outcome arrives on any thread, but only the image shows what has been committed. */
@@ -66,14 +62,14 @@ public final class CommitQueue {
             return;
         }
         CommitTier.Builder request =
-                CommitTier.newBuilder().setBrokerId(identity.brokerId()).setBrokerEpoch(identity.brokerEpoch());
+                CommitTier.newBuilder().setBrokerId(broker.brokerId()).setBrokerEpoch(broker.brokerEpoch());
         sent.forEach(queued -> request.addChanges(queued.change));
         var unused = metadata.submit(new TierCommands.Commit(request.build()), TIMEOUT_MS)
                 .whenComplete((answer, failure) -> onAnswer(sent, answer));
     }
 
     private synchronized List<Queued> takeDue() {
-        if (isSending || queue.isEmpty() || (!isUrgent && clock.monotonicMs() < nextMs)) {
+        if (isSending || queue.isEmpty() || (!isUrgent && broker.monotonicMs() < nextMs)) {
             return List.of();
         }
         List<Queued> taken = new ArrayList<>();
@@ -82,7 +78,7 @@ public final class CommitQueue {
         }
         isSending = true;
         isUrgent = !queue.isEmpty();
-        nextMs = clock.monotonicMs() + INTERVAL_MS;
+        nextMs = broker.monotonicMs() + INTERVAL_MS;
         return taken;
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime.internal.tier;
 
-import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.tier.internal.Heartbeat;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.metadata.client.MetadataClient;
@@ -42,7 +41,7 @@ final class HeartbeatWriter implements Runnable {
 
     private final AttachedTier tier;
     private final MetadataClient metadata;
-    private final Clock clock;
+    private final TierBroker broker;
     private final long periodMs;
     private @Nullable TierIdentity seen;
     private long seenMs;
@@ -55,10 +54,10 @@ final class HeartbeatWriter implements Runnable {
     private record Proposal(
             TierIdentity before, TierIdentity next, boolean replacesForeign, CompletableFuture<ErrorCode> outcome) {}
 
-    HeartbeatWriter(AttachedTier tier, MetadataClient metadata, Clock clock) {
+    HeartbeatWriter(AttachedTier tier, MetadataClient metadata, TierBroker broker) {
         this.tier = tier;
         this.metadata = metadata;
-        this.clock = clock;
+        this.broker = broker;
         this.periodMs = Heartbeat.periodMs(tier.setup.deleteDelayMs());
     }
 
@@ -86,13 +85,13 @@ final class HeartbeatWriter implements Runnable {
             if (open != null && open.outcome.isDone()) {
                 proposal = null;
                 onAnswer(open, known);
-            } else if (open == null && clock.monotonicMs() >= dueMs && hasObjects(image)) {
-                dueMs = clock.monotonicMs() + periodMs;
+            } else if (open == null && broker.monotonicMs() >= dueMs && hasObjects(image)) {
+                dueMs = broker.monotonicMs() + periodMs;
                 check(known);
             }
         } catch (TierException failed) {
             // Leaves the next turn to another broker. The store's metrics and the uploads report the outage.
-            dueMs = clock.monotonicMs() + 2 * periodMs;
+            dueMs = broker.monotonicMs() + 2 * periodMs;
             quiet = 0;
             LOG.debug("Failed to write the tier's heartbeat: {}", failed.getMessage());
         } catch (RuntimeException fault) {
@@ -112,7 +111,7 @@ final class HeartbeatWriter implements Runnable {
             return;
         }
         seen = known;
-        seenMs = clock.monotonicMs();
+        seenMs = broker.monotonicMs();
         if (known.getHeartbeatsCount() > 0) {
             dueMs = Math.max(dueMs, seenMs + periodMs);
         }
@@ -149,7 +148,7 @@ final class HeartbeatWriter implements Runnable {
     }
 
     private boolean isDue(Heartbeat stored, TierIdentity known) throws TierException {
-        if (clock.monotonicMs() >= seenMs + stored.intervalMs()) {
+        if (broker.monotonicMs() >= seenMs + stored.intervalMs()) {
             return true;
         }
         String earlier = answeredCall;
@@ -187,7 +186,7 @@ final class HeartbeatWriter implements Runnable {
     private void write(TierIdentity identity, boolean replacesForeign) throws TierException {
         String key = Heartbeat.key(identity.getTierId());
         long intervalMs = periodMs * (tier.store.keepsVersions() ? RESTING_PERIODS : 1);
-        Heartbeat heartbeat = new Heartbeat(Tiers.lastHeartbeat(identity), clock.wallMs(), periodMs, intervalMs);
+        Heartbeat heartbeat = new Heartbeat(Tiers.lastHeartbeat(identity), broker.wallMs(), periodMs, intervalMs);
         try {
             if (replacesForeign) {
                 tier.store.replace(Heartbeat.sharedKey(identity.getTierId()), utf8(Heartbeat.hold(identity)));

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime.internal.tier;
 
-import io.tidemark.engine.runtime.PartitionDirectory;
 import io.tidemark.engine.tier.internal.TierStore;
 import io.tidemark.v1.RemovedTierReplica;
 import io.tidemark.v1.TierDeletionFailure;
@@ -9,10 +8,6 @@ import java.util.List;
 
 /** Where an extension connects a broker to its object store. Thread-safe. */
 public interface TierPort {
-    static TierPort of(PartitionDirectory directory) {
-        return directory.part(TierPort.class);
-    }
-
     /**
      * Starts uploads, reads and deletions; at most once. The caller has found the marker of the cluster's {@link Tiers#id} in the
      * store. It closes the store after {@link #detach}.

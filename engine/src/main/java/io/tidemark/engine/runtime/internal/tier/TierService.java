@@ -2,9 +2,6 @@
 package io.tidemark.engine.runtime.internal.tier;
 
 import io.tidemark.engine.memory.MemoryLimits;
-import io.tidemark.engine.runtime.BrokerIdentity;
-import io.tidemark.engine.runtime.Clock;
-import io.tidemark.engine.runtime.TopicSettings;
 import io.tidemark.engine.tier.internal.Heartbeat;
 import io.tidemark.engine.tier.internal.TierException;
 import io.tidemark.engine.tier.internal.TierPolicy;
@@ -27,10 +24,8 @@ import org.jspecify.annotations.Nullable;
 public final class TierService implements TierPort {
     private static final long SWEEP_MAX_MS = 5_000;
 
-    private final BrokerIdentity identity;
     private final MetadataClient metadata;
-    private final TopicSettings settings;
-    private final Clock clock;
+    private final TierBroker broker;
     private final CommitQueue commits;
     private volatile @Nullable AttachedTier attached;
     private volatile @Nullable HeartbeatWriter heartbeatWriter;
@@ -38,17 +33,15 @@ public final class TierService implements TierPort {
     private volatile TierPolicy.Space space = TierPolicy.Space.PLENTY;
     private volatile Supplier<List<RemovedTierReplica>> removed = List::of;
 
-    public TierService(BrokerIdentity identity, MetadataClient metadata, TopicSettings settings, Clock clock) {
-        this.identity = identity;
+    public TierService(TierBroker broker, MetadataClient metadata) {
         this.metadata = metadata;
-        this.settings = settings;
-        this.clock = clock;
-        this.commits = new CommitQueue(identity, metadata, clock);
+        this.broker = broker;
+        this.commits = new CommitQueue(broker, metadata);
     }
 
     @Override
     public void attach(TierStore store, long deleteDelayMs, long paceMs) {
-        attach(store, TierSetup.of(TierSetup.Sizes.of(MemoryLimits.ofJvm()), deleteDelayMs, paceMs));
+        attach(store, TierSetup.of(TierSetup.Sizes.of(MemoryLimits.ofJvm()), deleteDelayMs, paceMs, broker::threads));
     }
 
     /** As the other method, with explicit threads and sizes. */
@@ -56,9 +49,9 @@ public final class TierService implements TierPort {
         if (attached != null) {
             throw new IllegalStateException("the broker has a tier store already");
         }
-        AttachedTier tier = new AttachedTier(store, setup, clock);
-        HeartbeatWriter heartbeats = new HeartbeatWriter(tier, metadata, clock);
-        TierSweeper sweeper = new TierSweeper(tier, identity.brokerId(), metadata, clock, heartbeats);
+        AttachedTier tier = new AttachedTier(store, setup, broker);
+        HeartbeatWriter heartbeats = new HeartbeatWriter(tier, metadata, broker);
+        TierSweeper sweeper = new TierSweeper(tier, broker.brokerId(), metadata, broker, heartbeats);
         long everyMs = Math.max(100, Math.min(SWEEP_MAX_MS, setup.deleteDelayMs()));
         // The tasks end with their threads.
         Future<?> unused = setup.sweeps().scheduleWithFixedDelay(sweeper, everyMs, everyMs, TimeUnit.MILLISECONDS);
@@ -170,9 +163,9 @@ public final class TierService implements TierPort {
         TierSetup.Sizes sizes = tier == null ? TierSetup.Sizes.of(MemoryLimits.ofJvm()) : tier.setup.sizes();
         return TierPolicy.of(
                 new TierConfigs(topic.configs(), metadata.image().clusterConfigs()),
-                settings.retention(topic),
+                broker.retention(topic),
                 mayExpire,
-                settings.logConfig(topic),
+                broker.logConfig(topic),
                 sizes.objectBytes(),
                 metadata.image().featureLevel() >= FeatureLevel.MERGED_OBJECTS ? sizes.mergeBytes() : 0);
     }

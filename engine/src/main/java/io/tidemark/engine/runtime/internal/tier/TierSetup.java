@@ -3,14 +3,15 @@ package io.tidemark.engine.runtime.internal.tier;
 
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.internal.Budget;
-import io.tidemark.engine.runtime.NamedThreads;
 import java.security.SecureRandom;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
@@ -48,11 +49,11 @@ public record TierSetup(
     }
 
     /** With threads that exist only while they have work. */
-    public static TierSetup of(Sizes sizes, long deleteDelayMs, long paceMs) {
+    static TierSetup of(Sizes sizes, long deleteDelayMs, long paceMs, Function<String, ThreadFactory> threads) {
         return new TierSetup(
-                pool(UPLOAD_THREADS, "tidemark-tier-upload"),
-                pool(READ_THREADS, "tidemark-tier-read"),
-                Executors.newScheduledThreadPool(2, new NamedThreads("tidemark-tier-sweep")),
+                pool(UPLOAD_THREADS, threads.apply("tidemark-tier-upload")),
+                pool(READ_THREADS, threads.apply("tidemark-tier-read")),
+                Executors.newScheduledThreadPool(2, threads.apply("tidemark-tier-sweep")),
                 new SecureRandom()::nextLong,
                 sizes,
                 deleteDelayMs,
@@ -60,9 +61,9 @@ public record TierSetup(
     }
 
     /** The queue holds at most a few jobs for each partition, and no more reads than there are threads. */
-    private static ExecutorService pool(int threads, String name) {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                threads, threads, 30, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new NamedThreads(name));
+    private static ExecutorService pool(int threads, ThreadFactory factory) {
+        ThreadPoolExecutor pool =
+                new ThreadPoolExecutor(threads, threads, 30, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), factory);
         pool.allowCoreThreadTimeOut(true);
         return pool;
     }

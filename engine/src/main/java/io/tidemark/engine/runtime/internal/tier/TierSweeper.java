@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime.internal.tier;
 
-import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.tier.internal.Deletions;
 import io.tidemark.engine.tier.internal.Garbage;
 import io.tidemark.engine.tier.internal.Heartbeat;
@@ -50,7 +49,7 @@ final class TierSweeper implements Runnable {
     private final AttachedTier tier;
     private final int brokerId;
     private final MetadataClient metadata;
-    private final Clock clock;
+    private final TierBroker broker;
     private final HeartbeatWriter heartbeats;
     private final Map<PartitionKey, Sweep> sweeps = new HashMap<>();
     private final Map<UUID, Purge> purges = new HashMap<>();
@@ -65,11 +64,12 @@ final class TierSweeper implements Runnable {
     /** The next attempt, and whether the last one ended without a failure. */
     private record Purge(long dueMs, boolean wasComplete) {}
 
-    TierSweeper(AttachedTier tier, int brokerId, MetadataClient metadata, Clock clock, HeartbeatWriter heartbeats) {
+    TierSweeper(
+            AttachedTier tier, int brokerId, MetadataClient metadata, TierBroker broker, HeartbeatWriter heartbeats) {
         this.tier = tier;
         this.brokerId = brokerId;
         this.metadata = metadata;
-        this.clock = clock;
+        this.broker = broker;
         this.heartbeats = heartbeats;
     }
 
@@ -120,7 +120,7 @@ final class TierSweeper implements Runnable {
 
     private void sweep(ClusterImage image, PartitionKey key, TierRecord row) throws TierException {
         Sweep planned = sweeps.get(key);
-        long nowMs = clock.monotonicMs();
+        long nowMs = broker.monotonicMs();
         if (planned == null
                 || (planned.isDone
                         && (planned.row.getVersion() != row.getVersion() || nowMs > planned.dueMs + IDLE_MS))) {
@@ -155,7 +155,7 @@ final class TierSweeper implements Runnable {
         List<TierRecord> rows = Tiers.rowsOf(image.rows(Tiers.TABLE), topicId).stream()
                 .filter(row -> !row.getMounted())
                 .toList();
-        if ((planned != null && clock.monotonicMs() < planned.dueMs) || !(rows.isEmpty() || mayDelete(image, rows))) {
+        if ((planned != null && broker.monotonicMs() < planned.dueMs) || !(rows.isEmpty() || mayDelete(image, rows))) {
             return;
         }
         boolean[] found = {false};
@@ -173,7 +173,7 @@ final class TierSweeper implements Runnable {
             var unused = metadata.submit(new TierCommands.Forget(request), TIMEOUT_MS);
         }
         long pauseMs = (isComplete ? EMPTY_DELAYS : 1) * tier.setup.deleteDelayMs();
-        purges.put(topicId, new Purge(clock.monotonicMs() + pauseMs, isComplete));
+        purges.put(topicId, new Purge(broker.monotonicMs() + pauseMs, isComplete));
     }
 
     /** A lasting obstacle counts as a failure. The replicas of a tiered topic report a copy of the cluster themselves. */
@@ -228,8 +228,8 @@ final class TierSweeper implements Runnable {
     private void log(Object subject, Exception failure) {
         if (failure instanceof RuntimeException) {
             LOG.error("Failed to delete the unused objects of {}", subject, failure);
-        } else if (clock.monotonicMs() >= nextWarningMs) {
-            nextWarningMs = clock.monotonicMs() + WARNING_MS;
+        } else if (broker.monotonicMs() >= nextWarningMs) {
+            nextWarningMs = broker.monotonicMs() + WARNING_MS;
             LOG.warn("Failed to delete the unused objects of {}; retrying later: {}", subject, failure.getMessage());
         }
     }
