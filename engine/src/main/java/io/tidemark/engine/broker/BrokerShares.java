@@ -30,8 +30,9 @@ final class BrokerShares {
         peers = new TransactionPeerClient(context.loops(), thread);
         requests = new ShareRequests(new ShareParts(
                 ConfigKey.SHARES.settings(context.config().values()),
-                new CoordinatorThread(
-                        context.config().nodeId(), path.directory(), thread, context.clock(), () -> false),
+                context.config().nodeId(),
+                new CoordinatorThread(thread),
+                context.clock(),
                 path,
                 groups,
                 new ProduceRequests(path, context.topicSettings(), context.producerIds(), context.clock()),

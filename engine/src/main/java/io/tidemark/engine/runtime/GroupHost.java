@@ -16,9 +16,6 @@ import io.tidemark.engine.memory.internal.Ledger;
 import io.tidemark.engine.runtime.internal.coordinator.ConsumerTimes;
 import io.tidemark.engine.runtime.internal.coordinator.CoordinatorThread;
 import io.tidemark.engine.runtime.internal.coordinator.CoordinatorTopic;
-import io.tidemark.engine.runtime.internal.coordinator.HostedCoordinator;
-import io.tidemark.engine.runtime.internal.coordinator.HostedGroups;
-import io.tidemark.engine.runtime.internal.coordinator.Pacing;
 import io.tidemark.engine.runtime.internal.coordinator.PendingRequests;
 import io.tidemark.metadata.client.ImageListener;
 import io.tidemark.metadata.client.MetadataClient;
@@ -56,7 +53,7 @@ public final class GroupHost implements ImageListener {
 
     private final Settings settings;
     private final MetadataClient metadata;
-    private final CoordinatorThread parts;
+    private final CoordinatorParts parts;
     private final CoordinatorTopic topic;
     private final SortedMap<PartitionKey, HostedGroups> hosted = new TreeMap<>();
     private final Ledger ledger = Ledger.ofJvm();
@@ -114,7 +111,7 @@ public final class GroupHost implements ImageListener {
         this.metadata = metadata;
         this.refreshes = new Pacing(clock);
         this.topic = new CoordinatorTopic(OffsetsTopic.NAME, metadata, brokerId, settings.replicationFactor());
-        this.parts = new CoordinatorThread(brokerId, directory, thread, clock, () -> directory.isFullForCoordinators());
+        this.parts = new CoordinatorParts(brokerId, directory, new CoordinatorThread(thread), clock);
     }
 
     /** Sets the node's explicit defaults for group configs, by the names of their settings. */
@@ -130,12 +127,12 @@ public final class GroupHost implements ImageListener {
     /** Follows the image from here on. */
     public void start() {
         metadata.addListener(this);
-        parts.start(this::tick);
+        parts.thread().start(this::tick);
     }
 
     /** Completes all pending requests and stops the thread. */
     public void stop() throws InterruptedException {
-        parts.stop(() -> {
+        parts.thread().stop(() -> {
             hosted.values().forEach(HostedGroups::resign);
             hosted.clear();
         });
@@ -144,7 +141,7 @@ public final class GroupHost implements ImageListener {
     @Override
     public void onImage(ClusterImage before, ClusterImage after, ClusterDelta delta) {
         boolean aclsChanged = !delta.tables().of(SecurityTables.ACLS).isEmpty();
-        parts.execute(() -> {
+        parts.thread().execute(() -> {
             hasNewAcls |= aclsChanged;
             follow(after);
         });
@@ -249,7 +246,7 @@ public final class GroupHost implements ImageListener {
 
     /** Describes all groups that are coordinated here: one answer for each coordinator, all at once. */
     public void describeAll(Consumer<List<GroupReply>> reply) {
-        boolean isTaken = parts.execute(() -> {
+        boolean isTaken = parts.thread().execute(() -> {
             refreshTopics();
             List<HostedGroups> all = List.copyOf(hosted.values());
             List<GroupReply> answers = new ArrayList<>();
@@ -272,14 +269,15 @@ public final class GroupHost implements ImageListener {
     /** The committed groups of each coordinator here. It copies nothing, and does not confirm the leadership. */
     public CompletableFuture<List<Groups>> committed() {
         return CompletableFuture.supplyAsync(
-                () -> hosted.values().stream().map(HostedGroups::committed).toList(), parts.thread());
+                () -> hosted.values().stream().map(HostedGroups::committed).toList(),
+                parts.thread().executor());
     }
 
     /** The committed groups of a partition; empty unless its coordinator is here and has applied the records below the offset. */
     public CompletableFuture<Optional<Groups>> committed(PartitionKey key, long endOffset) {
         return CompletableFuture.supplyAsync(
                 () -> Optional.ofNullable(hosted.get(key)).map(groups -> groups.committedThrough(endOffset)),
-                parts.thread());
+                parts.thread().executor());
     }
 
     /**
@@ -304,7 +302,7 @@ public final class GroupHost implements ImageListener {
             charge.onAnswered();
             reply.accept(answer);
         };
-        boolean isQueued = parts.execute(() -> {
+        boolean isQueued = parts.thread().execute(() -> {
             work.accept(counted);
             charge.onHandled();
         });

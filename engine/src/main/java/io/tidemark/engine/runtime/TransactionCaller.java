@@ -10,7 +10,6 @@ import static io.tidemark.v1.ErrorCode.ERROR_CODE_PRODUCER_FENCED;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_TRANSACTIONAL_ID_NOT_FOUND;
 
 import io.tidemark.engine.runtime.internal.coordinator.AllCoordinators;
-import io.tidemark.engine.runtime.internal.coordinator.CoordinatorThread;
 import io.tidemark.engine.transaction.Participants;
 import io.tidemark.engine.transaction.Results;
 import io.tidemark.engine.transaction.TransactionCoordinator;
@@ -57,7 +56,7 @@ public final class TransactionCaller implements TransactionGrants {
     private static final TransactionResult UNREACHABLE =
             Results.failed(ERROR_CODE_COORDINATOR_NOT_AVAILABLE, "the transaction coordinator did not respond; retry");
 
-    private final CoordinatorThread thread;
+    private final CoordinatorParts parts;
     private final TransactionPeers peers;
     private final GroupHost groups;
     private final Supplier<ClusterImage> latest;
@@ -90,13 +89,13 @@ public final class TransactionCaller implements TransactionGrants {
 
     /** {@code peers} also carries the calls to this broker. */
     TransactionCaller(
-            CoordinatorThread thread,
+            CoordinatorParts parts,
             TransactionPeers peers,
             GroupHost groups,
             Supplier<ClusterImage> latest,
             Runnable createTopic) {
         this.createTopic = createTopic;
-        this.thread = thread;
+        this.parts = parts;
         this.peers = peers;
         this.groups = groups;
         this.latest = latest;
@@ -201,8 +200,8 @@ public final class TransactionCaller implements TransactionGrants {
     }
 
     private void call(TransactionCall call, Consumer<TransactionResult> done) {
-        long deadlineMs = thread.clock().monotonicMs() + ATTEMPT_MS;
-        if (!thread.execute(() -> start(new Pending(call, deadlineMs, () -> true, done)))) {
+        long deadlineMs = parts.clock().monotonicMs() + ATTEMPT_MS;
+        if (!parts.thread().execute(() -> start(new Pending(call, deadlineMs, () -> true, done)))) {
             done.accept(UNREACHABLE);
         }
     }
@@ -233,7 +232,7 @@ public final class TransactionCaller implements TransactionGrants {
     }
 
     private void attempt(Pending call) {
-        long nowMs = thread.clock().monotonicMs();
+        long nowMs = parts.clock().monotonicMs();
         if (nowMs >= call.deadlineMs || !call.isWanted.getAsBoolean()) {
             finish(call, call.failure);
             return;
@@ -241,7 +240,7 @@ public final class TransactionCaller implements TransactionGrants {
         int attempt = ++call.attempts;
         call.timeoutMs = Math.min(call.deadlineMs, nowMs + ATTEMPT_MS);
         call.leader = leaderFor(call.call);
-        Consumer<TransactionResult> done = result -> thread.execute(() -> onResult(call, attempt, result));
+        Consumer<TransactionResult> done = result -> parts.thread().execute(() -> onResult(call, attempt, result));
         BrokerImage broker = image.brokers().get(call.leader);
         if (broker != null) {
             peers.send(broker, addressed(call.call), done);
@@ -299,7 +298,7 @@ public final class TransactionCaller implements TransactionGrants {
             if (result.getError() == ERROR_CODE_CONCURRENT_TRANSACTIONS) {
                 finish(call, result); // The coordinator has waited already.
             } else {
-                thread.later(pauseMs, () -> retry(call, attempt));
+                parts.thread().later(pauseMs, () -> retry(call, attempt));
             }
         }
     }

@@ -10,10 +10,6 @@ import io.tidemark.engine.memory.internal.Ledger;
 import io.tidemark.engine.runtime.internal.coordinator.AllCoordinators;
 import io.tidemark.engine.runtime.internal.coordinator.CoordinatorThread;
 import io.tidemark.engine.runtime.internal.coordinator.CoordinatorTopic;
-import io.tidemark.engine.runtime.internal.coordinator.HostedCoordinator;
-import io.tidemark.engine.runtime.internal.coordinator.HostedTransactions;
-import io.tidemark.engine.runtime.internal.coordinator.LocalParticipants;
-import io.tidemark.engine.runtime.internal.coordinator.OrphanCheck;
 import io.tidemark.engine.runtime.internal.coordinator.PendingRequests;
 import io.tidemark.engine.transaction.Results;
 import io.tidemark.engine.transaction.TransactionBudget;
@@ -70,6 +66,7 @@ public final class TransactionHost implements ImageListener {
     private final Settings settings;
     private final Parts parts;
     private final CoordinatorThread thread;
+    private final CoordinatorParts hosting;
     private final CoordinatorTopic topic;
     private final Ledger ledger = Ledger.ofJvm();
     private final TransactionBudget budget;
@@ -131,9 +128,8 @@ public final class TransactionHost implements ImageListener {
     public TransactionHost(Settings settings, Parts parts) {
         this.settings = settings;
         this.parts = parts;
-        thread = new CoordinatorThread(
-                parts.brokerId(), parts.directory(), parts.thread(), parts.clock(), () -> parts.directory()
-                        .isFullForCoordinators());
+        thread = new CoordinatorThread(parts.thread());
+        hosting = new CoordinatorParts(parts.brokerId(), parts.directory(), thread, parts.clock());
         topic = new CoordinatorTopic(
                 TransactionTopic.NAME, parts.metadata(), parts.brokerId(), settings.replicationFactor());
         budget = new TransactionBudget(settings.memoryBytes(), ledger.claims(Budget.TRANSACTION_IDS));
@@ -142,7 +138,7 @@ public final class TransactionHost implements ImageListener {
                 Budget.TRANSACTION_REQUESTS.beside(Budget.TRANSACTION_IDS, settings.memoryBytes())));
         pendingEnds = new PendingRequests(settings.memoryBytes());
         participants = new LocalParticipants(parts.partitions(), parts.groups(), parts.metadata()::image);
-        caller = new TransactionCaller(thread, this::send, parts.groups(), parts.metadata()::image, this::createTopic);
+        caller = new TransactionCaller(hosting, this::send, parts.groups(), parts.metadata()::image, this::createTopic);
         orphans = new OrphanCheck(
                 parts.clock(),
                 new OrphanCheck.Calls(participants::open, caller::lookUp, participants::write),
@@ -211,7 +207,7 @@ public final class TransactionHost implements ImageListener {
                 var coordinator =
                         new TransactionCoordinator(settings.coordinators(), budget, parts.producerIds()::poll);
                 return new HostedTransactions(
-                        thread, key, leaderEpoch, coordinator, caller::deliver, counts::onDecided);
+                        hosting, key, leaderEpoch, coordinator, caller::deliver, counts::onDecided);
             });
             caller.follow(image);
         }

@@ -10,7 +10,6 @@ import io.tidemark.engine.group.GroupSettings;
 import io.tidemark.engine.group.KafkaGroupRequest;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.request.Authorizer;
-import io.tidemark.engine.runtime.internal.coordinator.Pacing;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.PartitionImage;

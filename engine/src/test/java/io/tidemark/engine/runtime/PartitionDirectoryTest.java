@@ -23,8 +23,6 @@ import io.tidemark.engine.replication.ProduceInput;
 import io.tidemark.engine.replication.ReplicaError;
 import io.tidemark.engine.replication.ReplicaState.Role;
 import io.tidemark.engine.replication.ReplicationConfig;
-import io.tidemark.engine.runtime.internal.coordinator.CoordinatorLoad;
-import io.tidemark.engine.runtime.internal.coordinator.HostedGroups;
 import io.tidemark.engine.runtime.internal.replica.DamagedReplicas;
 import io.tidemark.engine.runtime.internal.replica.LogEndReports;
 import io.tidemark.engine.runtime.internal.replica.RemovedReplicas;

@@ -10,8 +10,6 @@ public final class TransactionMutants {
     private static final Change YES = new Change.Returns(true);
     private static final Change NO = new Change.Returns(false);
 
-    private static final String COORDINATOR = "runtime.internal.coordinator.";
-
     private TransactionMutants() {}
 
     /** All of them. */
@@ -27,7 +25,7 @@ public final class TransactionMutants {
                 // With acks=1, the coordinator acts on a decision that a failover can take back.
                 mutant(
                         "markers-before-the-decision",
-                        COORDINATOR + "CoordinatorLog",
+                        "runtime.CoordinatorLog",
                         "append",
                         new Change.ReplacesInt(-1, 1)),
                 mutant("delayed-end-runs-at-once", "transaction.TransactionCoordinator", "mayBeDelayed", NO),
@@ -70,7 +68,7 @@ public final class TransactionMutants {
                         "onCut",
                         new Change.Returns(null)),
                 mutant("marker-expiry-unmarked", "log.Compactor", "expiredMarker", new Change.ReplacesInt(1, 0)),
-                mutant("orphans-stay-open", COORDINATOR + "OrphanCheck", "tick", new Change.Returns(null)),
+                mutant("orphans-stay-open", "runtime.OrphanCheck", "tick", new Change.Returns(null)),
                 mutant("aborted-records-served", "runtime.Outcomes", "isAborted", NO),
                 mutant("pending-offsets-ignored", "group.Group", "isPending", NO));
     }

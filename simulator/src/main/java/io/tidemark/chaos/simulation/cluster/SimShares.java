@@ -37,12 +37,9 @@ public final class SimShares {
         SimRequests requests = broker.requests();
         ShareRequests shares = new ShareRequests(new ShareParts(
                 new ShareNodeSettings(100, 100, "dlq.", SimShares::settingsOf),
-                new CoordinatorThread(
-                        broker.node(),
-                        requests.path().directory(),
-                        new SimThread(broker, () -> prng.between(20, 300)),
-                        broker.machine().clock(),
-                        () -> false),
+                broker.node(),
+                new CoordinatorThread(new SimThread(broker, () -> prng.between(20, 300))),
+                broker.machine().clock(),
                 requests.path(),
                 groups,
                 requests.produce(),

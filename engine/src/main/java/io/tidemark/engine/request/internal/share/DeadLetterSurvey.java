@@ -71,7 +71,7 @@ final class DeadLetterSurvey {
                                 .map(groupId -> problemOf(groupId, sources(coordinated, groupId), showsSource))
                                 .filter(Objects::nonNull)
                                 .toList(),
-                        parts.thread().thread());
+                        parts.thread().executor());
     }
 
     private @Nullable DeadLetterProblem problemOf(

@@ -130,7 +130,7 @@ final class FirstStart {
             // The end comes first, so that it does not skip a record which arrives during the search by time.
             request.addPartitions(wanted.setSpec(OffsetSpec.OFFSET_SPEC_LATEST).build());
             if (!start.equals(Start.LATEST)) {
-                long timeMs = Math.max(0, parts.thread().clock().wallMs() - start.ageMs());
+                long timeMs = Math.max(0, parts.clock().wallMs() - start.ageMs());
                 request.addPartitions(
                         wanted.setSpec(OffsetSpec.OFFSET_SPEC_TIMESTAMP).setTimestampMs(timeMs));
             }

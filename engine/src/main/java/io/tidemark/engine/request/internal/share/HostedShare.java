@@ -212,10 +212,7 @@ final class HostedShare {
         }
         TopicImage topic = image.topics().get(id.key().topicId());
         PartitionImage partition = image.partition(id.key());
-        if (topic == null
-                || topic.isDeleted()
-                || partition == null
-                || partition.leader() != parts.thread().brokerId()) {
+        if (topic == null || topic.isDeleted() || partition == null || partition.leader() != parts.brokerId()) {
             close(HostedShares.NOT_LEADER, 0);
             return;
         }

@@ -80,8 +80,7 @@ final class HostedShares {
                     ERROR_CODE_TOPIC_RESTORING,
                     "topic \"" + topic.name() + "\" is being restored; read it when the restore has finished");
         }
-        return topic.partitions().get(key.partition()).leader()
-                                == parts.thread().brokerId()
+        return topic.partitions().get(key.partition()).leader() == parts.brokerId()
                         && !parts.path().directory().hasWithdrawnFrom(key)
                 ? null
                 : NOT_LEADER;

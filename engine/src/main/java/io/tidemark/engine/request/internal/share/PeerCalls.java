@@ -40,7 +40,7 @@ final class PeerCalls {
         this.parts = parts;
         this.resume = resume;
         // A restart raises the leader epoch, which alone orders the calls. The clock only adds a margin.
-        this.lastSequence = parts.thread().clock().wallMs() << 10;
+        this.lastSequence = parts.clock().wallMs() << 10;
     }
 
     /** Rises across all partitions, so that a state that is opened again fences the delayed calls from before. */
@@ -60,7 +60,7 @@ final class PeerCalls {
         BrokerImage broker = parts.image().brokers().get(brokerId);
         if (broker == null) {
             done.accept(UNREACHABLE);
-        } else if (brokerId == parts.thread().brokerId()) {
+        } else if (brokerId == parts.brokerId()) {
             serve(call, done);
         } else {
             parts.peers().send(broker, call, done);

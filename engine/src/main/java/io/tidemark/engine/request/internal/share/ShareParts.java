@@ -11,6 +11,7 @@ import io.tidemark.engine.request.Refusal;
 import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.Responder;
 import io.tidemark.engine.request.ShareRefusals;
+import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.GroupHost;
 import io.tidemark.engine.runtime.TopicSettings;
 import io.tidemark.engine.runtime.TransactionPeers;
@@ -31,7 +32,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record ShareParts(
         ShareNodeSettings settings,
+        int brokerId,
         CoordinatorThread thread,
+        Clock clock,
         DataPath path,
         GroupHost groups,
         ProduceRequests produce,
@@ -54,7 +57,7 @@ public record ShareParts(
     }
 
     long nowMs() {
-        return thread.clock().monotonicMs();
+        return clock.monotonicMs();
     }
 
     ShareSettings settingsOf(String groupId) {

@@ -215,12 +215,12 @@ public final class ShareRequests {
 
     /** The counts of {@link ShareTotals#UNPROCESSED} in all groups, since the broker started. */
     public CompletableFuture<ShareTotals> unprocessed() {
-        return CompletableFuture.supplyAsync(shares::unprocessed, parts.thread().thread());
+        return CompletableFuture.supplyAsync(shares::unprocessed, parts.thread().executor());
     }
 
     /** The share-partitions that are loaded here. Throws {@code RejectedExecutionException} once the thread has stopped. */
     public CompletableFuture<List<ShareSample>> samples() {
-        return CompletableFuture.supplyAsync(shares::samples, parts.thread().thread());
+        return CompletableFuture.supplyAsync(shares::samples, parts.thread().executor());
     }
 
     public int sessionCount() {

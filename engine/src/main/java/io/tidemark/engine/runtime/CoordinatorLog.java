@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.engine.runtime.internal.coordinator;
+package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.OffsetInput;
 import io.tidemark.engine.replication.ProduceInput;
 import io.tidemark.engine.replication.ReplicaError;
-import io.tidemark.engine.runtime.OffsetReply;
-import io.tidemark.engine.runtime.ProduceReply;
-import io.tidemark.engine.runtime.Rejection;
 import io.tidemark.metadata.image.PartitionKey;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -27,7 +24,7 @@ final class CoordinatorLog<R> implements Executor {
     private static final int EPOCH_RETRIES = 40;
     private static final int EPOCH_RETRY_MS = 50;
 
-    private final CoordinatorThread parts;
+    private final CoordinatorParts parts;
     private final PartitionKey key;
     private final CoordinatorFormat<R, ?> format;
     /** Reads that arrived after the confirming record in flight was sent, so it does not confirm them. */
@@ -42,7 +39,7 @@ final class CoordinatorLog<R> implements Executor {
 
     private record Read(Runnable committed, Consumer<Failure> failed) {}
 
-    CoordinatorLog(CoordinatorThread parts, PartitionKey key, int leaderEpoch, CoordinatorFormat<R, ?> format) {
+    CoordinatorLog(CoordinatorParts parts, PartitionKey key, int leaderEpoch, CoordinatorFormat<R, ?> format) {
         this.format = format;
         this.parts = parts;
         this.key = key;
@@ -161,7 +158,7 @@ final class CoordinatorLog<R> implements Executor {
                 isConfirming = false;
                 confirmByWriting();
             };
-            if (parts.isDiskFull().getAsBoolean()) {
+            if (parts.isDiskFull()) {
                 later(FullDiskRules.PROOF_INTERVAL_MS, next);
             } else {
                 next.run();
@@ -195,14 +192,14 @@ final class CoordinatorLog<R> implements Executor {
 
     void later(int delayMs, Runnable action) {
         if (!isClosed) {
-            parts.later(delayMs, () -> runIfOpen(action));
+            parts.thread().later(delayMs, () -> runIfOpen(action));
         }
     }
 
     /** Runs an action on the coordinator's thread. May be called on any thread. */
     @Override
     public void execute(Runnable action) {
-        parts.execute(() -> runIfOpen(action));
+        parts.thread().execute(() -> runIfOpen(action));
     }
 
     private void runIfOpen(Runnable action) {

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.engine.runtime.internal.coordinator;
+package io.tidemark.engine.runtime;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.transaction.Participants;
 import io.tidemark.engine.transaction.Results;
 import io.tidemark.v1.ProducerEpoch;

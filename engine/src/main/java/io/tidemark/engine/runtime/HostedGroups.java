@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.engine.runtime.internal.coordinator;
+package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.group.GroupCoordinator;
 import io.tidemark.engine.group.GroupEffect;
@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Executes the effects of the coordinator of one partition of the offsets topic. Group thread only. */
-public final class HostedGroups extends HostedCoordinator<GroupRecord, Groups> {
-    public static final CoordinatorFormat<GroupRecord, Groups> FORMAT = new Format();
+final class HostedGroups extends HostedCoordinator<GroupRecord, Groups> {
+    static final CoordinatorFormat<GroupRecord, Groups> FORMAT = new Format();
 
     private static final Logger LOG = LoggerFactory.getLogger(HostedGroups.class);
     private static final Set<GroupError> MEMBER_ERRORS = Set.of(
@@ -68,13 +68,13 @@ public final class HostedGroups extends HostedCoordinator<GroupRecord, Groups> {
         }
     }
 
-    public HostedGroups(CoordinatorThread thread, PartitionKey key, int leaderEpoch, GroupCoordinator coordinator) {
-        super(thread, key, leaderEpoch, FORMAT);
+    HostedGroups(CoordinatorParts parts, PartitionKey key, int leaderEpoch, GroupCoordinator coordinator) {
+        super(parts, key, leaderEpoch, FORMAT);
         this.coordinator = coordinator;
     }
 
     /** Empty while the coordinator is loading. */
-    public Groups committed() {
+    Groups committed() {
         return Objects.requireNonNullElse(known(), Groups.NONE);
     }
 
@@ -99,8 +99,8 @@ public final class HostedGroups extends HostedCoordinator<GroupRecord, Groups> {
         coordinator.onReadable(groups);
     }
 
-    public void onRequest(GroupRequest request, Consumer<GroupReply> reply) {
-        if (FullDiskRules.refuses(request) && thread.isDiskFull().getAsBoolean()) {
+    void onRequest(GroupRequest request, Consumer<GroupReply> reply) {
+        if (FullDiskRules.refuses(request) && parts.isDiskFull()) {
             reply.accept(FullDiskRules.GROUP_REFUSAL);
             return;
         }
@@ -122,15 +122,15 @@ public final class HostedGroups extends HostedCoordinator<GroupRecord, Groups> {
         };
     }
 
-    public void allowMigration() {
+    void allowMigration() {
         coordinator.allowMigration();
     }
 
-    public void onTopics(GroupTopics topics) {
+    void onTopics(GroupTopics topics) {
         guarded(() -> coordinator.onTopics(topics, now(), effects::add));
     }
 
-    public void tick() {
+    void tick() {
         guarded(() -> coordinator.onTick(now(), effects::add));
     }
 
@@ -140,7 +140,7 @@ public final class HostedGroups extends HostedCoordinator<GroupRecord, Groups> {
     }
 
     private GroupTime now() {
-        return new GroupTime(thread.clock().monotonicMs(), thread.clock().wallMs());
+        return new GroupTime(parts.clock().monotonicMs(), parts.clock().wallMs());
     }
 
     @Override
@@ -163,7 +163,7 @@ public final class HostedGroups extends HostedCoordinator<GroupRecord, Groups> {
     }
 
     /** Sends the callers of all waiting requests to look for the coordinator. Their outcome is unknown. */
-    public void failWaiting() {
+    void failWaiting() {
         List.copyOf(replies.keySet()).forEach(token -> answer(new GroupEffect.Answer(token, notCoordinator())));
     }
 
@@ -204,7 +204,7 @@ public final class HostedGroups extends HostedCoordinator<GroupRecord, Groups> {
         }
     }
 
-    public static GroupReply notCoordinator() {
+    static GroupReply notCoordinator() {
         return new GroupReply.Failed(GroupError.NOT_COORDINATOR, "");
     }
 }

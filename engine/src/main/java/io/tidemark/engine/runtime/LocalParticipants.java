@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.engine.runtime.internal.coordinator;
+package io.tidemark.engine.runtime;
 
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_COORDINATOR_NOT_AVAILABLE;
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_REQUEST;
@@ -7,10 +7,6 @@ import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_REQUEST;
 import io.tidemark.engine.group.GroupReply;
 import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.group.PendingOffsets;
-import io.tidemark.engine.runtime.GroupHost;
-import io.tidemark.engine.runtime.LedPartitions;
-import io.tidemark.engine.runtime.OffsetsTopic;
-import io.tidemark.engine.runtime.TransactionTopic;
 import io.tidemark.engine.transaction.Participants;
 import io.tidemark.engine.transaction.Results;
 import io.tidemark.engine.transaction.TransactionCoordinator;
@@ -30,9 +26,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** The partitions and groups that this broker leads, as participants of transactions. Thread-safe. */
-public record LocalParticipants(LedPartitions partitions, GroupHost groups, Supplier<ClusterImage> image) {
+record LocalParticipants(LedPartitions partitions, GroupHost groups, Supplier<ClusterImage> image) {
     /** Responds when the marker is committed. */
-    public void write(TransactionMarker marker, Consumer<TransactionResult> done) {
+    void write(TransactionMarker marker, Consumer<TransactionResult> done) {
         ProducerEpoch producer = marker.getProducer();
         PartitionKey key = Participants.partition(marker.getParticipant());
         if (producer.getProducerId() < 0
@@ -78,7 +74,7 @@ public record LocalParticipants(LedPartitions partitions, GroupHost groups, Supp
     }
 
     /** Whether it is a group, or a partition of a user's topic in the image. */
-    public static boolean isParticipant(ClusterImage image, TransactionParticipant participant) {
+    static boolean isParticipant(ClusterImage image, TransactionParticipant participant) {
         PartitionKey key = Participants.partition(participant);
         TopicImage topic = key == null || image.partition(key) == null
                 ? null
@@ -92,7 +88,7 @@ public record LocalParticipants(LedPartitions partitions, GroupHost groups, Supp
     }
 
     /** For each open transaction, a marker that would abort it, and has no effect once its real marker has arrived. */
-    public CompletionStage<List<TransactionMarker>> open() {
+    CompletionStage<List<TransactionMarker>> open() {
         return partitions.open().thenCombine(groups.committed(), (byPartition, coordinators) -> {
             List<TransactionMarker> open = new ArrayList<>();
             byPartition.forEach((key, transactions) -> transactions.forEach(each -> open.add(abort(

@@ -1,12 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.engine.runtime.internal.coordinator;
+package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.replication.Effect;
 import io.tidemark.engine.replication.FetchInput;
-import io.tidemark.engine.runtime.PartitionDirectory;
-import io.tidemark.engine.runtime.ReadReply;
-import io.tidemark.engine.runtime.Rejection;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.record.Batches;
 import io.tidemark.record.Crc;
@@ -20,7 +17,7 @@ import java.util.concurrent.Executor;
  * Loads a coordinator's state from its log, up to an offset below which everything is committed. Read results arrive on
  * other threads and are processed on the coordinator's thread.
  */
-public final class CoordinatorLoad<S> {
+final class CoordinatorLoad<S> {
     private static final int READ_BYTES = 1 << 20;
     private static final int READ_TIMEOUT_MS = 5_000;
 
@@ -34,7 +31,7 @@ public final class CoordinatorLoad<S> {
     private S state;
 
     /** Takes the outcome, once, on the coordinator's thread. */
-    public interface Result<S> {
+    interface Result<S> {
         void loaded(S state);
 
         void failed(String reason);
@@ -46,9 +43,9 @@ public final class CoordinatorLoad<S> {
      * @param leaderEpoch leader epoch that it must be read in
      * @param endOffset where the reading ends
      */
-    public record Source(PartitionDirectory directory, PartitionKey key, int leaderEpoch, long endOffset) {}
+    record Source(PartitionDirectory directory, PartitionKey key, int leaderEpoch, long endOffset) {}
 
-    public CoordinatorLoad(Source source, CoordinatorFormat<?, S> format, Executor thread, Result<S> result) {
+    CoordinatorLoad(Source source, CoordinatorFormat<?, S> format, Executor thread, Result<S> result) {
         this.directory = source.directory();
         this.key = source.key();
         this.leaderEpoch = source.leaderEpoch();
@@ -65,7 +62,7 @@ public final class CoordinatorLoad<S> {
         readFrom(offset);
     }
 
-    public void readFrom(long offset) {
+    void readFrom(long offset) {
         if (offset >= endOffset) {
             result.loaded(state);
             return;

@@ -1,23 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.engine.runtime.internal.coordinator;
-
-import io.tidemark.engine.runtime.Clock;
+package io.tidemark.engine.runtime;
 
 /** Keeps optional work to half of a thread's time: after each run, it is not due for as long as the run took. Not thread-safe. */
-public final class Pacing {
+final class Pacing {
     private final Clock clock;
     private long dueMs = Long.MIN_VALUE;
 
-    public Pacing(Clock clock) {
+    Pacing(Clock clock) {
         this.clock = clock;
     }
 
-    public boolean isDue() {
+    boolean isDue() {
         return clock.monotonicMs() >= dueMs;
     }
 
     /** Runs the work, whether or not it is due. */
-    public void run(Runnable work) {
+    void run(Runnable work) {
         long startMs = clock.monotonicMs();
         work.run();
         long endMs = clock.monotonicMs();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.engine.runtime.internal.coordinator;
+package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.replication.OffsetInput;
 import io.tidemark.metadata.image.PartitionImage;
@@ -21,12 +21,12 @@ import org.slf4j.LoggerFactory;
  * @param <R> a record
  * @param <S> the state that the records add up to
  */
-public abstract class HostedCoordinator<R, S> {
+abstract class HostedCoordinator<R, S> {
     private static final Logger LOG = LoggerFactory.getLogger(HostedCoordinator.class);
     private static final int APPEND_TIMEOUT_MS = 30_000;
     private static final int PAUSE_MS = 200;
 
-    final CoordinatorThread thread;
+    final CoordinatorParts parts;
     final PartitionKey key;
     private final CoordinatorFormat<R, S> format;
     private CoordinatorLog<R> log;
@@ -34,15 +34,15 @@ public abstract class HostedCoordinator<R, S> {
     /** Where the coordinator's committed state ends in the log, if it has one. */
     private long committedEndOffset;
 
-    HostedCoordinator(CoordinatorThread thread, PartitionKey key, int leaderEpoch, CoordinatorFormat<R, S> format) {
-        this.thread = thread;
+    HostedCoordinator(CoordinatorParts parts, PartitionKey key, int leaderEpoch, CoordinatorFormat<R, S> format) {
+        this.parts = parts;
         this.key = key;
         this.format = format;
-        this.log = new CoordinatorLog<>(thread, key, leaderEpoch, format);
+        this.log = new CoordinatorLog<>(parts, key, leaderEpoch, format);
     }
 
     /** Makes {@code hosted} hold one coordinator for each partition of the topic that the broker leads. */
-    public static <H extends HostedCoordinator<?, ?>> void follow(
+    static <H extends HostedCoordinator<?, ?>> void follow(
             SortedMap<PartitionKey, H> hosted,
             @Nullable TopicImage topic,
             int brokerId,
@@ -92,7 +92,7 @@ public abstract class HostedCoordinator<R, S> {
     void onLeaderEpoch(int leaderEpoch) {}
 
     /** The committed state, if it includes every record below the offset; otherwise null. */
-    public final @Nullable S committedThrough(long endOffset) {
+    final @Nullable S committedThrough(long endOffset) {
         return committedEndOffset >= endOffset ? known() : null;
     }
 
@@ -155,7 +155,7 @@ public abstract class HostedCoordinator<R, S> {
             }
         };
         CoordinatorLoad<S> load = new CoordinatorLoad<>(
-                new CoordinatorLoad.Source(thread.directory(), key, log.leaderEpoch(), endOffset), format, log, result);
+                new CoordinatorLoad.Source(parts.directory(), key, log.leaderEpoch(), endOffset), format, log, result);
         if (known != null && logStartOffset <= committedEndOffset && committedEndOffset < endOffset) {
             load.readFrom(committedEndOffset, known);
         } else {
@@ -181,7 +181,7 @@ public abstract class HostedCoordinator<R, S> {
     }
 
     /** The broker is no longer the leader, or another has led in between. */
-    public final void resign() {
+    final void resign() {
         guarded(this::onResigned);
         isOver = true;
         log.close();
@@ -199,7 +199,7 @@ public abstract class HostedCoordinator<R, S> {
             LOG.error("Internal error in the coordinator of {}; reloading its state", key, broken);
             reset();
             log.close();
-            log = new CoordinatorLog<>(thread, key, log.leaderEpoch(), format);
+            log = new CoordinatorLog<>(parts, key, log.leaderEpoch(), format);
             loadLater("internal error");
         }
     }

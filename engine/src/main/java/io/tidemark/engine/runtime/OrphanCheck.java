@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.engine.runtime.internal.coordinator;
+package io.tidemark.engine.runtime;
 
-import io.tidemark.engine.runtime.Clock;
-import io.tidemark.engine.runtime.TransactionTopic;
 import io.tidemark.engine.transaction.Participants;
 import io.tidemark.engine.transaction.Results;
 import io.tidemark.v1.TransactionInfo;
@@ -28,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * Aborts the transactions in this broker's partitions and groups that no coordinator knows. Only lost state leaves one,
  * for example after an unclean election in the state topic. One check runs at a time, on the threads that answer it.
  */
-public final class OrphanCheck {
-    public static final int PRODUCERS_MAX = 1_000;
+final class OrphanCheck {
+    static final int PRODUCERS_MAX = 1_000;
 
     private static final Logger LOG = LoggerFactory.getLogger(OrphanCheck.class);
 
@@ -45,19 +43,19 @@ public final class OrphanCheck {
     private long nextMs = Long.MIN_VALUE;
 
     /** {@link LocalParticipants#open}, {@code TransactionCaller.lookUp} and {@link LocalParticipants#write}. */
-    public record Calls(
+    record Calls(
             Supplier<CompletionStage<List<TransactionMarker>>> open,
             Function<List<Long>, CompletionStage<TransactionResult>> lookUp,
             BiConsumer<TransactionMarker, Consumer<TransactionResult>> write) {}
 
-    public OrphanCheck(Clock clock, Calls calls, Runnable onAborted, long intervalMs) {
+    OrphanCheck(Clock clock, Calls calls, Runnable onAborted, long intervalMs) {
         this.clock = clock;
         this.calls = calls;
         this.onAborted = onAborted;
         this.intervalMs = intervalMs;
     }
 
-    public void tick(long nowMs) {
+    void tick(long nowMs) {
         if (nowMs >= nextMs && !isChecking) {
             nextMs = nowMs + intervalMs;
             isChecking = true;

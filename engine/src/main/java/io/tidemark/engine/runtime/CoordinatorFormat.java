@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.engine.runtime.internal.coordinator;
+package io.tidemark.engine.runtime;
 
 import io.tidemark.record.BatchBuilder;
 import io.tidemark.record.BatchRecords;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> a record
  * @param <S> the immutable state that the records add up to
  */
-public interface CoordinatorFormat<R, S> {
+interface CoordinatorFormat<R, S> {
     /** The state before the first record. */
     S empty();
 

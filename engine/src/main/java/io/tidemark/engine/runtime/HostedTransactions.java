@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.engine.runtime.internal.coordinator;
+package io.tidemark.engine.runtime;
 
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_COORDINATOR_NOT_AVAILABLE;
 
-import io.tidemark.engine.runtime.TransactionHost;
 import io.tidemark.engine.transaction.Results;
 import io.tidemark.engine.transaction.StateRecord;
 import io.tidemark.engine.transaction.TransactionCoordinator;
@@ -26,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Executes the effects of the coordinator of one partition of the transaction state topic. Its thread only. */
-public final class HostedTransactions extends HostedCoordinator<StateRecord, Transactions> {
+final class HostedTransactions extends HostedCoordinator<StateRecord, Transactions> {
     private static final Logger LOG = LoggerFactory.getLogger(HostedTransactions.class);
     private static final TransactionResult UNCONFIRMED = Results.failed(
             ERROR_CODE_COORDINATOR_NOT_AVAILABLE, "the coordinator cannot confirm its leadership; retry");
@@ -69,7 +68,7 @@ public final class HostedTransactions extends HostedCoordinator<StateRecord, Tra
 
     /** Sends markers to their participants. */
     @FunctionalInterface
-    public interface Markers {
+    interface Markers {
         /**
          * Repeats a marker until it is written or no longer wanted.
          *
@@ -78,14 +77,14 @@ public final class HostedTransactions extends HostedCoordinator<StateRecord, Tra
         void deliver(TransactionMarker marker, BooleanSupplier isWanted, Runnable written, Runnable deferred);
     }
 
-    public HostedTransactions(
-            CoordinatorThread thread,
+    HostedTransactions(
+            CoordinatorParts parts,
             PartitionKey key,
             int leaderEpoch,
             TransactionCoordinator coordinator,
             Markers markers,
             Consumer<TransactionRecord> onDecided) {
-        super(thread, key, leaderEpoch, new Format());
+        super(parts, key, leaderEpoch, new Format());
         this.coordinator = coordinator;
         this.markers = markers;
         this.onDecided = onDecided;
@@ -119,7 +118,7 @@ public final class HostedTransactions extends HostedCoordinator<StateRecord, Tra
     }
 
     /** Sends the callers of all waiting requests to look for the coordinator. Their outcome is unknown. */
-    public void failWaiting() {
+    void failWaiting() {
         List.copyOf(replies.keySet()).forEach(token -> answer(token, Results.NOT_COORDINATOR));
     }
 
@@ -129,8 +128,8 @@ public final class HostedTransactions extends HostedCoordinator<StateRecord, Tra
         effects.clear();
     }
 
-    public void onRequest(TransactionRequest request, Consumer<TransactionResult> reply) {
-        if (FullDiskRules.refuses(request, known()) && thread.isDiskFull().getAsBoolean()) {
+    void onRequest(TransactionRequest request, Consumer<TransactionResult> reply) {
+        if (FullDiskRules.refuses(request, known()) && parts.isDiskFull()) {
             reply.accept(FullDiskRules.TRANSACTION_REFUSAL);
             return;
         }
@@ -139,7 +138,7 @@ public final class HostedTransactions extends HostedCoordinator<StateRecord, Tra
     }
 
     /** Reads the committed state, once the partition has confirmed that no other coordinator can have changed it. */
-    public void read(Consumer<TransactionHost.Read> reply) {
+    void read(Consumer<TransactionHost.Read> reply) {
         long token = register(result -> {
             Transactions state = known();
             reply.accept(new TransactionHost.Read(
@@ -157,11 +156,11 @@ public final class HostedTransactions extends HostedCoordinator<StateRecord, Tra
         return nextToken++;
     }
 
-    public void tick() {
+    void tick() {
         guarded(() -> coordinator.onTick(nowMs(), wallMs(), effects::add));
     }
 
-    public void makeRoom(String user, int featureLevel) {
+    void makeRoom(String user, int featureLevel) {
         if (featureLevel >= FeatureLevel.PACKED_TRANSACTIONAL_IDS) {
             guarded(() -> coordinator.pack(user, wallMs()));
         } else {
@@ -226,10 +225,10 @@ public final class HostedTransactions extends HostedCoordinator<StateRecord, Tra
     }
 
     private long nowMs() {
-        return thread.clock().monotonicMs();
+        return parts.clock().monotonicMs();
     }
 
     private long wallMs() {
-        return thread.clock().wallMs();
+        return parts.clock().wallMs();
     }
 }
