@@ -13,7 +13,7 @@ import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.MetadataCodec;
 import io.tidemark.metadata.command.MetadataFormatException;
-import io.tidemark.metadata.command.internal.FailedCommand;
+import io.tidemark.metadata.control.internal.FailedCommand;
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.internal.VoterRacks;
 import io.tidemark.tls.NodeDialer;

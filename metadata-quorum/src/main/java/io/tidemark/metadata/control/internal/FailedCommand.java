@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.metadata.command.internal;
+package io.tidemark.metadata.control.internal;
 
 import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.v1.ErrorCode;
