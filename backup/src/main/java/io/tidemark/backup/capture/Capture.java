@@ -13,6 +13,7 @@ import io.tidemark.backup.catalog.Window;
 import io.tidemark.backup.catalog.internal.MergedGaps;
 import io.tidemark.backup.catalog.internal.MissedTopics;
 import io.tidemark.backup.catalog.internal.StoredRetractions;
+import io.tidemark.backup.catalog.internal.Successors;
 import io.tidemark.backup.format.Author;
 import io.tidemark.backup.format.Change;
 import io.tidemark.backup.format.Index;
@@ -179,19 +180,23 @@ public final class Capture {
     }
 
     /** Follows {@link #onListing} with the cluster's retractions. A topic that is no longer selected still has records to hide. */
-    public void onRetractions(List<Retraction> listed, long seenMs) {
+    public void onRetractions(
+            List<Retraction> listed, Function<UUID, Optional<TopicDescription>> described, long seenMs) {
+        Successors successors = new Successors(listed, described);
         Map<UUID, List<Retraction>> byTopic =
                 listed.stream().collect(Collectors.groupingBy(row -> TopicIds.of(row.getTopicId())));
         Map<UUID, TopicHistory> topics = new HashMap<>(pending.topics);
         catalog.topics().forEach(topic -> topics.putIfAbsent(topic.id(), topic));
         for (TopicHistory topic : topics.values()) {
             List<Retraction> rows = byTopic.getOrDefault(topic.id(), List.of());
-            if (rows.isEmpty() && topic.retractions() == null) {
+            List<Retraction> inherited = successors.rows(topic);
+            if (rows.isEmpty() && inherited.isEmpty() && topic.retractions() == null) {
                 continue;
             }
             StoredRetractions stored = new StoredRetractions(topic);
             stored.add(rows, seenMs);
-            stored.forgetPruned(rows, catalog.timelines(topic));
+            stored.inherit(inherited, seenMs);
+            stored.forgetPruned(Stream.concat(rows.stream(), inherited.stream()).toList(), catalog.timelines(topic));
             TopicHistory next = new TopicHistory(
                     topic.id(),
                     topic.notBeforeMs(),

@@ -4,7 +4,10 @@ package io.tidemark.backup.restore;
 import com.google.protobuf.ByteString;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.catalog.Catalog;
+import io.tidemark.backup.catalog.Timeline;
+import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.internal.StoredRetractions;
+import io.tidemark.backup.catalog.internal.Successors;
 import io.tidemark.backup.restore.plan.BackupContents;
 import io.tidemark.backup.restore.plan.Destination;
 import io.tidemark.backup.restore.plan.LogRange;
@@ -13,10 +16,14 @@ import io.tidemark.backup.restore.plan.TargetState;
 import io.tidemark.backup.restore.plan.TopicPlan;
 import io.tidemark.backup.source.TopicIds;
 import io.tidemark.text.Times;
+import io.tidemark.text.internal.Names;
 import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.ListRetractionsResponse;
 import io.tidemark.v1.PlanWarning;
+import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
+import io.tidemark.v1.TopicDescription;
+import io.tidemark.wire.internal.RetractedSpans;
 import io.tidemark.wire.internal.RetractionParts;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,6 +31,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -32,7 +40,7 @@ import java.util.stream.Collectors;
 
 /**
  * Gives restored topics the newest retractions of their originals, whatever the restored time. They come from the backup, from the tier
- * in a takeover, and from the target if that still has the original. Their spans end with the restored logs.
+ * in a takeover, and from the target if that has the original or one of its {@link Successors}. Their spans end with the restored logs.
  */
 final class RestoredRetractions {
     private static final String CLEANUP_POLICY = "cleanup.policy";
@@ -44,6 +52,8 @@ final class RestoredRetractions {
     private final Function<UUID, List<Retraction>> inTier;
     private final Set<Retraction> installed = new HashSet<>();
     private Map<UUID, List<Retraction>> live = Map.of();
+    private Map<UUID, TopicDescription> described = Map.of();
+    private Successors successors = new Successors(List.of(), id -> Optional.empty());
     private boolean isSupported;
 
     RestoredRetractions(
@@ -65,10 +75,13 @@ final class RestoredRetractions {
         isSupported = listed.getSupported();
         live = listed.getRetractionsList().stream()
                 .collect(Collectors.groupingBy(row -> TopicIds.of(row.getTopicId())));
+        successors = new Successors(listed.getRetractionsList(), id -> Optional.ofNullable(described.get(id)));
     }
 
     /** The plan with a finding for each retraction that hides restored records, or with a refusal if the target cannot hide them. */
     RestorePlan complete(RestorePlan plan, TargetState state) {
+        described = state.topics().stream()
+                .collect(Collectors.toMap(topic -> TopicIds.of(topic.getTopicId()), topic -> topic));
         refresh();
         List<TopicPlan> topics = new ArrayList<>();
         List<PlanWarning> findings = new ArrayList<>(plan.findings());
@@ -77,10 +90,22 @@ final class RestoredRetractions {
             List<Retraction> hiding =
                     topic.destination().action() == Destination.Action.DONE ? List.of() : hiding(of(topic));
             hiding.forEach(row -> findings.add(describe(topic, row)));
+            hiding.stream().filter(row -> isUncertain(topic, row)).forEach(row -> findings.add(uncertain(topic, row)));
             if (!hiding.isEmpty() && !isSupported) {
                 refusals.add(unsupported(topic));
             }
             topics.add(hiding.isEmpty() ? topic : uncompacted(topic, state, findings));
+        }
+        List<String> unchecked = plan.pending().stream()
+                .filter(this::mayHaveLaterOnes)
+                .map(topic -> topic.destination().name())
+                .toList();
+        if (!unchecked.isEmpty()) {
+            findings.add(WarningCode.RETRACTIONS_AS_OF.of(
+                    unchecked,
+                    "The backup knows the retractions of " + Names.brief(unchecked) + " as of "
+                            + Times.format(catalog.listedMs())
+                            + ". Repeat any later one that this plan does not list, before clients start."));
         }
         return new RestorePlan(
                 plan.timeMs(),
@@ -92,23 +117,37 @@ final class RestoredRetractions {
                 plan.groupConfigs());
     }
 
+    /** Whether the original may have lived on where neither the backup nor the target has seen it. */
+    private boolean mayHaveLaterOnes(TopicPlan topic) {
+        return isSupported
+                && !described.containsKey(topic.sourceId())
+                && !catalog.topic(topic.sourceId()).orElseThrow().latest().deleted();
+    }
+
     private List<Retraction> of(TopicPlan topic) {
-        StoredRetractions known =
-                new StoredRetractions(catalog.topic(topic.sourceId()).orElseThrow());
+        TopicHistory history = catalog.topic(topic.sourceId()).orElseThrow();
+        StoredRetractions known = new StoredRetractions(history);
         known.add(live.getOrDefault(topic.sourceId(), List.of()), Long.MAX_VALUE);
         known.add(inTier.apply(topic.sourceId()), Long.MAX_VALUE);
+        known.inherit(successors.rows(history), Long.MAX_VALUE);
         return known.at(timeMs).stream()
-                .map(row -> RetractionParts.below(row, partition -> endOffset(topic, partition, row)))
+                .map(row -> restoredPart(topic, row, known.firstSeenMs(row.getId())))
                 .filter(row -> row.getSpansCount() > 0)
                 .toList();
     }
 
-    private long endOffset(TopicPlan topic, int partition, Retraction row) {
-        if (partition >= topic.partitions().size()) {
-            return 0;
+    private Retraction restoredPart(TopicPlan topic, Retraction row, long seenMs) {
+        Retraction.Builder part = row.toBuilder().clearSpans();
+        for (RetractedSpan span : row.getSpansList()) {
+            if (span.getPartition() < topic.partitions().size()) {
+                LogRange range = topic.partitions().get(span.getPartition());
+                long endOffset = row.getReinstated() ? range.endOffset() : shared.endOffset(range, span, seenMs);
+                if (span.getStartOffset() < endOffset) {
+                    part.addSpans(span.toBuilder().setEndOffset(Math.min(span.getEndOffset(), endOffset)));
+                }
+            }
         }
-        LogRange range = topic.partitions().get(partition);
-        return row.getReinstated() ? range.endOffset() : shared.endOffset(range, row.getTimeMs());
+        return part.build();
     }
 
     private static List<Retraction> hiding(List<Retraction> rows) {
@@ -124,6 +163,31 @@ final class RestoredRetractions {
                         + " also hides its records in "
                         + name + ". 'tidemark topic reinstate " + row.getId() + " --topic " + name
                         + "' shows them again.");
+    }
+
+    /** Whether offsets may have been reused where approximate arrival times cannot tell the records apart. */
+    private boolean isUncertain(TopicPlan topic, Retraction row) {
+        List<Timeline> timelines =
+                catalog.timelines(catalog.topic(topic.sourceId()).orElseThrow());
+        return RetractedSpans.enclosing(row.getSpansList()).stream().anyMatch(span -> {
+            List<Timeline> own = timelines.stream()
+                    .filter(each -> each.partition() == span.getPartition())
+                    .toList();
+            return own.stream().anyMatch(each -> each.approximateEndOffset() > span.getStartOffset())
+                    && own.stream()
+                            .map(each -> each.resume().unread())
+                            .anyMatch(unread -> unread != null && unread.uncleanEpoch() >= 0);
+        });
+    }
+
+    private static PlanWarning uncertain(TopicPlan topic, Retraction row) {
+        String name = topic.destination().name();
+        return WarningCode.RETRACTION_UNCERTAIN.of(
+                name,
+                "Retraction " + row.getId() + " may also hide other records of " + name
+                        + ", because an unclean election may have reused its offsets, and their arrival times are"
+                        + " approximate. Check them with 'tidemark consume " + name + " --retracted " + row.getId()
+                        + "'.");
     }
 
     private static PlanWarning unsupported(TopicPlan topic) {

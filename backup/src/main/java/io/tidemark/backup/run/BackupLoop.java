@@ -283,7 +283,7 @@ final class BackupLoop implements AutoCloseable {
             capture.setMergesGaps(source.allowsMergedGaps());
             capture.onListing(topics, new Window(Math.min(beforeMs, afterMs), afterMs));
             capture.onDescribed(source::description, found, afterMs);
-            capture.onRetractions(retractions, beforeMs);
+            capture.onRetractions(retractions, source::description, beforeMs);
             missed = found;
             listingProblem = null;
             isListingDenied = false;

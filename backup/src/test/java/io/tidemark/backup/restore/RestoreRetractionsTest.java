@@ -4,6 +4,7 @@ package io.tidemark.backup.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.format.Layout;
 import io.tidemark.backup.repository.Prune;
@@ -16,20 +17,31 @@ import io.tidemark.record.BatchRecords;
 import io.tidemark.record.CommitTimes;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordView;
+import io.tidemark.text.Times;
+import io.tidemark.text.internal.WarningCode;
+import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
+import io.tidemark.v1.TopicDescription;
+import io.tidemark.v1.TopicOrigin;
+import io.tidemark.v1.TopicStatus;
 import io.tidemark.wire.internal.RetractedSpans;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RestoreRetractionsTest extends TransactionalSource {
     private static final RestoreOptions LATEST = RestoreOptions.defaults();
 
     private TargetModel target = newTarget();
+    private int flags = ArrivalStamp.EXACT;
 
     RestoreRetractionsTest() {
         source.backUp();
@@ -124,10 +136,121 @@ class RestoreRetractionsTest extends TransactionalSource {
         debits.truncate();
         source.backUp();
         writePlain(2);
-        list(retraction(0, 2));
+        list(exactly(0), exactly(1));
 
         assertThat(visibleAfter(LATEST)).isEmpty();
         assertThat(visibleAfter(LATEST.withTime(lostMs))).containsExactly(1L);
+    }
+
+    @Test
+    void aRetractionOfLostRecordsDoesNotHideLaterOnesWithApproximateTimes() {
+        debits.write(0, 10);
+        debits.write(0, 11);
+        list(exactly(1));
+        debits.truncate();
+        source.backUp();
+        debits.write(0, 12);
+        debits.logs.get(0).approximateEnd = 2;
+        TopicDescription.Builder elected = TopicDescription.newBuilder();
+        elected.addPartitionsBuilder().setLeaderEpoch(1).setLastUncleanLeaderEpoch(1);
+        source.descriptions.put(debits.id, elected.build());
+        source.backUp();
+        flags = 0;
+
+        assertThat(visibleAfter(LATEST)).containsExactly(0L, 1L);
+        assertThat(Restore.prepare(source.repository(), newTarget(), LATEST)
+                        .plan()
+                        .findings())
+                .anyMatch(WarningCode.RETRACTION_UNCERTAIN::isCodeOf);
+    }
+
+    @Test
+    void aRetractionOfTheNewSiteDoesNotHideWhatTheOldOneWroteMeanwhile() {
+        writePlain(0);
+        debits.failoversMs.add(source.nowMs());
+        writePlain(1);
+        long splitMs = source.backUp();
+        Retraction ofNewSite = retraction(0, 2);
+        debits.truncate();
+        debits.truncatedMs = source.nowMs();
+        source.backUp();
+        writePlain(2);
+        list(ofNewSite);
+
+        assertThat(visibleAfter(LATEST.withTime(splitMs))).containsExactly(1L);
+    }
+
+    @Test
+    void aStandbyAddsWhatTheBackupHasMissedBelowItsFork() {
+        writePlain(0);
+        writePlain(1);
+        writePlain(2);
+        Retraction undone = retraction(0, 1);
+        list(undone);
+        TopicStatus.Builder promoted = copyOf(debits.id).addForkOffsets(2);
+        ByteString standby = target.createTopic(
+                CreateTopicRequest.newBuilder()
+                        .setName("east.debits")
+                        .setPartitionCount(1)
+                        .setReplicationFactor(1)
+                        .build(),
+                promoted.build());
+        Stream.of(reinstated(undone), retraction(1, 3))
+                .forEach(row -> target.retractions.add(
+                        row.toBuilder().setTopicId(standby).build()));
+
+        RestorePlan plan =
+                Restore.prepare(source.repository(), target, LATEST).run().plan();
+
+        assertThat(visible()).containsExactly(0L, 2L);
+        assertThat(plan.findings())
+                .filteredOn(WarningCode.RETRACTIONS_AS_OF::isCodeOf)
+                .singleElement()
+                .satisfies(finding -> assertThat(finding.getMessage())
+                        .contains(
+                                "debits",
+                                Times.format(source.repository().catalog().listedMs())));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"debits, 1", "inspected, 2"})
+    void aBackupGivesAnOriginalTheRetractionsOfTheCopyThatReplacedIt(String name, int visible) {
+        writePlain(0);
+        writePlain(1);
+        long timeMs = source.backUp();
+        UUID first = new UUID(0, 1);
+        UUID second = new UUID(0, 2);
+        describe(first, "debits.replaced", debits.id);
+        describe(second, name, first);
+        list(retraction(1, 2).toBuilder().setTopicId(TopicIds.bytes(second)).build());
+        list();
+
+        assertThat(visibleAfter(LATEST.withTime(timeMs))).hasSize(visible);
+    }
+
+    private void describe(UUID id, String name, UUID origin) {
+        source.descriptions.put(
+                id,
+                TopicDescription.newBuilder()
+                        .setTopicId(TopicIds.bytes(id))
+                        .setName(name)
+                        .setStatus(copyOf(origin))
+                        .build());
+    }
+
+    private static TopicStatus.Builder copyOf(UUID origin) {
+        return TopicStatus.newBuilder().addOrigins(TopicOrigin.newBuilder().setTopicId(TopicIds.bytes(origin)));
+    }
+
+    /** As the command selects the batch at this offset. */
+    private Retraction exactly(int offset) {
+        ArrivedBatch selected = debits.logs.get(0).batches.get(offset);
+        Retraction.Builder row = retraction(offset, offset + 1).toBuilder();
+        row.getSpansBuilder(0)
+                .setArrivedFromMs(selected.arrivalMs())
+                .setArrivedUntilMs(selected.arrivalMs())
+                .setMaxTimestampMs(RecordBatch.maxTimestampMs(selected.batch()));
+        return row.build();
     }
 
     @Test
@@ -258,12 +381,16 @@ class RestoreRetractionsTest extends TransactionalSource {
                 .toList();
         List<Long> offsets = new ArrayList<>();
         for (ArrivedBatch each : topic.logs().get(0).batches) {
-            long stamp = ArrivalStamp.of(each.arrivalMs(), ArrivalStamp.EXACT);
+            long stamp = ArrivalStamp.of(each.arrivalMs(), flags);
             for (RecordView record : BatchRecords.of(each.batch())) {
                 if (spans.stream()
                         .noneMatch(span -> span.getStartOffset() <= record.offset()
                                 && record.offset() < span.getEndOffset()
-                                && RetractedSpans.selects(span, RecordBatch.producerId(each.batch()), stamp))) {
+                                && RetractedSpans.selects(
+                                        span,
+                                        RecordBatch.producerId(each.batch()),
+                                        stamp,
+                                        RecordBatch.maxTimestampMs(each.batch())))) {
                     offsets.add(record.offset());
                 }
             }

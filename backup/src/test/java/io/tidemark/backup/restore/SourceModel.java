@@ -20,6 +20,7 @@ import io.tidemark.v1.GroupOffsetKey;
 import io.tidemark.v1.GroupOffsetValue;
 import io.tidemark.v1.GroupRecordKey;
 import io.tidemark.v1.Retraction;
+import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicLifetimes;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 final class SourceModel implements BackupSource {
     final MemoryStore store = new MemoryStore();
     final List<Retraction> retractions = new ArrayList<>();
+    final Map<UUID, TopicDescription> descriptions = new TreeMap<>();
     private final Map<UUID, Topic> topics = new LinkedHashMap<>();
     private final Random random;
     boolean hidesGroups;
@@ -247,6 +249,11 @@ final class SourceModel implements BackupSource {
     @Override
     public List<Retraction> retractions() {
         return List.copyOf(retractions);
+    }
+
+    @Override
+    public Optional<TopicDescription> description(UUID topicId) {
+        return Optional.ofNullable(descriptions.get(topicId));
     }
 
     @Override

@@ -26,9 +26,9 @@ import io.tidemark.v1.Retraction;
 import io.tidemark.v1.RetractionChange;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 
@@ -106,11 +106,15 @@ public final class RetractionClient implements AutoCloseable {
         submit(change, retractions, true);
     }
 
-    /** Returns once every unfenced broker applies the change. A failure with an unknown outcome may be repeated. */
-    public void change(RetractionChange change, List<Retraction> retractions) {
+    /**
+     * Returns once every unfenced broker applies the change. A failure with an unknown outcome may be repeated.
+     *
+     * @return the fenced brokers that do not show it; they may be down, or serve consumers with older metadata
+     */
+    public List<Integer> change(RetractionChange change, List<Retraction> retractions) {
         long index = submit(change, retractions, false);
         long deadlineMs = MonotonicClock.nowMs() + timeoutMs;
-        for (List<Integer> behind = behind(index); !behind.isEmpty(); behind = behind(index)) {
+        for (List<Integer> behind = behind(index, false); !behind.isEmpty(); behind = behind(index, false)) {
             if (MonotonicClock.nowMs() >= deadlineMs || Thread.currentThread().isInterrupted()) {
                 throw new TidemarkException(
                         ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT,
@@ -120,6 +124,7 @@ public final class RetractionClient implements AutoCloseable {
             }
             LockSupport.parkNanos(PAUSE_NS);
         }
+        return behind(index, true);
     }
 
     private long submit(RetractionChange change, List<Retraction> retractions, boolean validateOnly) {
@@ -145,8 +150,8 @@ public final class RetractionClient implements AutoCloseable {
         return response.getMetadataIndex();
     }
 
-    /** The unfenced brokers that have not shown this index. */
-    private List<Integer> behind(long index) {
+    /** The fenced or the unfenced brokers that have not shown this index. A decommissioned one has no records. */
+    private List<Integer> behind(long index, boolean fenced) {
         List<BrokerDescription> brokers = calls.ask(
                         new Question<>(
                                 "confirm the stored change of retractions",
@@ -158,9 +163,9 @@ public final class RetractionClient implements AutoCloseable {
                         timeoutMs)
                 .value()
                 .getBrokersList();
-        Map<Integer, CompletableFuture<Boolean>> polls = new HashMap<>();
+        Map<Integer, CompletableFuture<Boolean>> polls = new TreeMap<>();
         brokers.stream()
-                .filter(broker -> !broker.getFenced())
+                .filter(broker -> broker.getFenced() == fenced && !(fenced && broker.getDecommissioned()))
                 .forEach(broker -> polls.put(
                         broker.getBrokerId(),
                         UnaryCall.start(

@@ -252,7 +252,7 @@ class RetractedReadsTest {
     }
 
     @Test
-    void oneSmallFetchCrossesALongSpanUnlessLaterRecordsHaveReusedItsOffsets() {
+    void oneSmallFetchCrossesALongSpanUnlessOtherRecordsHaveItsOffsets() {
         for (int batch = 0; batch < 40; batch++) {
             write(
                     Compression.NONE,
@@ -272,6 +272,10 @@ class RetractedReadsTest {
         row.getSpansBuilder(0).setEndOffset(4_002);
         broker.put(row.build());
         assertThat(offsets(fetch(request(0)))).containsExactly(4_000L, 4_001L);
+
+        row.getSpansBuilder(0).setEndOffset(3_998).setArrivedFromMs(untilMs + 1).setArrivedUntilMs(untilMs + 1);
+        broker.put(row.build());
+        assertThat(offsets(fetch(request(0)))).startsWith(0L, 1L);
     }
 
     @Test

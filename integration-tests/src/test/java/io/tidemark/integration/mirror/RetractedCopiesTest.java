@@ -14,6 +14,8 @@ import io.tidemark.client.internal.RetractionClient;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.RetractionChange;
+import io.tidemark.v1.TopicAlteration;
+import io.tidemark.v1.TopicState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +61,31 @@ class RetractedCopiesTest {
             west.admin.deleteRecords(Map.of(new TopicPartition(NAME, 0), 2L));
             eventually(() -> assertThat(east.mirrors.describe(NAME).getReport().getProblemsList())
                     .isEmpty());
+        }
+    }
+
+    @Test
+    void theCopyOfADeletedLinkHidesNoNewRecord() {
+        try (LinkSite east = new LinkSite(1);
+                LinkSite west = new LinkSite(1)) {
+            east.admin.createTopic(NAME, 1, 0, Map.of());
+            east.write(NAME, "good", "bad");
+            retract(east, "longer", 1, 9);
+            west.mirrors.create(east.spec(NAME).build());
+            assertThat(read(west, NAME, 2)).containsExactly("good");
+            west.mirrors.delete(NAME);
+
+            List<TopicAlteration> opening = List.of(TopicAlteration.newBuilder()
+                    .setTopicId(west.topic(NAME).getTopicId())
+                    .setState(TopicState.TOPIC_STATE_WRITABLE)
+                    .build());
+            west.admin.alterTopics(opening);
+            west.admin.alterTopics(opening);
+            eventually(() ->
+                    assertThat(west.topic(NAME).getStatus().getState()).isEqualTo(TopicState.TOPIC_STATE_UNSPECIFIED));
+            west.write(NAME, "new");
+
+            assertThat(read(west, NAME, 3)).containsExactly("good", "new");
         }
     }
 

@@ -77,7 +77,7 @@ final class ForkHistory {
             ClusterDraft cluster, TopicImage before, TopicAlteration alteration, TopicStatus.Builder after) {
         if (alteration.getSourceForksCount() > 0) {
             after.clearForks().addAllForks(alteration.getSourceForksList());
-        } else if (after.getState() == TOPIC_STATE_PROMOTING && before.state() == TOPIC_STATE_MIRROR) {
+        } else if (after.getState() == TOPIC_STATE_PROMOTING && before.state() != TOPIC_STATE_PROMOTING) {
             begin(cluster, before, after);
         } else if (after.getState() != before.status().getState() && after.getState() == TOPIC_STATE_MIRROR) {
             // The link supplies those of the new source, which may be too old to have recorded its own promotion.

@@ -24,6 +24,9 @@ import java.util.stream.Collectors;
 
 /** Creates, changes and deletes mirror links. The expected version fences a broker that acts on an old image. */
 final class LinkChanges {
+    /** Owns a promotion that completes without a link. */
+    static final String PROMOTION_OWNER = "promotion";
+
     private static final int LINKS_MAX = 32;
 
     private LinkChanges() {}
@@ -105,7 +108,7 @@ final class LinkChanges {
             alteration.setState(change.getDelete() ? TOPIC_STATE_READ_ONLY : TOPIC_STATE_PROMOTING);
         } else {
             // The link releases the topic. One that is still promoting completes that without the link.
-            alteration.setOwner(TopicStates.isCopy(topic.state()) ? "promotion" : "");
+            alteration.setOwner(TopicStates.isCopy(topic.state()) ? PROMOTION_OWNER : "");
         }
         return alteration.build();
     }

@@ -179,7 +179,8 @@ final class RetractionChanges {
                 && span.getStartOffset() >= 0
                 && span.getStartOffset() < span.getEndOffset()
                 && span.getProducerId() >= -1
-                && span.getArrivedUntilMs() >= 0;
+                && span.getArrivedFromMs() >= 0
+                && span.getArrivedFromMs() <= span.getArrivedUntilMs();
     }
 
     /** A change that adds no span always passes, so that a full table can be emptied. */

@@ -2,7 +2,10 @@
 package io.tidemark.metadata.control;
 
 import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_PROMOTING;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_RESTORING;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_UNSPECIFIED;
 
 import io.tidemark.metadata.command.internal.AlterRetractions;
 import io.tidemark.metadata.image.FeatureLevel;
@@ -18,6 +21,7 @@ import io.tidemark.v1.RetractionChange;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicStatus;
 import io.tidemark.wire.internal.RetractedSpans;
+import io.tidemark.wire.internal.RetractionParts;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +62,28 @@ final class RetractionForks {
     /** Only a mirror topic waits for its source's rows. */
     static void setAwaiting(ClusterDraft cluster, boolean awaits, TopicStatus.Builder status) {
         status.setAwaitsRetractions(awaits && status.getState() == TOPIC_STATE_MIRROR && isSupported(cluster));
+    }
+
+    /**
+     * A deleted link's copy may lack some offsets of its spans, and only its leaders know which. So it becomes writable by a promotion,
+     * which a repeated request leaves to finish.
+     */
+    static TopicAlteration throughPromotion(
+            ClusterDraft cluster, TopicImage topic, TopicAlteration alteration, boolean isOfDeletedLink) {
+        boolean needsForks = topic.state() == TOPIC_STATE_PROMOTING
+                ? topic.status().getOwner().equals(LinkChanges.PROMOTION_OWNER)
+                : topic.state() == TOPIC_STATE_READ_ONLY && isOfDeletedLink;
+        if (!needsForks
+                || topic.status().getOriginsCount() == 0
+                || !alteration.hasState()
+                || StatusRules.stored(alteration.getState()) != TOPIC_STATE_UNSPECIFIED
+                || Retractions.of(cluster.before(), topic.topicId()).stream().noneMatch(RetractionParts::isInForce)) {
+            return alteration;
+        }
+        return alteration.toBuilder()
+                .setState(TOPIC_STATE_PROMOTING)
+                .setOwner(alteration.getOwner().isEmpty() ? LinkChanges.PROMOTION_OWNER : alteration.getOwner())
+                .build();
     }
 
     /** Completes a link's alteration of a topic. */

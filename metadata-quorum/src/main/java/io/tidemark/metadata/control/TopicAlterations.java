@@ -52,15 +52,17 @@ final class TopicAlterations {
     private Decision apply(List<TopicAlteration> alterations) {
         Set<UUID> seen = new HashSet<>();
         for (TopicAlteration requested : alterations) {
-            TopicAlteration alteration = supported(requested);
-            UUID id = Uuids.of(alteration.getTopicId());
+            UUID id = Uuids.of(requested.getTopicId());
             TopicImage before = byLink ? cluster.before().topics().get(id) : cluster.liveTopic(id);
             if (before == null) {
                 return cluster.noSuchTopic(id);
             }
+            TopicAlteration alteration = byLink
+                    ? supported(requested)
+                    : RetractionForks.throughPromotion(cluster, before, supported(requested), isOfDeletedLink(before));
             String problem = seen.add(id) ? precondition(before, alteration) : "the request lists it twice";
             TopicImage after = problem == null ? altered(before, alteration) : before;
-            problem = problem == null ? problem(before, after, alteration) : problem;
+            problem = problem == null ? problem(before, after, requested) : problem;
             if (problem != null) {
                 return cluster.refused(
                         ERROR_CODE_INVALID_REQUEST, "cannot alter topic " + before.name() + ": " + problem);
@@ -176,7 +178,7 @@ final class TopicAlterations {
         if (alteration.getSourceForkEpochsCount() > alteration.getForkOffsetsCount()) {
             return "there are more fork epochs than fork offsets";
         }
-        if (after.state() == TOPIC_STATE_PROMOTING
+        if (alteration.getState() == TOPIC_STATE_PROMOTING
                 && before.state() != TOPIC_STATE_PROMOTING
                 && before.state() != TOPIC_STATE_MIRROR) {
             return "only a mirror topic can be promoted";

@@ -201,6 +201,10 @@ public enum WarningCode {
     RECORDS_DISCARDED(WARNING_SEVERITY_LOSS),
     /** The restored topic hides the records of this retraction, even if it was made after the restored time. */
     RETRACTION_RESTORED(WARNING_SEVERITY_INFO),
+    /** An unclean election may have reused the offsets of this retraction, whose arrival times are approximate. If it hides good records, reinstate it and retract again. */
+    RETRACTION_UNCERTAIN(WARNING_SEVERITY_ERROR),
+    /** This cluster lacks the original topics, so their retractions since the given time may be missing. Repeat those that the plan does not list. */
+    RETRACTIONS_AS_OF(WARNING_SEVERITY_INFO),
     /** The topic would be compacted, but has retracted records, so it gets {@code cleanup.policy=delete}. Check its retention. */
     RETRACTION_ENDS_COMPACTION(WARNING_SEVERITY_WARNING),
     /** The backup lacks records or group offsets of that time, and you passed {@code --allow-gaps}. Transactions can be partial too. Choose another time. */
@@ -374,6 +378,12 @@ public enum WarningCode {
     EXCLUSIONS_UNKNOWN(WARNING_SEVERITY_INFO),
     /** A program's own {@code BackupSource} leaves something out. Read the message. */
     OTHER_EXCLUSION(WARNING_SEVERITY_INFO),
+
+    // ## Retractions
+    /** These fenced brokers have not confirmed the retraction. If one still runs, it can deliver the records until it has the metadata. Stop it. */
+    RETRACTION_UNCONFIRMED(WARNING_SEVERITY_ERROR),
+    /** A backup of these topics does not have the retraction yet, so a restore in another cluster can show the records. Run the backup. */
+    RETRACTION_NOT_BACKED_UP(WARNING_SEVERITY_INFO),
 
     // ## A running backup
     /** A continuous backup has not caught up within {@code --timeout}. */

@@ -23,11 +23,20 @@ public final class RetractedSpans {
 
     private RetractedSpans() {}
 
-    /** Whether the span hides those records of a data batch that lie in its range. An import may have raised an approximate stamp. */
-    public static boolean selects(RetractedSpan span, long producerId, long arrivalStamp) {
-        return (!span.hasProducerId() || span.getProducerId() == producerId)
-                && (!ArrivalStamp.isExact(arrivalStamp)
-                        || ArrivalStamp.timeMs(arrivalStamp) <= span.getArrivedUntilMs());
+    /**
+     * Whether the span hides those records of a data batch that lie in its range. An import may have raised an approximate stamp, but
+     * never lowers one, and keeps the batch's timestamps.
+     */
+    public static boolean selects(RetractedSpan span, long producerId, long arrivalStamp, long maxTimestampMs) {
+        if (span.hasProducerId() && span.getProducerId() != producerId) {
+            return false;
+        }
+        long arrivalMs = ArrivalStamp.timeMs(arrivalStamp);
+        if (arrivalMs <= span.getArrivedUntilMs()) {
+            return arrivalStamp == ArrivalStamp.NONE || arrivalMs >= span.getArrivedFromMs();
+        }
+        return !ArrivalStamp.isExact(arrivalStamp)
+                && (!span.hasMaxTimestampMs() || maxTimestampMs <= span.getMaxTimestampMs());
     }
 
     /** One span for each partition, which encloses its others. */
@@ -35,7 +44,13 @@ public final class RetractedSpans {
         Map<Integer, RetractedSpan> byPartition = new TreeMap<>();
         for (RetractedSpan span : spans) {
             byPartition.merge(
-                    span.getPartition(), span.toBuilder().clearProducerId().build(), (a, b) -> a.toBuilder()
+                    span.getPartition(),
+                    span.toBuilder()
+                            .clearProducerId()
+                            .clearArrivedFromMs()
+                            .clearMaxTimestampMs()
+                            .build(),
+                    (a, b) -> a.toBuilder()
                             .setStartOffset(Math.min(a.getStartOffset(), b.getStartOffset()))
                             .setEndOffset(Math.max(a.getEndOffset(), b.getEndOffset()))
                             .setArrivedUntilMs(Math.max(a.getArrivedUntilMs(), b.getArrivedUntilMs()))

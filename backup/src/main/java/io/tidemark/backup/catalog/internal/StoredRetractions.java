@@ -49,10 +49,36 @@ public final class StoredRetractions {
         for (Retraction each : listed) {
             Retraction row = each.toBuilder().clearTopic().clearTopicId().build();
             List<Form> known = forms.computeIfAbsent(row.getId(), id -> new ArrayList<>());
-            if (known.isEmpty() || (row.getVersion() >= newest(known).getVersion() && !row.equals(newest(known)))) {
+            if (known.isEmpty() || supersedes(row, newest(known))) {
                 known.add(new Form(seenMs, row));
             }
         }
+    }
+
+    /** A cut also raises the version, but a reinstatement is final. */
+    private static boolean supersedes(Retraction row, Retraction known) {
+        return !known.getReinstated() && row.getVersion() >= known.getVersion() && !row.equals(known);
+    }
+
+    /** Takes the new retractions and the reinstatements of {@link Successors}. Their cuts concern only their own logs. */
+    public void inherit(Collection<Retraction> rows, long seenMs) {
+        for (Retraction row : rows) {
+            List<Form> known = forms.get(row.getId());
+            if (known == null && row.getSpansCount() > 0) {
+                add(List.of(row), seenMs);
+            } else if (known != null && row.getReinstated()) {
+                add(
+                        List.of(row.toBuilder()
+                                .setVersion(newest(known).getVersion() + 1)
+                                .build()),
+                        seenMs);
+            }
+        }
+    }
+
+    /** When a retraction was first listed. */
+    public long firstSeenMs(String id) {
+        return Objects.requireNonNull(forms.get(id)).get(0).seenMs;
     }
 
     /** Forgets those that the cluster no longer lists, once every timeline begins after their spans. */

@@ -77,10 +77,10 @@ final class Changes {
                 .toList();
     }
 
-    /** Applies a validated change. Any failure may follow an attempt that was stored. */
-    static void apply(RetractionClient client, RetractionChange change, List<Retraction> rows) {
+    /** Applies a validated change. Any failure may follow an attempt that was stored. Returns the fenced brokers that lack it. */
+    static List<Integer> apply(RetractionClient client, RetractionChange change, List<Retraction> rows) {
         try {
-            client.change(change, rows);
+            return client.change(change, rows);
         } catch (TidemarkException e) {
             throw unknownOutcome(change, rows.get(0).getId(), e);
         }

@@ -3,6 +3,7 @@ package io.tidemark.cli.retraction.internal;
 
 import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.record.ArrivalStamp;
+import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
 import io.tidemark.wire.internal.RetractedSpans;
@@ -71,7 +72,8 @@ final class HiddenRecords {
                 return;
             } else if (part.span().getEndOffset() <= batch.baseOffset()) {
                 left.remove();
-            } else if (RetractedSpans.selects(part.span(), batch.producerId(), stamp)) {
+            } else if (RetractedSpans.selects(
+                    part.span(), batch.producerId(), stamp, RecordBatch.maxTimestampMs(batch.bytes()))) {
                 found.add(part);
             }
         }

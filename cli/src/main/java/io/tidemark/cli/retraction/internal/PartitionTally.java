@@ -75,7 +75,7 @@ final class PartitionTally {
             keptSinceLast += batch.isAborted() || firstOffset < 0 ? 0 : count;
             return;
         }
-        spans.hide(start, end, batch.producerId(), batch.arrivalMs());
+        spans.hide(start, end, batch);
         producers.add(partition, batch, start, batch.isAborted() ? 0 : count);
         while (!marks.isEmpty() && marks.getFirst() < end) {
             long mark = marks.removeFirst();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.retraction.internal;
 
+import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.wire.internal.RetractedSpans;
 import java.util.ArrayList;
@@ -13,11 +14,14 @@ import java.util.stream.Stream;
 /**
  * Covers one partition's selected records, and no others, with few spans. Spans for any producer end at every other record, and a
  * producer's spans only at its own. It builds both kinds, each up to a retraction's limit, and returns the shorter list. Pure.
+ *
+ * <p>Every span ends with its leader epoch. Histories part only there, so its arrival times tell its records from those of another one.
  */
 final class SpanBuilder {
     private final int partition;
     private final Runs ofAny = new Runs(false);
     private final Runs byProducer = new Runs(true);
+    private int leaderEpoch;
 
     /** A selection of producers gets only spans that name them. */
     SpanBuilder(int partition, boolean namesProducers) {
@@ -26,9 +30,14 @@ final class SpanBuilder {
     }
 
     /** The next records of the log are selected. */
-    void hide(long startOffset, long endOffset, long producerId, long arrivalMs) {
-        ofAny.extend(startOffset, endOffset, 0, arrivalMs);
-        byProducer.extend(startOffset, endOffset, producerId, arrivalMs);
+    void hide(long startOffset, long endOffset, LogBatch batch) {
+        if (RecordBatch.leaderEpoch(batch.bytes()) != leaderEpoch) {
+            leaderEpoch = RecordBatch.leaderEpoch(batch.bytes());
+            ofAny.open.clear();
+            byProducer.open.clear();
+        }
+        ofAny.extend(startOffset, endOffset, 0, batch);
+        byProducer.extend(startOffset, endOffset, batch.producerId(), batch);
     }
 
     /** The next records of the log stay visible. */
@@ -55,7 +64,7 @@ final class SpanBuilder {
             this.namesProducers = namesProducers;
         }
 
-        void extend(long startOffset, long endOffset, long producerId, long arrivalMs) {
+        void extend(long startOffset, long endOffset, long producerId, LogBatch batch) {
             RetractedSpan.Builder span = open.get(producerId);
             isDropped |= span == null && all.size() == RetractedSpans.SPANS_MAX;
             if (isDropped) {
@@ -63,11 +72,26 @@ final class SpanBuilder {
                 open.clear();
                 return;
             } else if (span == null) {
-                span = RetractedSpan.newBuilder().setPartition(partition).setStartOffset(startOffset);
+                span = RetractedSpan.newBuilder()
+                        .setPartition(partition)
+                        .setStartOffset(startOffset)
+                        .setArrivedFromMs(batch.arrivalMs())
+                        .setMaxTimestampMs(0);
                 all.add(namesProducers ? span.setProducerId(producerId) : span);
                 open.put(producerId, span);
             }
-            span.setEndOffset(endOffset).setArrivedUntilMs(Math.max(span.getArrivedUntilMs(), arrivalMs));
+            span.setEndOffset(endOffset).setArrivedUntilMs(Math.max(span.getArrivedUntilMs(), batch.arrivalMs()));
+            if (!batch.isExact()) {
+                // Another copy may have the earlier, original time.
+                span.clearArrivedFromMs();
+            }
+            // No import copies an aborted batch, so its time is never raised.
+            long timestampMs = batch.isAborted() ? 0 : RecordBatch.maxTimestampMs(batch.bytes());
+            if (timestampMs < 0) {
+                span.clearMaxTimestampMs();
+            } else if (span.hasMaxTimestampMs()) {
+                span.setMaxTimestampMs(Math.max(span.getMaxTimestampMs(), timestampMs));
+            }
         }
     }
 }

@@ -16,6 +16,7 @@ import io.tidemark.client.internal.RetractionClient;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.text.internal.Names;
+import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
@@ -28,6 +29,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,7 +40,8 @@ import picocli.CommandLine.Option;
         name = "retract",
         description =
                 "Hide bad records from all consumers. Offsets and other records stay, and nothing is erased. Without --yes,"
-                        + " only prints the plan. Exits with code 3 if part of the selection could not be read.",
+                        + " only prints the plan. Exits with code 3 if part of the selection could not be read, or a fenced"
+                        + " broker may still deliver it.",
         footer = {
             "",
             "Examples:",
@@ -117,7 +120,8 @@ public final class TopicRetract implements Callable<Integer> {
                     selection,
                     findings,
                     findings.rows(partitions, id, reason),
-                    OldStandbys.warnings(admin, names));
+                    LaggingCopies.recorded(admin),
+                    names);
         }
     }
 
@@ -148,7 +152,9 @@ public final class TopicRetract implements Callable<Integer> {
             Selection selection,
             Findings findings,
             List<Retraction> rows,
-            List<PlanWarning> standbys) {
+            DescribeBackupsResponse recorded,
+            Map<ByteString, String> names) {
+        List<PlanWarning> standbys = LaggingCopies.mirrors(recorded, names);
         Terminal terminal = session.terminal();
         String id = rows.get(0).getId();
         if (!output.isJson()) {
@@ -164,16 +170,24 @@ public final class TopicRetract implements Callable<Integer> {
         PlanText.requireWhole(terminal, findings, options.allowsPartial());
         retractions.validate(RetractionChange.RETRACTION_CHANGE_RETRACT, rows);
         boolean isRetracted = consent.isConfirmed();
+        List<PlanWarning> lagging = new ArrayList<>();
         if (isRetracted) {
-            Changes.apply(retractions, RetractionChange.RETRACTION_CHANGE_RETRACT, rows);
+            lagging.addAll(LaggingCopies.brokers(
+                    Changes.apply(retractions, RetractionChange.RETRACTION_CHANGE_RETRACT, rows)));
+            lagging.addAll(LaggingCopies.backups(
+                    recorded,
+                    names,
+                    rows.stream().collect(Collectors.toMap(Retraction::getTopicId, row -> Long.MAX_VALUE))));
         }
         if (output.isJson()) {
             terminal.json(new Result(
                     isRetracted ? id : null,
                     isRetracted,
                     PlanText.json(selection, findings),
-                    PlanWarnings.entries(standbys)));
+                    PlanWarnings.entries(
+                            Stream.concat(standbys.stream(), lagging.stream()).toList())));
         }
+        PlanWarnings.print(terminal, lagging);
         if (!isRetracted) {
             terminal.news("Nothing was changed. To retract these records, pass "
                     + (reason.isBlank() ? "--reason and " : "") + "--yes.");
@@ -181,6 +195,6 @@ public final class TopicRetract implements Callable<Integer> {
             terminal.line("Retraction " + id + " hides " + PlanText.count(findings.records(), "record")
                     + ". To undo it, run 'tidemark topic reinstate " + id + "'.");
         }
-        return findings.isComplete() ? ExitCode.OK : ExitCode.UNHEALTHY;
+        return findings.isComplete() ? PlanWarnings.exitCode(lagging) : ExitCode.UNHEALTHY;
     }
 }

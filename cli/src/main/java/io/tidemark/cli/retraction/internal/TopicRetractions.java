@@ -120,17 +120,12 @@ public final class TopicRetractions implements Callable<Integer> {
             LogStarts starts = new LogStarts();
             List<Retraction> pruned = prune && !rows.isEmpty() ? prune(admin, retractions, rows, starts) : List.of();
             rows.removeAll(Set.copyOf(pruned));
-            List<PlanWarning> standbys = OldStandbys.warnings(
-                    admin,
-                    rows.stream()
-                            .filter(row -> !row.getReinstated())
-                            .collect(Collectors.toMap(
-                                    Retraction::getTopicId, Retraction::getTopic, (first, same) -> first)));
+            List<PlanWarning> lagging = LaggingCopies.of(admin, rows);
             print(
                     rows.stream().map(Row::of).toList(),
                     pruned.stream().map(Row::of).toList(),
-                    standbys);
-            PlanWarnings.print(session.terminal(), standbys);
+                    lagging);
+            PlanWarnings.print(session.terminal(), lagging);
             return starts.isComplete() ? ExitCode.OK : ExitCode.UNHEALTHY;
         }
     }
@@ -146,10 +141,10 @@ public final class TopicRetractions implements Callable<Integer> {
         return pruned;
     }
 
-    private void print(List<Row> rows, List<Row> pruned, List<PlanWarning> standbys) {
+    private void print(List<Row> rows, List<Row> pruned, List<PlanWarning> lagging) {
         Terminal terminal = session.terminal();
         if (output.isJson()) {
-            terminal.json(new Result(rows, prune ? pruned : null, PlanWarnings.entries(standbys)));
+            terminal.json(new Result(rows, prune ? pruned : null, PlanWarnings.entries(lagging)));
             return;
         }
         pruned.forEach(row -> terminal.line("Pruned retraction " + row.id() + " of " + row.topic() + "."));

@@ -156,6 +156,9 @@ final class FakeLog {
             response.setBatches(response.getBatches()
                     .concat(ByteString.copyFrom(batch.bytes().duplicate())));
             info.addArrivalTimesMs(batch.arrivalMs()).setCompleteUntilMs(batch.arrivalMs() - 1);
+            if (!batch.isExact()) {
+                info.setApproximateEndOffset(batch.endOffset());
+            }
             if (batch.isAborted()) {
                 info.addAbortedBatches(AbortedTransaction.newBuilder()
                         .setFirstOffset(batch.baseOffset())

@@ -4,6 +4,9 @@ package io.tidemark.cli.retraction.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tidemark.record.BatchBuilder;
+import io.tidemark.record.Compression;
+import io.tidemark.record.RecordBatch;
 import io.tidemark.v1.CommittedOffset;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
@@ -54,6 +57,40 @@ class PartitionTallyTest {
                     .forEach(offsets::add);
         }
         return offsets;
+    }
+
+    @Test
+    void spansTellTheirRecordsFromThoseOfAnotherHistory() {
+        log.write(-1, 100, "k=shared");
+        RecordBatch.setLeaderEpoch(log.write(-1, 300, "k=new").bytes(), 1);
+        List<Retraction> rows = List.of(row(find(Selection.ofOffsets(0, 2, Set.of())), "r"));
+        assertThat(hidden(rows)).containsExactly(0L, 1L);
+
+        for (boolean isExact : List.of(true, false)) {
+            log.batches.set(1, other(1, 200, isExact));
+            assertThat(hidden(rows)).as("lost before the election").containsExactly(0L);
+            log.batches.set(1, other(2, 400, isExact));
+            assertThat(hidden(rows)).as("written after another election").containsExactly(0L);
+        }
+        log.batches.set(1, other(1, 400, false));
+        assertThat(hidden(rows)).as("raised by an import").containsExactly(0L, 1L);
+    }
+
+    @Test
+    void recordsWithRaisedTimesAreAlsoHiddenWhereTheyHaveTheOriginalOnes() {
+        log.write(-1, 100, "k=shared");
+        log.batches.add(other(1, 400, false));
+        List<Retraction> rows = List.of(row(find(Selection.ofOffsets(0, 2, Set.of())), "r"));
+
+        log.batches.set(1, other(1, 200, true));
+
+        assertThat(hidden(rows)).containsExactly(0L, 1L);
+    }
+
+    private static LogBatch other(long timestampMs, long arrivalMs, boolean isExact) {
+        BatchBuilder batch = new BatchBuilder(Compression.NONE);
+        batch.append(timestampMs, null, new byte[1], List.of());
+        return new LogBatch(batch.build(1, 1), arrivalMs, isExact, -1, false);
     }
 
     private record Written(long offset, long producerId, long timeMs) {}
@@ -126,7 +163,9 @@ class PartitionTallyTest {
         assertThat(row.getSpansList())
                 .containsExactly(RetractedSpan.newBuilder()
                         .setEndOffset(30)
+                        .setArrivedFromMs(100)
                         .setArrivedUntilMs(100)
+                        .setMaxTimestampMs(1)
                         .build());
 
         log = new FakeLog();

@@ -38,8 +38,12 @@ class RetractCommandsTest {
     }
 
     private static String run(int exitCode, String line) {
+        return run(cluster, exitCode, line);
+    }
+
+    private static String run(EmbeddedCluster target, int exitCode, String line) {
         CommandRun run = CommandRun.of(
-                new NetworkClients(), (line + " --bootstrap-server " + cluster.bootstrapServers()).split(" "));
+                new NetworkClients(), (line + " --bootstrap-server " + target.bootstrapServers()).split(" "));
         assertThat(run.exitCode()).as("%s%n%s%s", line, run.out(), run.err()).isEqualTo(exitCode);
         return run.out() + run.err();
     }
@@ -194,6 +198,59 @@ class RetractCommandsTest {
         assertThat(run(0, advice)).contains("stays in force in live");
         assertThat(run(0, "consume inspected")).isEqualTo("bad\n");
         assertThat(run(0, "consume live")).isEmpty();
+    }
+
+    @Test
+    void aSecondRestoreToAnEarlierTimeKeepsWhatWasRetractedInTheFirst(@TempDir Path repository) {
+        run(0, "topic create twice --partitions 1");
+        try (Producer producer = Producer.create(cluster.clientConfig())) {
+            send(producer, "twice", "good", "bad", "worse");
+        }
+        String backup = "backup run --topic twice --repo " + repository;
+        run(0, backup);
+        long beforeMs = System.currentTimeMillis();
+        run(0, backup);
+        String restore =
+                "backup restore --topic twice --replace --skip-groups --allow-partial-transactions --yes --repo "
+                        + repository;
+        run(0, restore);
+        assertThat(run(0, "topic retract twice --partition 0 --offsets 1 --reason x --yes"))
+                .contains("hides 1 record");
+
+        run(0, backup);
+        run(0, restore + " --to-time " + beforeMs);
+
+        assertThat(run(0, "consume twice")).isEqualTo("good\nworse\n");
+    }
+
+    @Test
+    void namesTheBackupsThatLackARetraction(@TempDir Path repository) {
+        run(0, "topic create saved --partitions 1");
+        try (Producer producer = Producer.create(cluster.clientConfig())) {
+            send(producer, "saved", "bad");
+        }
+        String backup = "backup run --topic saved --repo " + repository;
+        run(0, backup);
+
+        assertThat(run(0, "topic retract saved --partition 0 --offsets 0 --reason x --yes -o json"))
+                .contains("RETRACTION_NOT_BACKED_UP");
+        assertThat(run(0, "topic retractions saved")).contains("A backup of saved");
+        run(0, backup);
+        assertThat(run(0, "topic retractions saved")).doesNotContain("A backup of saved");
+    }
+
+    @Test
+    void namesAFencedBrokerThatHasNotConfirmed() {
+        try (EmbeddedCluster three = EmbeddedCluster.of(3, Map.of())) {
+            run(three, 0, "topic create orders --partitions 1");
+            try (Producer producer = Producer.create(three.clientConfig())) {
+                send(producer, "orders", "bad");
+            }
+            three.stop(3);
+
+            assertThat(run(three, 3, "topic retract orders --partition 0 --offsets 0 --reason x --yes -o json"))
+                    .contains("RETRACTION_UNCONFIRMED", "Fenced broker 3 ", "\"retracted\": true");
+        }
     }
 
     @Test

@@ -135,7 +135,15 @@ public final class HiddenRecords {
     private Extent extentOf(ByteBuffer batch, long stamp, long startOffset, long endOffset) {
         return isEmpty() || isExempt(batch)
                 ? Extent.NONE
-                : search(new Query(startOffset, endOffset, RecordBatch.producerId(batch), stamp), 0, spans.length);
+                : search(
+                        new Query(
+                                startOffset,
+                                endOffset,
+                                RecordBatch.producerId(batch),
+                                stamp,
+                                RecordBatch.maxTimestampMs(batch)),
+                        0,
+                        spans.length);
     }
 
     /** Without its marker, a Kafka client would never end an aborted transaction. */
@@ -143,7 +151,7 @@ public final class HiddenRecords {
         return RecordBatch.isControl(batch) || RecordBatch.count(batch) == 0;
     }
 
-    private record Query(long startOffset, long endOffset, long producerId, long stamp) {}
+    private record Query(long startOffset, long endOffset, long producerId, long stamp, long maxTimestampMs) {}
 
     private Extent search(Query query, int from, int to) {
         int root = (from + to) >>> 1;
@@ -155,7 +163,8 @@ public final class HiddenRecords {
             return search(query, from, root);
         }
         Extent found = Extent.NONE;
-        if (span.getEndOffset() > query.startOffset && RetractedSpans.selects(span, query.producerId, query.stamp)) {
+        if (span.getEndOffset() > query.startOffset
+                && RetractedSpans.selects(span, query.producerId, query.stamp, query.maxTimestampMs)) {
             boolean covers = span.getStartOffset() <= query.startOffset && span.getEndOffset() >= query.endOffset;
             found = covers ? Extent.ALL : Extent.PART;
         }

@@ -3,6 +3,7 @@ package io.tidemark.metadata.image.internal;
 
 import static io.tidemark.v1.TopicState.TOPIC_STATE_MIRROR;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_PROMOTING;
+import static io.tidemark.v1.TopicState.TOPIC_STATE_READ_ONLY;
 import static io.tidemark.v1.TopicState.TOPIC_STATE_WRITABLE;
 
 import io.tidemark.metadata.image.ClusterImage;
@@ -65,7 +66,13 @@ public final class OwnedNames {
                 || !old.name().equals(after.name())
                 || (after.state() == TOPIC_STATE_WRITABLE
                         && old.state() != TOPIC_STATE_WRITABLE
-                        && old.state() != TOPIC_STATE_PROMOTING);
+                        && old.state() != TOPIC_STATE_PROMOTING)
+                || isReopening(old, after);
+    }
+
+    /** A deleted link's copy with retractions becomes writable by a promotion. */
+    private static boolean isReopening(@Nullable TopicImage old, TopicImage after) {
+        return old != null && old.state() == TOPIC_STATE_READ_ONLY && after.state() == TOPIC_STATE_PROMOTING;
     }
 
     /** Why a topic that {@link #isTaking} its name may not have it; null if it may. */
@@ -78,7 +85,9 @@ public final class OwnedNames {
         TopicImage old = before.topics().get(after.topicId());
         // An abort reopens what its link has fenced. Another link's switch may be waiting for that.
         boolean aborted = old != null && endsFence(old.status(), after.status());
-        return after.state() == TOPIC_STATE_WRITABLE && !aborted ? fenceOn(before, after.name()) : null;
+        return (after.state() == TOPIC_STATE_WRITABLE && !aborted) || isReopening(old, after)
+                ? fenceOn(before, after.name())
+                : null;
     }
 
     /**

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last batch of a long span for any producer, after one placeholder for the unread batches before it. Arrival times never fall, so
- * those are hidden if the last one arrived in time. The placeholder has that batch's leader epoch: with an earlier one, a consumer that
+ * The last batch of a long span for any producer, after one placeholder for the unread batches before it. A span has the records of one
+ * history, so those are hidden if the last one arrived in its period. The placeholder has that batch's leader epoch: with an earlier one, a consumer that
  * validates its position would find it truncated.
  */
 public record SkippingSlice(ByteBuffer placeholder, LogSlice last) implements LogSlice {
@@ -41,6 +41,7 @@ public record SkippingSlice(ByteBuffer placeholder, LogSlice last) implements Lo
                 long endOffset = RecordBatch.baseOffset(batch);
                 if (stamp >= 0
                         && ArrivalStamp.timeMs(stamp) <= span.getArrivedUntilMs()
+                        && ArrivalStamp.timeMs(stamp) >= span.getArrivedFromMs()
                         && endOffset > offset
                         && endOffset < span.getEndOffset()) {
                     found.add(new SkippingSlice(

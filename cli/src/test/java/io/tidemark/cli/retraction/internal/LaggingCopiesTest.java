@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-class OldStandbysTest {
+class LaggingCopiesTest {
     private static final ByteString ORDERS = ByteString.copyFromUtf8("orders");
 
     @Test
@@ -21,16 +21,16 @@ class OldStandbysTest {
                 .setClusterId("west")
                 .setLink("dr");
 
-        assertThat(OldStandbys.warnings(recorded.build(), Map.of(ORDERS, "orders")))
+        assertThat(LaggingCopies.mirrors(recorded.build(), Map.of(ORDERS, "orders")))
                 .singleElement()
                 .satisfies(warning -> {
                     assertThat(warning.getCode()).isEqualTo("RETRACTIONS_DIFFER");
                     assertThat(warning.getMessage()).contains("dr of cluster west", "orders");
                 });
-        assertThat(OldStandbys.warnings(recorded.build(), Map.of(ByteString.EMPTY, "other")))
+        assertThat(LaggingCopies.mirrors(recorded.build(), Map.of(ByteString.EMPTY, "other")))
                 .isEmpty();
         recorded.setWallTimeMs(Duration.ofDays(7).toMillis());
-        assertThat(OldStandbys.warnings(recorded.build(), Map.of(ORDERS, "orders")))
+        assertThat(LaggingCopies.mirrors(recorded.build(), Map.of(ORDERS, "orders")))
                 .isEmpty();
     }
 }
