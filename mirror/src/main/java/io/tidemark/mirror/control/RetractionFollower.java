@@ -86,7 +86,8 @@ record RetractionFollower(TargetCluster target, MirrorSource source) {
 
     private long lastArrivalMs(TopicImage copy, int partition, long endOffset) {
         try {
-            long copiedEnd = target.read(copy, partition, BEYOND_ANY_LOG, 1).getHighWatermark();
+            long copiedEnd = target.read(copy, partition, startOffset(copy, partition), 1)
+                    .getHighWatermark();
             long offset = Math.min(endOffset, copiedEnd) - 1;
             return offset < 0
                     ? 0
