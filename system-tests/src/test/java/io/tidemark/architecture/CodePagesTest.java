@@ -37,7 +37,7 @@ class CodePagesTest {
             | warning | A risk, or a difference from the source, that may need action | 0 |
             | info | Advice, or a fact about the operation | 0 |
 
-            A plan starts with its losses and errors, and exits with 0 if it could run. A restore that cannot run exits with 1, and
+            A plan starts with its losses and errors, and exits with 0 if it could run. A restore or drill that is refused or fails exits with 1, and
             gives the reasons in the same form under `refusals`. These can also be `BACKUP_INCOMPLETE`, `OFFSETS_LOST`,
             `PATTERN_MATCHES_NOTHING` and `TOPIC_NOT_IN_BACKUP`. `backup run` lists the first 50 findings of each code and severity.
             """;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.catalog;
 
+import io.tidemark.text.internal.Warnings;
+import io.tidemark.v1.PlanWarning;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,7 @@ public final class BackupException extends RuntimeException {
 
     private final Kind kind;
     private final String[] subjects;
+    private final PlanWarning[] findings;
 
     public BackupException(Kind kind, String message) {
         this(kind, message, null);
@@ -45,6 +48,20 @@ public final class BackupException extends RuntimeException {
         super(message, cause);
         this.kind = kind;
         this.subjects = subjects.toArray(String[]::new);
+        this.findings = new PlanWarning[0];
+    }
+
+    /** A failure whose message consists of those of its findings. */
+    public BackupException(Kind kind, List<PlanWarning> findings, @Nullable Throwable cause) {
+        super(String.join(" ", Warnings.messages(findings)), cause);
+        this.kind = kind;
+        this.subjects = new String[0];
+        this.findings = findings.toArray(PlanWarning[]::new);
+    }
+
+    /** The reasons for which a restore has stopped, with their codes. Empty if the kind says all that is known. */
+    public List<PlanWarning> findings() {
+        return List.of(findings);
     }
 
     /** The partitions on which a backup has stalled, such as {@code orders-0}, or the filter that matches nothing. Otherwise empty. */

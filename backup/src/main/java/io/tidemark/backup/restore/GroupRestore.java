@@ -271,9 +271,12 @@ final class GroupRestore {
                 }
                 throw new BackupException(
                         BackupException.Kind.REFUSED,
-                        "Cannot " + e.getMessage()
-                                + ". Correct that, or set the group's configs yourself with 'tidemark group"
-                                + " alter', then resume the restore. The backup has " + new TreeMap<>(configs) + ".",
+                        List.of(WarningCode.GROUP_CONFIGS_REJECTED.of(
+                                group,
+                                "Cannot " + e.getMessage()
+                                        + ". Correct that, or set the group's configs yourself with 'tidemark group"
+                                        + " alter', then resume the restore. The backup has " + new TreeMap<>(configs)
+                                        + ".")),
                         e);
             }
         });

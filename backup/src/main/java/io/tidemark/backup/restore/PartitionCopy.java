@@ -10,6 +10,7 @@ import io.tidemark.client.transfer.ImportChunk;
 import io.tidemark.client.transfer.RawBatches;
 import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.record.RecordBatch;
+import io.tidemark.text.internal.WarningCode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -180,7 +181,10 @@ final class PartitionCopy {
     private BackupException mismatch(String difference) {
         return new BackupException(
                 BackupException.Kind.CORRUPT,
-                "The restored partition " + partition + " differs from the backup: " + difference + ". Delete topic "
-                        + partition.topic() + " and restore again.");
+                List.of(WarningCode.RESTORED_RECORDS_DIFFER.of(
+                        partition.toString(),
+                        "The restored partition " + partition + " differs from the backup: " + difference
+                                + ". Delete topic " + partition.topic() + " and restore again.")),
+                null);
     }
 }

@@ -20,6 +20,7 @@ import io.tidemark.backup.source.TopicIds;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.transfer.TransferPartition;
+import io.tidemark.text.internal.WarningCode;
 import io.tidemark.text.internal.Warnings;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.ListGroupConfigsResponse;
@@ -206,7 +207,7 @@ public final class Restore {
     /** Does everything except opening the topics to clients. */
     RestoreResult stage(RestoreProgress progress) {
         if (!plan.problems().isEmpty()) {
-            throw new BackupException(BackupException.Kind.REFUSED, String.join(" ", plan.problems()));
+            throw new BackupException(BackupException.Kind.REFUSED, plan.refusals(), null);
         }
         if (started) {
             throw new IllegalStateException("this restore has already run; prepare a new one to resume");
@@ -238,8 +239,12 @@ public final class Restore {
             if (!isRestored) {
                 throw new BackupException(
                         BackupException.Kind.FENCED,
-                        "The offsets of group " + group.getKey()
-                                + " differ from those just restored. Stop whatever changes this group, then resume the restore.");
+                        List.of(
+                                WarningCode.GROUP_CHANGED.of(
+                                        group.getKey(),
+                                        "The offsets of group " + group.getKey()
+                                                + " differ from those just restored. Stop whatever changes this group, then resume the restore.")),
+                        null);
             }
         }
         retractions.installLatest(plan.pending(), targetIds);

@@ -240,8 +240,7 @@ final class RestoredRetractions {
                 ByteString id = Objects.requireNonNull(targetIds.get(topic.sourceId()));
                 rows.forEach(row -> missing.add(row.toBuilder().setTopicId(id).build()));
             } else if (!hiding(rows).isEmpty()) {
-                throw new BackupException(
-                        BackupException.Kind.REFUSED, unsupported(topic).getMessage());
+                throw new BackupException(BackupException.Kind.REFUSED, List.of(unsupported(topic)), null);
             }
         }
         missing.removeIf(installed::contains);

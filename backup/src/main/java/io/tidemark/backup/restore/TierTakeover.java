@@ -261,10 +261,13 @@ final class TierTakeover {
                     || taken.getStartOffset() > Math.max(checked.getStartOffset(), copy.range.startOffset())) {
                 throw new BackupException(
                         BackupException.Kind.REFUSED,
-                        "The tier of " + copy.partition + " has changed since the restore was planned"
-                                + (taken.getObstacle().isEmpty()
-                                        ? ". Delete the topic and restore again."
-                                        : ": " + taken.getObstacle() + ". Repeat the command."));
+                        List.of(WarningCode.TIER_CHANGED.of(
+                                copy.partition.toString(),
+                                "The tier of " + copy.partition + " has changed since the restore was planned"
+                                        + (taken.getObstacle().isEmpty()
+                                                ? ". Delete the topic and restore again."
+                                                : ": " + taken.getObstacle() + ". Repeat the command."))),
+                        null);
             }
             bytes += taken.getSizeBytes();
             settle(copy, taken.getStartOffset(), taken.getEndOffset());

@@ -145,6 +145,11 @@ final class BackupRestore implements Callable<Integer> {
             RestoreResult result = run(restore);
             printer.result(result, MonotonicClock.nowMs() - startMs, !releasesHold);
             return PlanWarnings.exitCode(result.plan().findings());
+        } catch (BackupException | StoreException | TidemarkException e) {
+            if (common.output().isJson()) {
+                session.terminal().json(RestoreFailure.of(e));
+            }
+            throw e;
         }
     }
 

@@ -15,6 +15,7 @@ import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.backup.store.StoreException;
 import io.tidemark.cli.backup.BackupText;
 import io.tidemark.cli.backup.RestoreBar;
+import io.tidemark.cli.backup.RestoreFailure;
 import io.tidemark.cli.backup.RestoreSelection;
 import io.tidemark.cli.backup.SnapshotOptions;
 import io.tidemark.cli.terminal.ClusterOptions;
@@ -112,6 +113,11 @@ final class DrillRestore implements Callable<Integer> {
             Summary summary = summarize(run(drill, options), drill);
             print(summary);
             return summary.missedObjectives().isEmpty() ? PlanWarnings.exitCode(drill.findings()) : ExitCode.UNHEALTHY;
+        } catch (BackupException | StoreException | TidemarkException e) {
+            if (output.isJson()) {
+                session.terminal().json(RestoreFailure.of(e));
+            }
+            throw e;
         }
     }
 

@@ -69,6 +69,14 @@ class RestoreCommandsTest {
             assertThat(run(0, "doctor").out())
                     .contains("is backed up until", "passed a restore drill")
                     .doesNotContain("restore-drill.");
+            assertThat(run(1, "drill restore --repo %repo --replication-factor 2 -o json")
+                            .out())
+                    .containsSubsequence("refusals", "TOO_FEW_BROKERS", "error");
+            Files.createDirectory(directory.resolve("empty"));
+            for (String command : List.of("backup", "drill")) {
+                assertThat(run(1, command + " restore --repo %empty -o json").out())
+                        .containsSubsequence("refusals", "REPOSITORY_NOT_FOUND", "error");
+            }
             assertThat(run(1, restore + " --yes").err()).contains("orders already exists");
             assertThat(run(1, restore + " -o json").out())
                     .containsSubsequence("refusals", "TOPIC_EXISTS", "error", "orders");

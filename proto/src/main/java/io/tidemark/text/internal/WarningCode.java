@@ -339,6 +339,34 @@ public enum WarningCode {
     /** The indexes list an offset twice or out of order. Choose an earlier time, or use a copy of the repository. */
     INDEXES_INCONSISTENT(WARNING_SEVERITY_ERROR),
 
+    // ## Failures of a restore
+    /** The location is empty or holds something else. Check {@code --repo}. */
+    REPOSITORY_NOT_FOUND(WARNING_SEVERITY_ERROR),
+    /** A later release wrote the repository. Restore with that release. */
+    REPOSITORY_TOO_NEW(WARNING_SEVERITY_ERROR),
+    /** The passphrase is missing, wrong, or given for an unencrypted repository. */
+    WRONG_PASSPHRASE(WARNING_SEVERITY_ERROR),
+    /** An object is missing or corrupt. Run {@code backup verify}, and choose another time or a copy of the repository. */
+    REPOSITORY_CORRUPT(WARNING_SEVERITY_ERROR),
+    /** The store has failed a request. The subject is the cause, such as {@code DENIED} or {@code UNAVAILABLE}. */
+    STORE_FAILED(WARNING_SEVERITY_ERROR),
+    /** The cluster has failed a request. The subject is its [error code](error-codes.md). */
+    CLUSTER_FAILED(WARNING_SEVERITY_ERROR),
+    /** The restored partition does not match the backup. Delete the topic, and restore again. */
+    RESTORED_RECORDS_DIFFER(WARNING_SEVERITY_ERROR),
+    /** With {@code --from-tier}, the partition's tier has changed since the plan. */
+    TIER_CHANGED(WARNING_SEVERITY_ERROR),
+    /** Something changed the group's offsets during the restore. Stop it, and resume. */
+    GROUP_CHANGED(WARNING_SEVERITY_ERROR),
+    /** The cluster has refused a group's configs. Correct the cause or set them yourself, and resume. */
+    GROUP_CONFIGS_REJECTED(WARNING_SEVERITY_ERROR),
+    /** Restore fewer topics at a time, or pass {@code --skip-groups}. */
+    TOO_MANY_GROUP_OFFSETS(WARNING_SEVERITY_ERROR),
+    /** The command was stopped. Repeat it to resume. */
+    RESTORE_INTERRUPTED(WARNING_SEVERITY_ERROR),
+    /** Any other failure. Read the message. */
+    RESTORE_FAILED(WARNING_SEVERITY_ERROR),
+
     // ## What a backup lacks
     /** Records were deleted before the backup read them. Back up more often, or raise the topic's retention. */
     RECORDS_DELETED_UNREAD(WARNING_SEVERITY_ERROR),

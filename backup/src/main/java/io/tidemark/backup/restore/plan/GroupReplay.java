@@ -15,6 +15,7 @@ import io.tidemark.client.transfer.OffsetsLog;
 import io.tidemark.client.transfer.internal.OffsetReplay;
 import io.tidemark.record.BatchRecords;
 import io.tidemark.record.RecordView;
+import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.GroupOffsetKey;
 import io.tidemark.v1.GroupOffsetValue;
 import io.tidemark.v1.GroupRecordKey;
@@ -230,8 +231,10 @@ final class GroupReplay implements OffsetReplay.Offsets {
         if (bytes + 2L * ENTRY_BYTES * groups.size() > BYTES_MAX) {
             throw new BackupException(
                     BackupException.Kind.REFUSED,
-                    "The group offsets of these topics exceed the limit of " + (BYTES_MAX >> 20)
-                            + " MiB. Restore fewer topics at a time, or pass --skip-groups.");
+                    List.of(WarningCode.TOO_MANY_GROUP_OFFSETS.of(
+                            "The group offsets of these topics exceed the limit of " + (BYTES_MAX >> 20)
+                                    + " MiB. Restore fewer topics at a time, or pass --skip-groups.")),
+                    null);
         }
     }
 
