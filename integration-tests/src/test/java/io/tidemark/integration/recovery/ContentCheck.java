@@ -127,7 +127,7 @@ final class ContentCheck {
                         family.versions(partition).stream(),
                         reading.start() > world.causes.lostFrom(topic, partition)
                                 ? Stream.concat(Stream.of(known.entries()), family.versions(partition).stream())
-                                        .map(deleted -> spliced(deleted, reading.start(), current))
+                                        .map(deleted -> withDeletedRecords(deleted, reading.start(), current))
                                 : Stream.<List<Entry>>of())
                 .flatMap(logs -> logs)
                 .map(log -> before == null && topic.isDiverged() ? withoutRecordsBelow(reading.start(), log) : log)
@@ -138,10 +138,10 @@ final class ContentCheck {
     }
 
     /**
-     * A copy that holds no records continues after a rollback, whatever the source's terms say. {@link MirrorCheck} requires its
-     * report. It may have skipped the replaced records after the last check, so they can be in any log that existed.
+     * A copy that holds no records has none to lose in a rollback, and continues. All that it serves must be the source's current
+     * records; only the deleted ones below its start may be of an earlier log. {@link MirrorCheck} requires the link to report them.
      */
-    private static List<Entry> spliced(List<Entry> deleted, long start, List<Entry> log) {
+    private static List<Entry> withDeletedRecords(List<Entry> deleted, long start, List<Entry> log) {
         return IntStream.range(0, log.size())
                 .mapToObj(offset -> (offset < Math.min(start, deleted.size()) ? deleted : log).get(offset))
                 .toList();

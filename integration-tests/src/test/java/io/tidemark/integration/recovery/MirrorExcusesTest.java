@@ -94,6 +94,22 @@ class MirrorExcusesTest extends InventedWorld {
     }
 
     @Test
+    void aCopyThatContinuesAfterARollbackMustServeOneHistoryAndReportWhatItLacks() {
+        logs.get(0).subList(0, 2).forEach(entry -> entry.allowRemoval(0));
+        rollBackPartitionZero();
+        List<Entry> current = Stream.concat(logs.get(0).stream().limit(1), entries("new", 3).stream())
+                .toList();
+        put(Side.EAST, original, current, logs.get(1));
+        Reading whole = serving(logs.get(1), 0, 0, 1, 2);
+        assertReported(() -> read(serving(List.of(logs.get(0).get(2), current.get(3)), 2, 0, 1), whole));
+        assertReported(() -> read(serving(current, 3, 3), whole));
+
+        read(serving(current, 2, 2, 3), whole);
+        assertReported(() -> check.requireCaughtUp(link));
+        stop(0, EARLIER);
+    }
+
+    @Test
     void compactionExcusesOnlyReplacedRecords() {
         Reading compacted = serving(logs.get(0), 0, 0, 1, 2);
         compacted.records().remove(0);
