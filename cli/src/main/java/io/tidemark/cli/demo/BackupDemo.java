@@ -16,7 +16,6 @@ import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.metadata.ClientConfig;
-import io.tidemark.client.metadata.MonotonicClock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
@@ -25,13 +24,10 @@ import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.locks.LockSupport;
 
 /** {@code demo --scenario backup}: bad writes and a deletion, which replication copies faithfully and a restore undoes. */
 final class BackupDemo {
     private static final int BAD_RECORDS = 1_000;
-    private static final long BACKUP_LIMIT_MS = 120_000;
-    private static final long POLL_NANOS = 50_000_000;
 
     private final DemoPlan plan;
     private final Session session;
@@ -100,13 +96,9 @@ final class BackupDemo {
             try {
                 Before before = write();
                 long nowMs = System.currentTimeMillis();
-                long deadlineMs = MonotonicClock.nowMs() + BACKUP_LIMIT_MS;
-                while (backup.status().lastRestorableMs() < nowMs && !following.isDone()) {
-                    if (MonotonicClock.nowMs() > deadlineMs) {
-                        throw CommandException.failed("the backup did not catch up in " + BACKUP_LIMIT_MS + " ms");
-                    }
-                    LockSupport.parkNanos(POLL_NANOS);
-                }
+                DemoSteps.await(
+                        "the backup to catch up",
+                        () -> backup.status().lastRestorableMs() >= nowMs || following.isDone());
                 narrator.tell(
                         "backup",
                         BackupText.size(backup.status().readBytes()) + " stored as "

@@ -12,12 +12,9 @@ import io.tidemark.backup.store.ObjectStore;
 import io.tidemark.cli.backup.BackupText;
 import io.tidemark.cli.cluster.LocalCluster;
 import io.tidemark.cli.cluster.LocalNode;
-import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.MirrorAdmin;
-import io.tidemark.client.metadata.ClientConfig;
-import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.v1.MirrorDescription;
 import io.tidemark.v1.MirrorSpec;
 import java.io.IOException;
@@ -25,15 +22,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 
 /** {@code demo --scenario bank}: transfers between accounts survive a lost broker, a lost site and a restore, whole or not at all. */
 final class BankDemo {
     private static final String LINK = "bank";
     private static final int PAYMENTS_PER_PHASE = 1_000;
-    private static final long WAIT_LIMIT_MS = 120_000;
-    private static final long POLL_NANOS = 50_000_000;
 
     private final DemoPlan plan;
     private final Session session;
@@ -55,11 +48,11 @@ final class BankDemo {
     /** Returns the exit code. */
     int run(DemoCluster source) throws IOException {
         // The source binds its ports before the target chooses free ones.
-        Bank east = start("east", source.nodes());
+        Bank east = new Bank(session.clients(), DemoSteps.start(narrator, "east", source.nodes()), "");
         String restoredTo;
         try (DemoCluster target = DemoCluster.create(plan, session);
                 ObjectStore store = new DirectoryStore(source.directory().resolve("backup"))) {
-            Bank west = start("west", target.nodes());
+            Bank west = new Bank(session.clients(), DemoSteps.start(narrator, "west", target.nodes()), "");
             east.open(DemoPlan.REPLICATION_FACTOR);
             try (Admin admin = session.clients().admin(west.config())) {
                 admin.mirrors()
@@ -87,16 +80,6 @@ final class BankDemo {
                 "see the audits above.");
     }
 
-    private Bank start(String site, LocalCluster nodes) throws IOException {
-        narrator.tell(
-                site,
-                "starting " + DemoPlan.NODE_COUNT + " nodes at "
-                        + nodes.layout().bootstrap());
-        nodes.startAll();
-        nodes.awaitReady();
-        return new Bank(session.clients(), ClientConfig.of(nodes.layout().bootstrap()), "");
-    }
-
     /** Returns a random time at which the tellers were working, and that the backup covers. */
     private Point loseBrokerAndSite(LocalCluster nodes, Bank east, MirrorAdmin mirrors, ObjectStore store)
             throws IOException {
@@ -113,7 +96,7 @@ final class BankDemo {
         nodes.awaitReady();
         try (Tellers tellers = new Tellers(east)) {
             long timeMs = backUp(east, store, tellers);
-            await("the mirror to catch up", () -> isCaughtUp(mirrors, timeMs));
+            DemoSteps.await("the mirror to catch up", () -> isCaughtUp(mirrors, timeMs));
             nodes.kill(nodes.layout().nodes());
             narrator.tell("kill -9", "every node of east, under load");
             return new Point(timeMs, before + tellers.acknowledgedBefore(timeMs), before + tellers.begunBy(timeMs));
@@ -172,15 +155,5 @@ final class BankDemo {
         audits.put(after, audit);
         narrator.tell("audit", audit.line());
         return audit.payments();
-    }
-
-    static void await(String goal, BooleanSupplier condition) {
-        long deadlineMs = MonotonicClock.nowMs() + WAIT_LIMIT_MS;
-        while (!condition.getAsBoolean()) {
-            if (MonotonicClock.nowMs() > deadlineMs) {
-                throw CommandException.failed("timed out waiting for " + goal);
-            }
-            LockSupport.parkNanos(POLL_NANOS);
-        }
     }
 }

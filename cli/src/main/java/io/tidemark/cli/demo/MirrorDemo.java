@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.demo;
 
-import io.tidemark.cli.cluster.LocalCluster;
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.trial.TrialPlan;
 import io.tidemark.client.admin.Admin;
-import io.tidemark.client.metadata.ClientConfig;
 import java.io.IOException;
 
 /** Starts two clusters, and keeps a Kafka application running while the writes move between them. */
@@ -19,9 +17,9 @@ record MirrorDemo(DemoPlan plan, Session session, Narrator narrator) {
             throw CommandException.usage("--scenario mirror needs --records of at most " + TrialPlan.RECORDS_MAX);
         }
         // The first cluster binds its ports before the second chooses free ones.
-        try (Admin eastAdmin = start("east", east.nodes());
+        try (Admin eastAdmin = session.clients().admin(DemoSteps.start(narrator, "east", east.nodes()));
                 DemoCluster west = DemoCluster.create(plan, session);
-                Admin westAdmin = start("west", west.nodes())) {
+                Admin westAdmin = session.clients().admin(DemoSteps.start(narrator, "west", west.nodes()))) {
             SwitchReport report = new SwitchRun(
                             plan,
                             session,
@@ -40,15 +38,5 @@ record MirrorDemo(DemoPlan plan, Session session, Narrator narrator) {
             }
             return report.passed() ? ExitCode.OK : ExitCode.ERROR;
         }
-    }
-
-    private Admin start(String side, LocalCluster nodes) throws IOException {
-        narrator.tell(
-                side,
-                "starting " + DemoPlan.NODE_COUNT + " nodes at "
-                        + nodes.layout().bootstrap());
-        nodes.startAll();
-        nodes.awaitReady();
-        return session.clients().admin(ClientConfig.of(nodes.layout().bootstrap()));
     }
 }

@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.demo;
 
-import io.tidemark.cli.cluster.LocalCluster;
 import io.tidemark.cli.demo.Shop.Seen;
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.Home;
 import io.tidemark.cli.terminal.JavaCommandLine;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.client.admin.Admin;
-import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.text.Times;
 import io.tidemark.v1.MirrorDescription;
@@ -23,14 +21,11 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** {@code demo --scenario retract}: one producer writes garbage among good records, and one command hides it while the clients run. */
 final class RetractDemo {
     private static final String LINK = "standby";
-    private static final long WAIT_LIMIT_MS = 120_000;
-    private static final long POLL_NANOS = 50_000_000;
 
     /** The faulty producer writes after each of this many good records. It has no factor in common with the partitions. */
     private static final int BAD_EVERY = 7;
@@ -59,9 +54,9 @@ final class RetractDemo {
     int run(DemoCluster east) throws IOException {
         Report report;
         // The first cluster binds its ports before the second chooses free ones.
-        try (Admin eastAdmin = start("east", east.nodes());
+        try (Admin eastAdmin = session.clients().admin(DemoSteps.start(narrator, "east", east.nodes()));
                 DemoCluster west = DemoCluster.create(plan, session);
-                Admin westAdmin = start("west", west.nodes())) {
+                Admin westAdmin = session.clients().admin(DemoSteps.start(narrator, "west", west.nodes()))) {
             String source = east.nodes().layout().bootstrap();
             new DemoTopic(eastAdmin).create();
             narrator.tell("mirror", "tidemark mirror create " + LINK + " --source " + source);
@@ -75,7 +70,7 @@ final class RetractDemo {
             try (Shop shop = new Shop(source);
                     InputFile input = new InputFile(plan.input())) {
                 Seen before = repair(east, shop, input);
-                await("the standby", () -> hasAll(westAdmin.mirrors().describe(LINK)));
+                DemoSteps.await("the standby", () -> hasAll(westAdmin.mirrors().describe(LINK)));
                 report = check(shop, before, source, west.nodes().layout().bootstrap());
             }
             if (plan.keepsFiles()) {
@@ -125,7 +120,7 @@ final class RetractDemo {
         Process command = launch(words, source, said);
         try {
             write(shop, input, plan.recordCount(), false);
-            await("the retraction", () -> !command.isAlive());
+            DemoSteps.await("the retraction", () -> !command.isAlive());
         } finally {
             command.destroyForcibly();
         }
@@ -167,13 +162,13 @@ final class RetractDemo {
     private Report check(Shop shop, Seen before, String source, String target) {
         Seen after = Shop.readAll(source);
         narrator.tell("east", "a new consumer gets " + describe(after));
-        long deadlineMs = MonotonicClock.nowMs() + WAIT_LIMIT_MS;
+        long deadlineMs = MonotonicClock.nowMs() + DemoSteps.WAIT_LIMIT_MS;
         Seen standby;
         do {
             standby = Shop.readAll(target);
         } while (!standby.equals(after) && MonotonicClock.nowMs() < deadlineMs);
         narrator.tell("west", "a new consumer gets " + describe(standby));
-        await("the group", () -> shop.followed().good() >= written);
+        DemoSteps.await("the group", () -> shop.followed().good() >= written);
         Seen running = shop.followed();
         narrator.tell(
                 "group",
@@ -189,26 +184,6 @@ final class RetractDemo {
                         .mapToLong(MirrorPartitionStatus::getEndOffset)
                         .sum()
                 == written + badRecords;
-    }
-
-    private Admin start(String side, LocalCluster nodes) throws IOException {
-        narrator.tell(
-                side,
-                "starting " + DemoPlan.NODE_COUNT + " nodes at "
-                        + nodes.layout().bootstrap());
-        nodes.startAll();
-        nodes.awaitReady();
-        return session.clients().admin(ClientConfig.of(nodes.layout().bootstrap()));
-    }
-
-    private static void await(String goal, BooleanSupplier condition) {
-        long deadlineMs = MonotonicClock.nowMs() + WAIT_LIMIT_MS;
-        while (!condition.getAsBoolean()) {
-            if (MonotonicClock.nowMs() > deadlineMs || Thread.currentThread().isInterrupted()) {
-                throw CommandException.failed("gave up waiting for " + goal);
-            }
-            LockSupport.parkNanos(POLL_NANOS);
-        }
     }
 
     private static String describe(Seen seen) {

@@ -10,7 +10,6 @@ import io.tidemark.cli.verify.DeliveryProof;
 import io.tidemark.cli.verify.Ledger;
 import io.tidemark.cli.verify.PacedWriter;
 import io.tidemark.cli.verify.ProofReader;
-import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.metadata.ClientConfig;
@@ -28,8 +27,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 
 /** {@code demo --scenario tier}: a topic far larger than its nodes keep on disk outlives one of them, which is replaced at once. */
@@ -42,7 +39,6 @@ final class TierDemo {
     private static final int LOCAL_SHARE = 8;
 
     private static final Duration LIMIT = Duration.ofMinutes(2);
-    private static final long POLL_NANOS = 100_000_000;
 
     private final DemoPlan plan;
     private final Session session;
@@ -144,7 +140,8 @@ final class TierDemo {
 
     private Report loseNode(Admin admin, long writtenBytes) throws IOException {
         DemoTopic topic = new DemoTopic(admin);
-        await("the nodes to delete what they uploaded", () -> mostLocalBytes(admin) < writtenBytes / LOCAL_SHARE);
+        DemoSteps.await(
+                "the nodes to delete what they uploaded", () -> mostLocalBytes(admin) < writtenBytes / LOCAL_SHARE);
         long localBytes = mostLocalBytes(admin);
         int nodeId = topic.describe().getPartitions(0).getLeader();
         long remoteBytes = sum(
@@ -158,20 +155,20 @@ final class TierDemo {
         LocalNode node = nodes.layout().node(nodeId);
         nodes.replaceDisk(node);
         narrator.tell("kill -9", "node " + nodeId + ", and its disk is erased");
-        await("new leaders", () -> topic.describe().getPartitionsList().stream()
+        DemoSteps.await("new leaders", () -> topic.describe().getPartitionsList().stream()
                 .allMatch(each -> each.getLeader() >= 0 && !each.getIsrList().contains(nodeId)));
         DeliveryProof.Verdict withoutNode = read("from the other two nodes");
 
         long startNanos = System.nanoTime();
         nodes.start(node);
-        await("all replicas to be in sync", () -> DemoTopic.isWhole(topic.describe()));
+        DemoSteps.await("all replicas to be in sync", () -> DemoTopic.isWhole(topic.describe()));
         long rejoinNanos = System.nanoTime() - startNanos;
         long copiedBytes = sum(admin, nodeId, ReplicaDescription::getSizeBytes);
         narrator.tell(
                 "replace",
                 "node " + nodeId + " started empty, copied " + BackupText.size(copiedBytes) + " and was in sync after "
                         + DemoRun.seconds(rejoinNanos));
-        await("node " + nodeId + " to lead again", () -> leadsAgain(admin, topic, nodeId));
+        DemoSteps.await("node " + nodeId + " to lead again", () -> leadsAgain(admin, topic, nodeId));
         DeliveryProof.Verdict after = read("with node " + nodeId + " as a leader");
         return new Report(
                 withoutNode.isProven() && after.isProven() && copiedBytes < writtenBytes / LOCAL_SHARE,
@@ -225,22 +222,5 @@ final class TierDemo {
                 .flatMap(broker -> admin.describeReplicas(broker, List.of(DemoPlan.TOPIC)).getReplicasList().stream())
                 .mapToLong(figure)
                 .sum();
-    }
-
-    /** Requests fail while a node is away, so they are repeated until the limit. */
-    private static void await(String what, BooleanSupplier condition) {
-        long deadlineNanos = System.nanoTime() + LIMIT.toNanos();
-        String problem = "";
-        while (System.nanoTime() - deadlineNanos < 0) {
-            try {
-                if (condition.getAsBoolean()) {
-                    return;
-                }
-            } catch (TidemarkException e) {
-                problem = ": " + e.getMessage();
-            }
-            LockSupport.parkNanos(POLL_NANOS);
-        }
-        throw CommandException.failed("timed out after " + LIMIT.toSeconds() + " s waiting for " + what + problem);
     }
 }

@@ -100,7 +100,7 @@ final class TwoSitesDemo {
         narrator.tell("restart", "east returns and catches up");
         nodes.startAll();
         nodes.awaitReady();
-        BankDemo.await("east to catch up", () -> problems().isEmpty());
+        DemoSteps.await("east to catch up", () -> problems().isEmpty());
         Tellers tellers = tellers();
         try (tellers) {
             tellers.book(PAYMENTS_PER_PHASE, narrator);
