@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.diagnostics;
 
+import io.tidemark.text.internal.Names;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.PartitionRecord;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /** Names an absent site once, in place of a finding for each partition whose only problem is that absence. Pure. */
 final class SiteHealth {
@@ -97,9 +97,7 @@ final class SiteHealth {
     private static String describe(List<Resource> partitions) {
         SortedSet<String> topics = new TreeSet<>();
         partitions.forEach(partition -> topics.add(String.valueOf(partition.topic())));
-        return partitions.size() + " partition(s) of "
-                + topics.stream().limit(NAMED_MAX).collect(Collectors.joining(", "))
-                + (topics.size() > NAMED_MAX ? " and " + (topics.size() - NAMED_MAX) + " more" : "");
+        return partitions.size() + " partition(s) of " + Names.some(topics, NAMED_MAX);
     }
 
     private void add(FindingCode code, String message, String remedy) {

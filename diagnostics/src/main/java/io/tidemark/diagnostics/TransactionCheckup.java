@@ -3,6 +3,7 @@ package io.tidemark.diagnostics;
 
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.text.internal.Names;
 import io.tidemark.v1.ListTransactionsRequest;
 import io.tidemark.v1.PartitionRecord;
 import io.tidemark.v1.TopicDescription;
@@ -80,12 +81,10 @@ final class TransactionCheckup {
     }
 
     private static Finding lessDurable(List<String> safer, Durability needed) {
-        List<String> named = safer.stream().sorted().limit(NAMED_MAX).toList();
         return new Finding(
                 FindingCode.TRANSACTION_STATE_LESS_DURABLE,
                 Resource.topic(ReservedNames.TRANSACTION_TOPIC),
-                "is less durable than " + String.join(", ", named)
-                        + (safer.size() > named.size() ? " and " + (safer.size() - named.size()) + " more" : "")
+                "is less durable than " + Names.some(safer.stream().sorted().toList(), NAMED_MAX)
                         + ": a failure that their records survive can lose a transaction's outcome",
                 "if they are written in transactions, run 'tidemark topic alter " + ReservedNames.TRANSACTION_TOPIC
                         + "' to give it "

@@ -32,6 +32,7 @@ import io.tidemark.metadata.image.TableChanges;
 import io.tidemark.metadata.image.Tables;
 import io.tidemark.record.ArrivalStamp;
 import io.tidemark.record.internal.StoredTimes;
+import io.tidemark.text.internal.Names;
 import io.tidemark.wire.ReservedNames;
 import io.tidemark.wire.internal.LogForks;
 import io.tidemark.wire.internal.OffsetGaps;
@@ -246,6 +247,7 @@ class ArchitectureTest {
                             "java..",
                             "org.jspecify..")
                     .or(equivalentTo(ReservedNames.class))
+                    .or(equivalentTo(Names.class))
                     .or(equivalentTo(StoredTimes.class)));
 
     @ArchTest

@@ -3,6 +3,7 @@ package io.tidemark.client.admin;
 
 import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
+import io.tidemark.client.internal.RegisteredBrokers;
 import io.tidemark.client.metadata.AnyNodeCalls;
 import io.tidemark.client.metadata.AnyNodeCalls.Question;
 import io.tidemark.client.metadata.CallFault;
@@ -11,11 +12,8 @@ import io.tidemark.client.metadata.Lane;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.client.metadata.NodeAddress;
 import io.tidemark.client.metadata.UnaryCall;
-import io.tidemark.v1.AdminServiceGrpc;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.DeadLetterProblem;
-import io.tidemark.v1.DescribeClusterRequest;
-import io.tidemark.v1.DescribeClusterResponse;
 import io.tidemark.v1.DescribeSharePartitionsRequest;
 import io.tidemark.v1.DescribeSharePartitionsResponse;
 import io.tidemark.v1.ErrorCode;
@@ -33,18 +31,8 @@ record EveryBroker(AnyNodeCalls anyNode, Connections connections, int timeoutMs)
 
     /** @param listing its description names the items, such as "groups" */
     <Q, R> List<R> ask(Question<Q, R> listing, Function<R, String> messageOf) {
-        DescribeClusterResponse cluster = anyNode.ask(
-                        new Question<>(
-                                "describe the cluster",
-                                AdminServiceGrpc.getDescribeClusterMethod(),
-                                DescribeClusterRequest.getDefaultInstance(),
-                                answer -> answer.getStarting() || answer.getBrokersCount() == 0
-                                        ? ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE
-                                        : ErrorCode.ERROR_CODE_UNSPECIFIED),
-                        timeoutMs)
-                .value();
         // A fenced broker leads nothing, and so coordinates nothing.
-        return cluster.getBrokersList().stream()
+        return RegisteredBrokers.of(anyNode, "describe the cluster", timeoutMs).stream()
                 .filter(broker -> !broker.getFenced())
                 .map(broker -> ask(broker, listing, messageOf))
                 .toList();

@@ -18,7 +18,6 @@ import io.tidemark.v1.AdminServiceGrpc;
 import io.tidemark.v1.BrokerDescription;
 import io.tidemark.v1.ChangeRetractionsRequest;
 import io.tidemark.v1.ChangeRetractionsResponse;
-import io.tidemark.v1.DescribeClusterRequest;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.ListRetractionsRequest;
 import io.tidemark.v1.ListRetractionsResponse;
@@ -152,17 +151,8 @@ public final class RetractionClient implements AutoCloseable {
 
     /** The fenced or the unfenced brokers that have not shown this index. A decommissioned one has no records. */
     private List<Integer> behind(long index, boolean fenced) {
-        List<BrokerDescription> brokers = calls.ask(
-                        new Question<>(
-                                "confirm the stored change of retractions",
-                                AdminServiceGrpc.getDescribeClusterMethod(),
-                                DescribeClusterRequest.getDefaultInstance(),
-                                cluster -> cluster.getStarting() || cluster.getBrokersCount() == 0
-                                        ? ErrorCode.ERROR_CODE_QUORUM_UNAVAILABLE
-                                        : ErrorCode.ERROR_CODE_UNSPECIFIED),
-                        timeoutMs)
-                .value()
-                .getBrokersList();
+        List<BrokerDescription> brokers =
+                RegisteredBrokers.of(calls, "confirm the stored change of retractions", timeoutMs);
         Map<Integer, CompletableFuture<Boolean>> polls = new TreeMap<>();
         brokers.stream()
                 .filter(broker -> broker.getFenced() == fenced && !(fenced && broker.getDecommissioned()))

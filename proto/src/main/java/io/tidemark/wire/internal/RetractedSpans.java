@@ -61,18 +61,9 @@ public final class RetractedSpans {
 
     /** The row without the offsets from each partition's end on. If that changes it, it is the next version, and may have no span. */
     public static Retraction below(Retraction row, IntToLongFunction endOffsets) {
-        List<RetractedSpan> spans = row.getSpansList().stream()
-                .map(span -> span.toBuilder()
-                        .setEndOffset(Math.min(span.getEndOffset(), endOffsets.applyAsLong(span.getPartition())))
-                        .build())
-                .filter(span -> span.getStartOffset() < span.getEndOffset())
-                .toList();
-        return row.getReinstated() || spans.equals(row.getSpansList())
+        Retraction cut = RetractionParts.below(row, endOffsets);
+        return row.getReinstated() || cut.equals(row)
                 ? row
-                : row.toBuilder()
-                        .setVersion(row.getVersion() + 1)
-                        .clearSpans()
-                        .addAllSpans(spans)
-                        .build();
+                : cut.toBuilder().setVersion(row.getVersion() + 1).build();
     }
 }
