@@ -33,9 +33,6 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -44,31 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A failback that truncates the old source keeps its tail, and never joins two histories. */
 @Tag("full")
 @Timeout(300)
-class IncrementalFailbackTest {
-    private static LinkSite east;
-    private static LinkSite west;
-
-    @BeforeAll
-    static void start() {
-        east = new LinkSite(1);
-        west = new LinkSite(1);
-    }
-
-    @AfterEach
-    void deleteLinks() {
-        east.deleteLinks();
-        west.deleteLinks();
-    }
-
-    @AfterAll
-    static void stop() {
-        try {
-            west.close();
-        } finally {
-            east.close();
-        }
-    }
-
+class IncrementalFailbackTest extends TwoLinkSites {
     @Test
     void theTailIsKeptAndGroupsConsumersAndBackupsLeaveIt() {
         mirror(east, "orders");

@@ -25,9 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,31 +32,7 @@ import org.junit.jupiter.api.Timeout;
 /** Links between two single-node clusters, through the public API. */
 @Timeout(120)
 @Tag("ci")
-class LinkPatternsTest {
-    private static LinkSite east;
-    private static LinkSite west;
-
-    @BeforeAll
-    static void start() {
-        east = new LinkSite(1);
-        west = new LinkSite(1);
-    }
-
-    @AfterEach
-    void deleteLinks() {
-        east.deleteLinks();
-        west.deleteLinks();
-    }
-
-    @AfterAll
-    static void stop() {
-        try {
-            west.close();
-        } finally {
-            east.close();
-        }
-    }
-
+class LinkPatternsTest extends TwoLinkSites {
     @Test
     void activePassiveFailsOverFailsBackAndSwitchesBack() {
         east.create("orders", "a", "b");

@@ -30,9 +30,6 @@ import io.tidemark.v1.SwitchMirrorRequest;
 import io.tidemark.v1.TopicAlteration;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,31 +37,7 @@ import org.junit.jupiter.api.Timeout;
 /** A switch leaves no selected topic behind, touches no other, and can be aborted. */
 @Tag("full")
 @Timeout(180)
-class SwitchSafetyTest {
-    private static LinkSite east;
-    private static LinkSite west;
-
-    @BeforeAll
-    static void start() {
-        east = new LinkSite(1);
-        west = new LinkSite(1);
-    }
-
-    @AfterEach
-    void deleteLinks() {
-        east.deleteLinks();
-        west.deleteLinks();
-    }
-
-    @AfterAll
-    static void stop() {
-        try {
-            west.close();
-        } finally {
-            east.close();
-        }
-    }
-
+class SwitchSafetyTest extends TwoLinkSites {
     @Test
     void aTopicThatWasNeverCopiedIsFencedAndListedByTheFailback() {
         mirror("orders");

@@ -83,7 +83,7 @@ class GrayFailureSimulationTest {
 
     private Simulation.Outcome run(List<Fault> faults) {
         SimulationConfig config = new SimulationConfig(
-                3, 1, 3, 2, true, false, 10_000, 1_500, 20_000, -1, -1, END_MS, 0, 64, false, false, false);
+                3, 1, 3, 2, true, false, 10_000, 1_500, 20_000, -1, -1, END_MS, 0, 64, false, false, false, false);
         Simulation.Outcome outcome = Simulation.observe(1, config, new FaultPlan(faults), stage -> {
             for (long atMs = FAULT_AT_MS; atMs <= END_MS; atMs += SAMPLE_MS) {
                 stage.world().after(atMs * 1000, null, World.CLIENT, () -> sample(stage));

@@ -85,6 +85,7 @@ final class TieredCluster {
                         512,
                         false,
                         false,
+                        false,
                         false),
                 new FaultPlan(List.of()));
         tier = new SimTier(stage, paceMs);

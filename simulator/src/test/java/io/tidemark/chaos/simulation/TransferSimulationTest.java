@@ -24,7 +24,7 @@ class TransferSimulationTest {
                 .map(Fault::parse)
                 .toList());
         SimulationConfig config = new SimulationConfig(
-                3, 1, 1, 2, false, false, 2_000, 900, 5_000, -1, -1, 9_000, 0, 64, false, false, false);
+                3, 1, 1, 2, false, false, 2_000, 900, 5_000, -1, -1, 9_000, 0, 64, false, false, false, false);
         Simulation.Outcome outcome = Simulation.observe(Simulation.TRANSFER_EVERY, config, plan, stage -> {
             var unused = new SimArchiver(stage, SimNetwork.FIRST_CLIENT + 70, "topic0", true);
         });

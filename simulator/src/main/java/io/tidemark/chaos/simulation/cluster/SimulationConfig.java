@@ -43,46 +43,6 @@ public record SimulationConfig(
         boolean swarm,
         boolean transactions) {
 
-    /** Without transactions. */
-    public SimulationConfig(
-            int brokers,
-            int topics,
-            int partitions,
-            int minIsr,
-            boolean flushed,
-            boolean unclean,
-            long lagMaxMs,
-            int leaseMs,
-            long segmentBytes,
-            long retentionMs,
-            long retentionBytes,
-            long faultsMs,
-            int faults,
-            int requestCapacity,
-            boolean forgets,
-            boolean waits,
-            boolean swarm) {
-        this(
-                brokers,
-                topics,
-                partitions,
-                minIsr,
-                flushed,
-                unclean,
-                lagMaxMs,
-                leaseMs,
-                segmentBytes,
-                retentionMs,
-                retentionBytes,
-                faultsMs,
-                faults,
-                requestCapacity,
-                forgets,
-                waits,
-                swarm,
-                false);
-    }
-
     /** The same parameters for a cluster without coordinators. */
     public SimulationConfig withoutTransactions() {
         return new SimulationConfig(
@@ -102,7 +62,8 @@ public record SimulationConfig(
                 requestCapacity,
                 forgets,
                 waits,
-                swarm);
+                swarm,
+                false);
     }
 
     /** The common schedule. */
@@ -127,7 +88,8 @@ public record SimulationConfig(
                 prng.chance(0.2) ? (int) prng.between(3, 8) : 64,
                 prng.chance(0.04),
                 prng.chance(0.1),
-                swarm);
+                swarm,
+                false);
     }
 
     /** A transaction needs several partitions at once, so these runs have fewer faults per second. They are also shorter. */

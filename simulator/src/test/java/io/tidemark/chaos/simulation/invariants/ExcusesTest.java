@@ -36,8 +36,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("ci")
 class ExcusesTest {
-    private static final SimulationConfig CONFIG =
-            new SimulationConfig(3, 2, 1, 1, false, true, 600, 450, 5_000, -1, -1, 6_000, 0, 64, false, false, false);
+    private static final SimulationConfig CONFIG = new SimulationConfig(
+            3, 2, 1, 1, false, true, 600, 450, 5_000, -1, -1, 6_000, 0, 64, false, false, false, false);
     private static final String EXCUSED = "nothing is reported";
     private static final String READS = "I6 I7 reads show committed records";
     private static final String ACKS = "I5 what is acknowledged is committed";
