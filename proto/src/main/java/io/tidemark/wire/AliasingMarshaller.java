@@ -46,7 +46,8 @@ public final class AliasingMarshaller<M> implements MethodDescriptor.PrototypeMa
                 .build();
     }
 
-    /** A service whose requests and responses are parsed with aliasing. */
+    /** @deprecated use {@link #aliasing(MethodDescriptor)} for each method */
+    @Deprecated(since = "0.5.0")
     public static ServerServiceDefinition aliasing(ServerServiceDefinition service) {
         return mapMethods(service, method -> aliasing(method));
     }

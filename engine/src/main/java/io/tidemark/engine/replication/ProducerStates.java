@@ -74,7 +74,8 @@ public final class ProducerStates {
             this(producerId, producerEpoch, batches, lastArrivalMs, UNKNOWN_TIME);
         }
 
-        /** A producer whose times are unknown. */
+        /** @deprecated use the constructor with all components */
+        @Deprecated(since = "0.5.0")
         public Snapshot(long producerId, short producerEpoch, List<Batch> batches) {
             this(producerId, producerEpoch, batches, UNKNOWN_TIME);
         }

@@ -49,7 +49,8 @@ public interface KafkaCall {
      */
     void overlap();
 
-    /** Returns null, because the listener receives every request on the heap. It exists for compatibility. */
+    /** @deprecated returns null, because the listener receives every request on the heap */
+    @Deprecated(since = "0.5.0")
     default @Nullable PooledBytes pooledFrame() {
         return null;
     }
