@@ -18,6 +18,7 @@ import picocli.CommandLine.Command;
             ReportCommand.class,
             BackupBenchmark.class,
             MirrorCommand.class,
+            SitesCommand.class,
             DevStart.class
         })
 public final class BenchmarksMain {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A cluster of three nodes on loopback as the load sees it. One thread at a time, but producers and consumers have their
+ * A cluster on this machine as the load sees it. One thread at a time, but producers and consumers have their
  * own rules.
  */
 public interface LogSystem extends AutoCloseable {

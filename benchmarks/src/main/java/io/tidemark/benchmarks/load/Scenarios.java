@@ -46,6 +46,16 @@ public final class Scenarios {
         return named(List.of(name)).get(0).timing();
     }
 
+    /** The latency of a light load, for a cluster across two sites. */
+    public static Scenario latencyAcrossSites() {
+        return new LatencyScenario("site-latency", 200, false);
+    }
+
+    /** The throughput of one partition with large batches, for a cluster across two sites. */
+    public static Scenario throughputAcrossSites() {
+        return new MultiClientScenario("site-throughput", 1, 0, 1, ProducerSettings.tuned(256 * KIB, "none"));
+    }
+
     private static Map<String, Scenario> all() {
         Map<String, Scenario> all = new LinkedHashMap<>();
         Stream.of(loads(), features(), restarts())

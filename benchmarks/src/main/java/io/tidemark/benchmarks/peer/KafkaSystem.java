@@ -14,13 +14,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -35,7 +35,7 @@ final class KafkaSystem implements LogSystem {
     private static final String SERVER_PROPERTIES = "server.properties";
 
     private final String name;
-    private final int nodeCount;
+    private final List<Machine> machines;
     private final SystemOptions options;
     private final KafkaTimeouts timeouts;
     private final KafkaLibraries libraries;
@@ -51,25 +51,25 @@ final class KafkaSystem implements LogSystem {
             KafkaTimeouts timeouts,
             KafkaLibraries libraries,
             NodeProcesses processes,
-            int nodeCount)
+            List<Machine> machines)
             throws IOException {
         this.name = name;
-        this.nodeCount = nodeCount;
-        this.ports = FreePorts.take(nodeCount * 2);
+        this.machines = machines;
+        this.ports = FreePorts.take(machines.size() * 2);
         this.options = options;
         this.timeouts = timeouts;
         this.libraries = libraries;
         this.processes = processes;
-        this.encryption = Encryption.of(name.endsWith("-tls"), processes.directory(), nodeCount);
+        this.encryption = Encryption.of(name.endsWith("-tls"), processes.directory(), machines.size());
         this.store = SlowStore.create(options.setup(), processes.directory());
     }
 
-    static KafkaSystem open(String name, SystemOptions options, KafkaTimeouts timeouts, int nodeCount)
+    static KafkaSystem open(String name, SystemOptions options, KafkaTimeouts timeouts, List<Machine> machines)
             throws IOException, InterruptedException {
         KafkaLibraries libraries = KafkaLibraries.fetchBroker(options.setup().kafka());
         Path directory = Files.createTempDirectory(options.workDirectory(), name + "-");
         KafkaSystem system =
-                new KafkaSystem(name, options, timeouts, libraries, new NodeProcesses(directory), nodeCount);
+                new KafkaSystem(name, options, timeouts, libraries, new NodeProcesses(directory, machines), machines);
         Map<String, String> tiering = system.store.isEmpty()
                 ? Map.of()
                 : system.store
@@ -79,7 +79,7 @@ final class KafkaSystem implements LogSystem {
                                         options.setup().kafka().version()),
                                 directory);
         String clusterId = Uuid.randomUuid().toString();
-        for (int nodeId = 1; nodeId <= nodeCount; nodeId++) {
+        for (int nodeId = 1; nodeId <= machines.size(); nodeId++) {
             Path file = system.processes.directory(nodeId).resolve(SERVER_PROPERTIES);
             Files.writeString(file, system.properties(nodeId, tiering));
             List<String> format = new ArrayList<>(libraries.java(List.of("-XX:TieredStopAtLevel=1")));
@@ -96,7 +96,7 @@ final class KafkaSystem implements LogSystem {
 
     @Override
     public void start() throws IOException {
-        for (int nodeId = 1; nodeId <= nodeCount; nodeId++) {
+        for (int nodeId = 1; nodeId <= machines.size(); nodeId++) {
             if (processes.isRunning(nodeId)) {
                 continue;
             }
@@ -111,17 +111,35 @@ final class KafkaSystem implements LogSystem {
     @Override
     public void createTopic(TopicSpec topic, Duration limit) throws InterruptedException {
         Map<String, String> configs = new TreeMap<>(topic.configs());
-        configs.put("min.insync.replicas", nodeCount == 1 ? "1" : TopicSpec.MIN_IN_SYNC);
+        configs.put("min.insync.replicas", machines.size() == 1 ? "1" : TopicSpec.MIN_IN_SYNC);
         configs.put("max.message.bytes", String.valueOf(TopicSpec.MAX_BATCH_BYTES));
         if (topic.isFlushed()) {
             configs.put("flush.messages", "1");
         }
-        NewTopic wanted = new NewTopic(topic.name(), topic.partitionCount(), (short) nodeCount).configs(configs);
+        NewTopic wanted = placed(topic).configs(configs);
         Waiting.until("topic " + topic.name(), limit, () -> {
             processes.requireAlive();
             return isCreated(wanted);
         });
         Waiting.until("a whole topic " + topic.name(), limit, () -> isWhole(topic));
+    }
+
+    /** Kafka has no primary rack, so an assignment makes the first rack's brokers lead in turn. */
+    private NewTopic placed(TopicSpec topic) {
+        List<Integer> brokers = Machine.brokers(machines);
+        String primary = machines.get(0).rack();
+        if (primary.isEmpty()) {
+            return new NewTopic(topic.name(), topic.partitionCount(), (short) brokers.size());
+        }
+        int leaders = (int)
+                machines.stream().filter(each -> each.rack().equals(primary)).count();
+        Map<Integer, List<Integer>> assignment = new TreeMap<>();
+        for (int partition = 0; partition < topic.partitionCount(); partition++) {
+            List<Integer> replicas = new ArrayList<>(brokers);
+            Collections.swap(replicas, 0, partition % leaders);
+            assignment.put(partition, replicas);
+        }
+        return new NewTopic(topic.name(), assignment);
     }
 
     private boolean isCreated(NewTopic wanted) throws InterruptedException, ExecutionException {
@@ -211,12 +229,12 @@ final class KafkaSystem implements LogSystem {
 
     @Override
     public LogSystem sibling(String heap) throws IOException, InterruptedException {
-        return open(name, options.withHeap(heap).withoutQuickDeletion(), timeouts, nodeCount);
+        return open(name, options.withHeap(heap).withoutQuickDeletion(), timeouts, machines);
     }
 
     @Override
     public LogSystem singleNode() throws IOException, InterruptedException {
-        return open(name, options, timeouts, 1);
+        return open(name, options, timeouts, Machine.local(1));
     }
 
     @Override
@@ -256,36 +274,48 @@ final class KafkaSystem implements LogSystem {
     }
 
     private String bootstrap() {
-        return IntStream.rangeClosed(1, nodeCount)
-                .mapToObj(nodeId -> "127.0.0.1:" + clientPort(nodeId))
-                .collect(Collectors.joining(","));
+        return Machine.brokers(machines).stream().map(this::clientAddress).collect(Collectors.joining(","));
     }
 
-    private int clientPort(int nodeId) {
-        return ports.get((nodeId - 1) * 2);
+    private String clientAddress(int nodeId) {
+        return machines.get(nodeId - 1).host() + ":" + ports.get((nodeId - 1) * 2);
     }
 
-    private int controllerPort(int nodeId) {
-        return ports.get((nodeId - 1) * 2 + 1);
+    private String controllerAddress(int nodeId) {
+        return machines.get(nodeId - 1).host() + ":" + ports.get((nodeId - 1) * 2 + 1);
     }
 
     private String properties(int nodeId, Map<String, String> tiering) throws IOException {
         Map<String, String> values = new TreeMap<>(timeouts.broker());
-        String listener = (encryption.isEnabled() ? "SSL" : "PLAINTEXT") + "://127.0.0.1:" + clientPort(nodeId);
-        values.put("process.roles", "broker,controller");
+        String listener = (encryption.isEnabled() ? "SSL" : "PLAINTEXT") + "://" + clientAddress(nodeId);
+        String controller = "CONTROLLER://" + controllerAddress(nodeId);
+        Machine machine = machines.get(nodeId - 1);
+        if (machine.isBroker()) {
+            values.put("process.roles", machine.isVoter() ? "broker,controller" : "broker");
+            values.put("listeners", machine.isVoter() ? listener + "," + controller : listener);
+            values.put("advertised.listeners", listener);
+        } else {
+            values.put("process.roles", "controller");
+            values.put("listeners", controller);
+        }
+        if (!machine.rack().isEmpty()) {
+            values.put("broker.rack", machine.rack());
+        }
         values.put("node.id", String.valueOf(nodeId));
         values.put(
                 "controller.quorum.voters",
-                IntStream.rangeClosed(1, nodeCount)
-                        .mapToObj(each -> each + "@127.0.0.1:" + controllerPort(each))
+                Machine.voters(machines).stream()
+                        .map(each -> each + "@" + controllerAddress(each))
                         .collect(Collectors.joining(",")));
-        values.put("listeners", listener + ",CONTROLLER://127.0.0.1:" + controllerPort(nodeId));
-        values.put("advertised.listeners", listener);
         values.put("controller.listener.names", "CONTROLLER");
         values.put("listener.security.protocol.map", "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT");
         values.put("log.dirs", processes.directory(nodeId).resolve("data").toString());
-        values.put("offsets.topic.replication.factor", String.valueOf(nodeCount));
-        values.put("transaction.state.log.replication.factor", String.valueOf(nodeCount));
+        values.put(
+                "offsets.topic.replication.factor",
+                String.valueOf(Machine.brokers(machines).size()));
+        values.put(
+                "transaction.state.log.replication.factor",
+                String.valueOf(Machine.brokers(machines).size()));
         values.put("auto.create.topics.enable", "false");
         values.putAll(encryption.kafkaBroker(nodeId));
         values.putAll(tiering);

@@ -8,10 +8,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 
 /**
  * The node processes of one system in one directory. None outlives this process unless that is killed outright, and the
@@ -21,10 +23,20 @@ final class NodeProcesses implements AutoCloseable {
     private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
 
     private final Path directory;
+    private final IntFunction<List<String>> prefixes;
     private final SortedMap<Integer, NodeProcess> running = new TreeMap<>();
     private final Thread hook = new Thread(this::killAll, "end-nodes");
 
     NodeProcesses(Path directory) throws IOException {
+        this(directory, nodeId -> List.of());
+    }
+
+    NodeProcesses(Path directory, List<Machine> machines) throws IOException {
+        this(directory, nodeId -> machines.get(nodeId - 1).prefix());
+    }
+
+    private NodeProcesses(Path directory, IntFunction<List<String>> prefixes) throws IOException {
+        this.prefixes = prefixes;
         this.directory = Files.createDirectories(directory);
         Runtime.getRuntime().addShutdownHook(hook);
     }
@@ -40,8 +52,10 @@ final class NodeProcesses implements AutoCloseable {
 
     /** Starts a node; its output goes to {@code output.log} in its directory. */
     synchronized void start(int nodeId, List<String> command, Map<String, String> environment) throws IOException {
+        List<String> words = new ArrayList<>(prefixes.apply(nodeId));
+        words.addAll(command);
         // Not NodeLaunch.process: Kafka must not get Tidemark's environment, and a distribution's script sets its own.
-        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        ProcessBuilder builder = new ProcessBuilder(words).redirectErrorStream(true);
         builder.directory(directory(nodeId).toFile());
         builder.environment().putAll(environment);
         File log = directory(nodeId).resolve("output.log").toFile();

@@ -35,12 +35,18 @@ public final class Systems {
      * @throws IllegalArgumentException when the name is not known
      */
     public static LogSystem open(String name, SystemOptions options) throws IOException, InterruptedException {
+        return open(name, options, Machine.local(TopicSpec.REPLICATION_FACTOR));
+    }
+
+    /** The same on these machines. Every broker has a replica of every partition, and the first machine's rack leads. */
+    public static LogSystem open(String name, SystemOptions options, List<Machine> machines)
+            throws IOException, InterruptedException {
         requireKnown(name);
         if (name.startsWith("tidemark")) {
-            return TidemarkSystem.open(name, options, TopicSpec.REPLICATION_FACTOR);
+            return TidemarkSystem.open(name, options, machines);
         }
         KafkaTimeouts timeouts = name.equals("kafka-tuned") ? KafkaTimeouts.LOWEST : KafkaTimeouts.DEFAULT;
-        return KafkaSystem.open(name, options, timeouts, TopicSpec.REPLICATION_FACTOR);
+        return KafkaSystem.open(name, options, timeouts, machines);
     }
 
     /** The system whose nodes serve {@code name} in a suite. Tidemark's two kinds of client share one cluster if both take part. */

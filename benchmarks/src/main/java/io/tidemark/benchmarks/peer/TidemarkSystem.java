@@ -9,6 +9,7 @@ import io.tidemark.benchmarks.load.RunTimes;
 import io.tidemark.benchmarks.load.TopicSpec;
 import io.tidemark.benchmarks.load.Waiting;
 import io.tidemark.cli.terminal.PropertiesText;
+import io.tidemark.cli.terminal.TemporaryDirectory;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.Consumer;
@@ -31,7 +32,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Tidemark as its distribution runs it: {@code tidemark server} with the options of a server. */
@@ -43,7 +43,7 @@ public final class TidemarkSystem implements LogSystem {
 
     private final String name;
     private final Path home;
-    private final int nodeCount;
+    private final List<Machine> machines;
     private final SystemOptions options;
     private final NodeProcesses processes;
     private final boolean kafkaClients;
@@ -59,13 +59,13 @@ public final class TidemarkSystem implements LogSystem {
             Path home,
             SystemOptions options,
             NodeProcesses processes,
-            int nodeCount,
+            List<Machine> machines,
             Optional<SlowStore> store)
             throws IOException {
         this.name = name;
-        this.nodeCount = nodeCount;
-        this.ports = FreePorts.take(nodeCount * PORTS_PER_NODE);
-        this.encryption = Encryption.of(name.endsWith("-tls"), processes.directory(), nodeCount);
+        this.machines = machines;
+        this.ports = FreePorts.take(machines.size() * PORTS_PER_NODE);
+        this.encryption = Encryption.of(name.endsWith("-tls"), processes.directory(), machines.size());
         this.kafkaClients = name.startsWith("tidemark-kafka");
         this.store = store;
         this.home = store.isEmpty() ? home : SlowStore.tidemarkHome(home, processes.directory());
@@ -78,7 +78,7 @@ public final class TidemarkSystem implements LogSystem {
     private TidemarkSystem(TidemarkSystem cluster) {
         this.name = cluster.name.replace("tidemark-kafka", "tidemark");
         this.kafkaClients = false;
-        this.nodeCount = cluster.nodeCount;
+        this.machines = cluster.machines;
         this.ports = cluster.ports;
         this.encryption = cluster.encryption;
         this.store = cluster.store;
@@ -94,29 +94,36 @@ public final class TidemarkSystem implements LogSystem {
      * @param kafkaClients whether the load comes from the same clients as Kafka's, through the Kafka listener
      */
     public static TidemarkSystem open(SystemOptions options, boolean kafkaClients) throws IOException {
-        return open(kafkaClients ? "tidemark-kafka" : "tidemark", options, TopicSpec.REPLICATION_FACTOR);
+        return open(kafkaClients ? "tidemark-kafka" : "tidemark", options, Machine.local(TopicSpec.REPLICATION_FACTOR));
     }
 
-    static TidemarkSystem open(String name, SystemOptions options, int nodeCount) throws IOException {
-        return open(name, options, nodeCount, Optional.empty());
+    static TidemarkSystem open(String name, SystemOptions options, List<Machine> machines) throws IOException {
+        return open(name, options, machines, Optional.empty());
     }
 
-    private static TidemarkSystem open(String name, SystemOptions options, int nodeCount, Optional<SlowStore> shared)
-            throws IOException {
+    private static TidemarkSystem open(
+            String name, SystemOptions options, List<Machine> machines, Optional<SlowStore> shared) throws IOException {
         Path home = Systems.isRelease(name) ? options.setup().releaseHome() : TidemarkHome.find();
         Path directory = Files.createTempDirectory(Files.createDirectories(options.workDirectory()), name + "-");
         TidemarkSystem system = new TidemarkSystem(
                 name,
                 options.setup().hasClassArchive() ? TidemarkHome.installed(home) : home,
                 options,
-                new NodeProcesses(directory),
-                nodeCount,
+                new NodeProcesses(directory, machines),
+                machines,
                 shared.isPresent() || Systems.isRelease(name) ? shared : SlowStore.create(options.setup(), directory));
-        for (int nodeId = 1; nodeId <= nodeCount; nodeId++) {
+        for (int nodeId = 1; nodeId <= machines.size(); nodeId++) {
             Files.writeString(system.configFile(nodeId), system.properties(nodeId));
-            DirectoryFormat.format(system.processes.directory(nodeId).resolve("data"), system.clusterId, nodeId);
+            system.replaceDisk(nodeId);
         }
         return system;
+    }
+
+    /** Gives a stopped node an empty, formatted data directory. */
+    public void replaceDisk(int nodeId) throws IOException {
+        Path data = processes.directory(nodeId).resolve("data");
+        TemporaryDirectory.delete(data);
+        DirectoryFormat.format(data, clusterId, nodeId);
     }
 
     @Override
@@ -126,7 +133,7 @@ public final class TidemarkSystem implements LogSystem {
 
     @Override
     public void start() throws IOException {
-        for (int nodeId = 1; nodeId <= nodeCount; nodeId++) {
+        for (int nodeId = 1; nodeId <= machines.size(); nodeId++) {
             if (processes.isRunning(nodeId)) {
                 continue;
             }
@@ -137,7 +144,7 @@ public final class TidemarkSystem implements LogSystem {
     @Override
     public void createTopic(TopicSpec topic, Duration limit) throws InterruptedException {
         Map<String, String> configs = new TreeMap<>(topic.configs());
-        configs.put("min.insync.replicas", nodeCount == 1 ? "1" : TopicSpec.MIN_IN_SYNC);
+        configs.put("min.insync.replicas", machines.size() == 1 ? "1" : TopicSpec.MIN_IN_SYNC);
         configs.put("max.message.bytes", String.valueOf(TopicSpec.MAX_BATCH_BYTES));
         configs.put("durability", topic.isFlushed() ? "flushed" : "replicated");
         Waiting.until("topic " + topic.name(), limit, () -> {
@@ -149,7 +156,11 @@ public final class TidemarkSystem implements LogSystem {
 
     private boolean isCreated(TopicSpec topic, Map<String, String> configs) {
         try {
-            admin().createTopic(topic.name(), topic.partitionCount(), (short) nodeCount, configs);
+            admin().createTopic(
+                            topic.name(),
+                            topic.partitionCount(),
+                            (short) Machine.brokers(machines).size(),
+                            configs);
             return true;
         } catch (TidemarkException e) {
             // An earlier attempt may have succeeded although its response was lost.
@@ -244,12 +255,12 @@ public final class TidemarkSystem implements LogSystem {
 
     @Override
     public LogSystem sibling(String heap) throws IOException {
-        return open(name, options.withHeap(heap), nodeCount, store);
+        return open(name, options.withHeap(heap), machines, store);
     }
 
     @Override
     public LogSystem singleNode() throws IOException {
-        return open(name, options, 1);
+        return open(name, options, Machine.local(1));
     }
 
     @Override
@@ -313,13 +324,18 @@ public final class TidemarkSystem implements LogSystem {
     }
 
     private String addresses(int kind) {
-        return IntStream.rangeClosed(1, nodeCount)
-                .mapToObj(nodeId -> address(nodeId, kind))
+        return Machine.brokers(machines).stream()
+                .map(nodeId -> address(nodeId, kind))
                 .collect(Collectors.joining(","));
     }
 
+    /** The address of one node for Tidemark clients. */
+    public String address(int nodeId) {
+        return address(nodeId, 0);
+    }
+
     private String address(int nodeId, int kind) {
-        return "127.0.0.1:" + port(nodeId, kind);
+        return machines.get(nodeId - 1).host() + ":" + port(nodeId, kind);
     }
 
     private int port(int nodeId, int kind) {
@@ -331,15 +347,21 @@ public final class TidemarkSystem implements LogSystem {
     }
 
     private String properties(int nodeId) throws IOException {
-        List<VoterAddress> voters = IntStream.rangeClosed(1, nodeCount)
-                .mapToObj(each -> NodeLayout.voter(each, "127.0.0.1", port(each, 1), port(each, 0)))
+        List<VoterAddress> voters = Machine.voters(machines).stream()
+                .map(each -> NodeLayout.voter(each, machines.get(each - 1).host(), port(each, 1), port(each, 0)))
                 .toList();
         Path data = processes.directory(nodeId).resolve("data");
         Map<String, String> settings = new NodeLayout(nodeId, address(nodeId, 0), data, voters)
                 .clusterId(clusterId)
                 .metricsListener(address(nodeId, 2))
                 .settings();
-        if (kafkaClients) {
+        Machine machine = machines.get(nodeId - 1);
+        if (!machine.rack().isEmpty()) {
+            settings.put("broker.rack", machine.rack());
+        }
+        if (!machine.isBroker()) {
+            settings.put("process.roles", "quorum");
+        } else if (kafkaClients) {
             settings.put("kafka.listener", address(nodeId, KAFKA_PORT));
         }
         store.ifPresent(slow -> settings.put("remote.log.storage.url", slow.tidemarkUrl()));

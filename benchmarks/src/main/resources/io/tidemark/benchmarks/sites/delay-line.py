@@ -1,0 +1,76 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Carries IPv4 packets between network namespaces, late or not at all. Needs no netem.
+
+The arguments are the addresses of the parties, in one /29. The first party is the caller's namespace, and each other one gets
+a new namespace. The first line of output has their paths. Each line of input has triples FROM TO MICROSECONDS, where a negative
+delay drops the packets, and is answered once it applies. The devices and namespaces end with the input.
+"""
+
+import collections
+import contextlib
+import ctypes
+import fcntl
+import os
+import select
+import socket
+import struct
+import subprocess
+import sys
+import time
+
+CLONE_NEWNET = 0x40000000
+TUNSETIFF = 0x400454CA
+IFF_TUN_NO_PI = 0x1001
+DEVICE = "tm-sites"
+# Large packets keep the cost per byte low.
+MTU = 65535
+QUEUE_PACKETS = 4096
+
+
+def attach(address):
+    device = os.open("/dev/net/tun", os.O_RDWR | os.O_NONBLOCK)
+    fcntl.ioctl(device, TUNSETIFF, struct.pack("16sH22x", DEVICE.encode(), IFF_TUN_NO_PI))
+    setup = f"link set lo up\nlink set {DEVICE} mtu {MTU} txqueuelen {QUEUE_PACKETS} up\naddr add {address}/29 dev {DEVICE}\n"
+    subprocess.run(["ip", "-batch", "-"], input=setup, text=True, check=True)
+    return device
+
+
+def create(addresses):
+    devices, paths = [], []
+    for address in addresses:
+        if devices and ctypes.CDLL(None, use_errno=True).unshare(CLONE_NEWNET):
+            raise OSError(ctypes.get_errno(), "cannot create a network namespace")
+        devices.append(attach(address))
+        paths.append(f"/proc/{os.getpid()}/fd/{os.open('/proc/self/ns/net', os.O_RDONLY)}")
+    print(*paths, flush=True)
+    return devices
+
+
+def carry(addresses, devices):
+    parties = {socket.inet_aton(address): party for party, address in enumerate(addresses)}
+    delays = collections.defaultdict(float)
+    queues = collections.defaultdict(collections.deque)
+    while True:
+        for (_, target), queue in queues.items():
+            while queue and queue[0][0] <= time.monotonic():
+                os.write(devices[target], queue.popleft()[1])
+        due = min((queue[0][0] for queue in queues.values() if queue), default=None)
+        wait = None if due is None else max(0, due - time.monotonic())
+        for ready in select.select([sys.stdin, *devices], [], [], wait)[0]:
+            if ready is sys.stdin:
+                words = [int(word) for word in sys.stdin.readline().split()]
+                if not words:
+                    return
+                delays.update({(words[i], words[i + 1]): words[i + 2] / 1e6 for i in range(0, len(words), 3)})
+                print("applied", flush=True)
+                continue
+            packet = os.read(ready, MTU)
+            link = devices.index(ready), parties.get(packet[16:20]) if packet[0] >> 4 == 4 else None
+            if link[1] is not None and delays[link] >= 0 and len(queues[link]) < QUEUE_PACKETS:
+                queues[link].append((time.monotonic() + delays[link], packet))
+
+
+# A real network does not wait for a processor.
+with contextlib.suppress(PermissionError):
+    os.nice(-20)
+carry(sys.argv[1:], create(sys.argv[1:]))
