@@ -25,6 +25,7 @@ import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicOrigin;
+import io.tidemark.v1.TopicState;
 import io.tidemark.v1.TopicStatus;
 import io.tidemark.wire.internal.RetractedSpans;
 import java.time.Duration;
@@ -226,6 +227,21 @@ class RestoreRetractionsTest extends TransactionalSource {
         list();
 
         assertThat(visibleAfter(LATEST.withTime(timeMs))).hasSize(visible);
+    }
+
+    @Test
+    void theMirrorOfAPromotedCopyAddsNothingBeyondThatFork() {
+        writePlain(0);
+        writePlain(1);
+        UUID mirror = new UUID(0, 1);
+        TopicStatus.Builder status =
+                copyOf(new UUID(0, 2)).mergeFrom(copyOf(debits.id).build()).setState(TopicState.TOPIC_STATE_MIRROR);
+        status.addForksBuilder().setSourceTopicId(TopicIds.bytes(debits.id)).addOffsets(1);
+        source.descriptions.put(
+                mirror, TopicDescription.newBuilder().setStatus(status).build());
+        list(retraction(0, 2).toBuilder().setTopicId(TopicIds.bytes(mirror)).build());
+
+        assertThat(visibleAfter(LATEST)).containsExactly(1L);
     }
 
     private void describe(UUID id, String name, UUID origin) {

@@ -89,6 +89,35 @@ class RetractedCopiesTest {
         }
     }
 
+    @Test
+    @Tag("full")
+    void aLinkReportsLaterArrivalsInASpanAfterAnUncleanElectionOfItsCopy() {
+        try (LinkSite east = new LinkSite(1);
+                LinkSite west = new LinkSite(3)) {
+            west.admin.alterConfigs(
+                    "", Map.of("unclean.leader.election.enable", "true", "min.insync.replicas", "1"), List.of());
+            east.admin.createTopic(NAME, 1, 0, Map.of("unclean.leader.election.enable", "true"));
+            east.write(NAME, "bad");
+            west.mirrors.create(east.spec(NAME).setReplicationFactor(2).build());
+            west.awaitRecords(NAME, "bad");
+            RetractedSpan.Builder span =
+                    RetractedSpan.newBuilder().setEndOffset(9).setArrivedUntilMs(System.currentTimeMillis());
+            change(
+                    east,
+                    RETRACTION_CHANGE_RETRACT,
+                    Retraction.newBuilder().setId("lost").addSpans(span));
+            List<Integer> replicas = west.topic(NAME).getPartitions(0).getReplicasList();
+            west.cluster.stop(replicas.get(1));
+            east.write(NAME, "good");
+            eventually(() -> assertThat(read(west, NAME, 2)).containsExactly("good"));
+
+            west.cluster.kill(replicas.get(0));
+            west.cluster.start(replicas.get(1));
+
+            west.awaitProblem(NAME, MIRROR_PROBLEM_KIND_RETRACTIONS);
+        }
+    }
+
     /** The bound admits every record, as that of a site whose clock is ahead does. */
     private static void retract(LinkSite site, String id, long startOffset, long endOffset) {
         RetractedSpan.Builder span = RetractedSpan.newBuilder()

@@ -4,6 +4,7 @@ package io.tidemark.backup.catalog.internal;
 import com.google.protobuf.ByteString;
 import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.source.TopicIds;
+import io.tidemark.v1.LogFork;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicOrigin;
@@ -66,7 +67,7 @@ public final class Successors {
             boolean hasName = original.versions().stream()
                     .anyMatch(version -> version.settings().name().equals(copy.topic.getName()));
             if (isMirror || hasName || status.getForkOffsetsCount() > 0) {
-                List<Long> forks = isMirror || follows ? List.of() : status.getForkOffsetsList();
+                List<Long> forks = follows ? List.of() : forks(status, TopicIds.bytes(original.id()));
                 copy.rows.forEach(row -> rows.add(RetractionParts.below(
                         row,
                         number ->
@@ -74,5 +75,17 @@ public final class Successors {
             }
         }
         return rows;
+    }
+
+    /** Where a copy's log parts from an origin's. A full failback makes a new topic, which copies the promoted one. */
+    private static List<Long> forks(TopicStatus copy, ByteString origin) {
+        List<Long> own = copy.getState() == TopicState.TOPIC_STATE_MIRROR ? List.of() : copy.getForkOffsetsList();
+        return copy.getOrigins(0).getTopicId().equals(origin)
+                ? own
+                : copy.getForksList().stream()
+                        .filter(fork -> fork.getSourceTopicId().equals(origin))
+                        .reduce((older, newer) -> newer)
+                        .map(LogFork::getOffsetsList)
+                        .orElse(own);
     }
 }

@@ -7,11 +7,14 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.tidemark.cli.CommandRun;
 import io.tidemark.cli.NetworkClients;
+import io.tidemark.cli.Polling;
+import io.tidemark.client.admin.Admin;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.client.producer.TransactionalProducer;
 import io.tidemark.testkit.EmbeddedCluster;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -250,6 +253,43 @@ class RetractCommandsTest {
 
             assertThat(run(three, 3, "topic retract orders --partition 0 --offsets 0 --reason x --yes -o json"))
                     .contains("RETRACTION_UNCONFIRMED", "Fenced broker 3 ", "\"retracted\": true");
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aStandbyKeepsTheRecordsThatItsSourceHasLost() {
+        try (EmbeddedCluster three = EmbeddedCluster.of(3, Map.of());
+                Admin admin = Admin.create(three.clientConfig());
+                Producer producer = Producer.create(three.clientConfig().with("enable.idempotence", "false"))) {
+            List<Integer> replicas = admin.createTopic(
+                            "forked",
+                            1,
+                            2,
+                            Map.of("min.insync.replicas", "1", "unclean.leader.election.enable", "true"))
+                    .getPartitions(0)
+                    .getReplicasList();
+            run(0, "mirror create dr --topic forked --source " + three.bootstrapServers());
+            send(producer, "forked", "bad");
+            three.stop(replicas.get(1));
+            send(producer, "forked", "lost");
+            Polling.await()
+                    .untilAsserted(() -> assertThat(run(0, "consume forked")).isEqualTo("bad\nlost\n"));
+            three.kill(replicas.get(0));
+            three.start(replicas.get(1));
+            send(producer, "forked", "worse");
+
+            run(three, 3, "topic retract forked --partition 0 --offsets 0-1 --reason x --yes");
+
+            assertThat(run(three, 0, "consume forked")).isEmpty();
+            Polling.await()
+                    .untilAsserted(() -> assertThat(run(0, "consume forked")).isEqualTo("lost\n"));
+            run(0, "mirror delete dr --yes");
+            run(0, "topic set-state forked writable");
+            try (Producer local = Producer.create(cluster.clientConfig())) {
+                send(local, "forked", "new");
+            }
+            assertThat(run(0, "consume forked")).isEqualTo("lost\nnew\n");
         }
     }
 

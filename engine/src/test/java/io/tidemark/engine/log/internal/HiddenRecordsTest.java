@@ -44,6 +44,21 @@ class HiddenRecordsTest {
         }
     }
 
+    @Test
+    void timestampsDecideOnlyForAnApproximateTimeAfterThePeriod() {
+        RetractedSpan.Builder span =
+                RetractedSpan.newBuilder().setEndOffset(1).setArrivedFromMs(10).setArrivedUntilMs(20);
+        HiddenRecords earlier =
+                new HiddenRecords(List.of(span.setMaxTimestampMs(0).build()));
+        HiddenRecords same = new HiddenRecords(List.of(span.setMaxTimestampMs(1).build()));
+        ByteBuffer batch = batch(0, 1, 7);
+
+        assertThat(same.extentOf(batch, ArrivalStamp.of(21, 0))).isEqualTo(Extent.ALL);
+        assertThat(same.extentOf(batch, ArrivalStamp.of(9, 0))).isEqualTo(Extent.NONE);
+        assertThat(earlier.extentOf(batch, ArrivalStamp.of(21, 0))).isEqualTo(Extent.NONE);
+        assertThat(earlier.extentOf(batch, ArrivalStamp.of(20, 0))).isEqualTo(Extent.ALL);
+    }
+
     private static void check(List<RetractedSpan> spans, HiddenRecords hidden, Random random) {
         long start = random.nextInt(260);
         long end = start + 1 + random.nextInt(5);
