@@ -6,6 +6,7 @@ import io.tidemark.client.Outcome;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.internal.FailureRelay;
+import io.tidemark.client.internal.IdentifiedProducer;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
 import io.tidemark.client.metadata.ClusterMetadata;
@@ -27,12 +28,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** {@link Producer} over the wire: places and queues records; {@link Sender} does the rest. */
-final class GrpcProducer implements Producer {
+final class GrpcProducer implements Producer, IdentifiedProducer {
     private final ClientConfig config;
     private final Connections connections;
     private final ClusterMetadata metadata;
@@ -217,6 +220,19 @@ final class GrpcProducer implements Producer {
         if (FailureRelay.receive() == null) {
             rejectInCallback("flush");
             flushUntil(MonotonicClock.deadlineMs(ChronoUnit.FOREVER.getDuration()));
+        }
+    }
+
+    @Override
+    public long producerId() {
+        try {
+            return sender.firstProducerId()
+                    .orTimeout(maxBlockMs, TimeUnit.MILLISECONDS)
+                    .join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof TidemarkException refusal
+                    ? refusal
+                    : refused(ErrorCode.ERROR_CODE_REQUEST_TIMED_OUT, "no producer id was granted within max.block.ms");
         }
     }
 

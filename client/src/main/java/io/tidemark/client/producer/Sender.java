@@ -21,6 +21,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -55,10 +56,13 @@ final class Sender implements Runnable, ProduceStream.Listener, ProducerIdSource
     private final Map<TopicPartition, PartitionLane> lanes = new LinkedHashMap<>();
     private final Set<PartitionLane> busy = new LinkedHashSet<>();
 
+    private final CompletableFuture<Long> firstProducerId = new CompletableFuture<>();
+
     private @Nullable BatchIdentity sharedIdentity;
     private String clusterId = "";
     private long nextSlowCheckMs;
     private volatile boolean isStopping;
+    private volatile boolean isIdAwaited;
     private volatile @Nullable BatchIdentity transaction;
 
     Sender(
@@ -99,6 +103,13 @@ final class Sender implements Runnable, ProduceStream.Listener, ProducerIdSource
         }
     }
 
+    /** Requests the producer id, although nothing may be queued. Any thread. */
+    CompletableFuture<Long> firstProducerId() {
+        isIdAwaited = true;
+        inbox.wake();
+        return firstProducerId.copy();
+    }
+
     /** Asks the thread to stop; incomplete batches fail. Any thread. */
     void stop() {
         isStopping = true;
@@ -135,7 +146,7 @@ final class Sender implements Runnable, ProduceStream.Listener, ProducerIdSource
         }
         long nowMs = MonotonicClock.nowMs();
         boolean isHurried = flushes.get() > 0 || context.memory().isShort() || isDiscarding();
-        boolean wantsProducerId = false;
+        boolean wantsProducerId = isIdAwaited && !firstProducerId.isDone();
         Iterator<PartitionLane> each = busy.iterator();
         while (each.hasNext()) {
             PartitionLane lane = each.next();
@@ -281,12 +292,17 @@ final class Sender implements Runnable, ProduceStream.Listener, ProducerIdSource
     @Override
     public void onProducerId(long producerId, short producerEpoch) {
         sharedIdentity = new BatchIdentity(producerId, producerEpoch, 0);
+        firstProducerId.complete(producerId);
         LOG.info("Writing as producer {} epoch {}", producerId, producerEpoch);
         lanes.values().forEach(lane -> lane.core().onProducerId(producerId, producerEpoch));
     }
 
     @Override
     public void onNoProducerId(ErrorCode error, String problem) {
+        if (error == ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {
+            firstProducerId.completeExceptionally(new TidemarkException(
+                    error, problem + "; a producer needs Write on its topic", Outcome.NOT_WRITTEN));
+        }
         lanes.values().forEach(lane -> {
             if (lane.core().wantsProducerId()) {
                 lane.core().onProblem(problem);

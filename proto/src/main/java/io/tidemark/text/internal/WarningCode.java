@@ -412,6 +412,18 @@ public enum WarningCode {
     RETRACTION_UNCONFIRMED(WARNING_SEVERITY_ERROR),
     /** A backup of these topics does not have the retraction yet, so a restore in another cluster can show the records. Run the backup. */
     RETRACTION_NOT_BACKED_UP(WARNING_SEVERITY_INFO),
+    /** An open transaction or a silent leader keeps part of these partitions from being read. Run the command again later. */
+    SELECTION_UNREAD(WARNING_SEVERITY_ERROR),
+    /** The selected transactions may have other records. Select by time in all their topics, or pass {@code --allow-partial-transactions}. */
+    SELECTION_SPLITS_TRANSACTIONS(WARNING_SEVERITY_WARNING),
+    /** Restored, copied or compacted records may belong to transactions. Check the edges of the selection, and pass {@code --allow-partial-transactions}. */
+    SELECTION_LACKS_COMMIT_TIMES(WARNING_SEVERITY_WARNING),
+    /** Compaction may have removed earlier values or selected tombstones. Pass {@code --repo}, or publish the values again. */
+    REVERT_VALUES_LOST(WARNING_SEVERITY_ERROR),
+    /** An earlier value was not written. Raise the topic's {@code max.message.bytes}, and run the command again. */
+    REVERT_VALUES_TOO_LARGE(WARNING_SEVERITY_ERROR),
+    /** Keys also have records in other partitions. Pass {@code --allow-shared-keys}, and publish their good values again if readers merge partitions. */
+    REVERT_KEYS_SHARED(WARNING_SEVERITY_ERROR),
 
     // ## A running backup
     /** A continuous backup has not caught up within {@code --timeout}. */

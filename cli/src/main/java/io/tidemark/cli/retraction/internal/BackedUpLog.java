@@ -51,14 +51,13 @@ final class BackedUpLog {
                         .reduce(timeline.endOffset(), Math::min);
     }
 
-    /** Visits the chunks that reach into a range, one in memory at a time, while the visitor returns true. */
+    /** Visits the chunks that reach into a range's offsets, one in memory at a time, while the visitor returns true. */
     void read(LogWalk.Range range, Predicate<LogBatch> visitor) {
         for (Pack pack : repository.packs()) {
             for (Chunk chunk : pack.chunks()) {
                 if (chunk.timelineId() == timeline.id()
                         && chunk.endOffset() > Math.max(range.startOffset(), timeline.startOffset())
                         && chunk.startOffset() < range.endOffset()
-                        && chunk.arrival().lastMs() >= range.fromMs()
                         && !repository.read(pack, chunk).stream()
                                 .allMatch(stored -> visitor.test(
                                         new LogBatch(stored.batch(), stored.arrivalMs(), true, -1, false)))) {

@@ -3,6 +3,7 @@ package io.tidemark.cli.retraction.internal;
 
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.transfer.TransferPartition;
+import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
 import io.tidemark.wire.internal.RetractedSpans;
@@ -33,7 +34,10 @@ final class Findings {
     final Set<TopicPartition> undated = new TreeSet<>();
 
     /** The reasons that need {@code --allow-partial-transactions}. */
-    final List<String> doubts = new ArrayList<>();
+    final List<PlanWarning> doubts = new ArrayList<>();
+
+    /** Coded findings that refuse nothing. */
+    final List<PlanWarning> others = new ArrayList<>();
 
     final List<String> warnings = new ArrayList<>();
     private long spanCount;
@@ -52,9 +56,6 @@ final class Findings {
         counts.put(partition, tally.counts());
         hiddenBy.addAll(tally.hiddenBy());
         isApproximate |= tally.isApproximate();
-        if (tally.lacksCommitTimes()) {
-            undated.add(partition);
-        }
         Optional<List<RetractedSpan>> built = tally.spans();
         spanCount += built.map(List::size).orElse(RetractedSpans.SPANS_MAX + 1);
         if (!hasTooManySpans()) {

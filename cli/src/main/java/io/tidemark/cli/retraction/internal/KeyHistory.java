@@ -6,6 +6,8 @@ import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.record.RecordView;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,10 +25,13 @@ final class KeyHistory {
     private static final int HEADER_BYTES = 100;
 
     private final Selection selection;
-    private final RevertMarks marks;
     private final Shard shard;
     private final long bytesMax;
     private final Map<ByteBuffer, Key> keys = new LinkedHashMap<>();
+
+    /** By key, the reverts whose work stands. What they have undone is no earlier value. */
+    private final Map<ByteBuffer, List<RevertMark>> reverts = new HashMap<>();
+
     private long bytes;
     private boolean isFull;
     private long endOffset;
@@ -49,15 +54,25 @@ final class KeyHistory {
 
     /** What a record holds for its key. Compared by identity. */
     static final class Value {
+        static final Value TOMBSTONE = new Value();
+
         final byte @Nullable [] bytes;
         final List<Header> headers;
         final long offset;
+        final RevertMark.Origin origin;
 
-        /** A tombstone for null. */
-        Value(@Nullable RecordView record) {
-            this.bytes = record == null ? null : record.valueCopy();
-            this.offset = record == null ? -1 : record.offset();
-            this.headers = record == null ? List.of() : LogBatch.headersOf(record);
+        Value(LogBatch batch, RecordView record) {
+            this.bytes = record.valueCopy();
+            this.offset = record.offset();
+            this.headers = LogBatch.headersOf(record);
+            this.origin = RevertMark.Origin.of(batch, record);
+        }
+
+        private Value() {
+            this.bytes = null;
+            this.offset = -1;
+            this.headers = List.of();
+            this.origin = RevertMark.Origin.NONE;
         }
     }
 
@@ -78,20 +93,19 @@ final class KeyHistory {
         @Nullable
         Long suspect;
 
-        Value earlier = new Value(null);
+        Value earlier = Value.TOMBSTONE;
         long valueBytes;
         boolean isUnknown;
 
-        /** If the latest record is not selected but a revert's, how far that had read. */
-        long readEndOffset = RevertMarks.NONE;
+        /** Of the latest record, unless that is selected. */
+        RevertMark mark = RevertMark.NONE;
 
         boolean isRevert() {
-            return readEndOffset != RevertMarks.NONE;
+            return mark.isPresent();
         }
     }
 
-    KeyHistory(Selection selection, RevertMarks marks, Shard shard, long bytesMax) {
-        this.marks = marks;
+    KeyHistory(Selection selection, Shard shard, long bytesMax) {
         this.selection = selection;
         this.shard = shard;
         this.bytesMax = bytesMax;
@@ -99,13 +113,12 @@ final class KeyHistory {
 
     /** If so, the results are void, and the shard must be split. */
     boolean isFull() {
-        isFull |= bytes > bytesMax && keys.size() > 1;
+        isFull |= bytes > bytesMax && Math.max(keys.size(), reverts.size()) > 1;
         return isFull;
     }
 
     /** Step 1: a backup's batches from the selection on, if there is one, and then the log's. Returns whether to continue. */
     boolean findKeys(LogBatch batch, boolean isOfLog) {
-        boolean selects = selection.selects(batch);
         if (isOfLog) {
             endOffset = batch.endOffset();
             expiryEndOffset =
@@ -113,21 +126,29 @@ final class KeyHistory {
                             ? endOffset
                             : expiryEndOffset;
         }
-        for (RecordView record : selects || isOfLog || !keys.isEmpty() ? batch.records() : List.<RecordView>of()) {
+        for (RecordView record : batch.records()) {
             ByteBuffer name = record.key();
             Key key = name == null ? null : keys.get(name);
             if (name == null || !shard.has(name) || (key != null && key.lastBadOffset > record.offset())) {
                 continue;
             }
-            boolean isBad = selects && selection.hasOffset(record.offset());
-            long readEndOffset = isBad || !isOfLog ? RevertMarks.NONE : marks.readEndOffset(record);
-            if (isBad || readEndOffset < record.offset()) {
+            RevertMark mark = RevertMark.of(batch, record);
+            boolean isBad = isSelected(batch, record, mark);
+            // To select only a revert's own record is to take that revert back.
+            if (mark.isPresent() && (!isBad || selection.selects(mark.origin()))) {
+                reverts.computeIfAbsent(copyOfKey(record), unused -> new ArrayList<>())
+                        .add(mark);
+                bytes += ENTRY_BYTES + name.remaining();
+            }
+            // A revert that preceded the selection is not this one's to finish.
+            if (isBad
+                    || (isOfLog && mark.readEndOffset() < record.offset() && batch.arrivalMs() >= selection.fromMs())) {
                 if (key == null) {
                     key = new Key();
-                    keys.put(ByteBuffer.wrap(Objects.requireNonNull(record.keyCopy())), key);
+                    keys.put(copyOfKey(record), key);
                     bytes += ENTRY_BYTES + name.remaining();
                 }
-                key.readEndOffset = readEndOffset;
+                key.mark = isBad ? RevertMark.NONE : mark;
                 key.lastBadOffset = record.offset();
                 key.intactFromOffset = record.offset();
                 lastBadOffset = Math.max(lastBadOffset, record.offset());
@@ -177,7 +198,7 @@ final class KeyHistory {
         keys.values().removeIf(key -> key.lastBadOffset < logStartOffset);
         for (Key key : keys.values()) {
             long neededOffset =
-                    key.isRevert() ? Math.max(key.readEndOffset, key.earlierOffset + 1) : key.earlierOffset + 1;
+                    key.isRevert() ? Math.max(key.mark.readEndOffset(), key.earlierOffset + 1) : key.earlierOffset + 1;
             boolean isUnreached = key.firstBadEpoch == leaderEpoch
                     && key.firstBadOffset >= compactingEndOffset
                     && key.intactFromOffset <= compactingEndOffset;
@@ -233,7 +254,7 @@ final class KeyHistory {
     Map<ByteBuffer, Value> values() {
         Map<ByteBuffer, Value> values = new LinkedHashMap<>();
         keys.forEach((name, key) -> {
-            if (!key.isUnknown && (!key.isRevert() || key.earlierOffset >= key.readEndOffset)) {
+            if (!key.isUnknown && (!key.isRevert() || key.earlierOffset >= key.mark.readEndOffset())) {
                 values.put(name, key.earlier);
             }
         });
@@ -245,10 +266,22 @@ final class KeyHistory {
         return keys.values().stream().filter(key -> !key.isUnknown).flatMap(key -> Stream.ofNullable(key.suspect));
     }
 
-    /** Whether it is selected, or is a revert's that has overwritten a value unread. */
+    /** A revert's record also counts as the write that it repeats. */
+    private boolean isSelected(LogBatch batch, RecordView record, RevertMark mark) {
+        return (selection.selects(batch) && selection.hasOffset(record.offset())) || selection.selects(mark.origin());
+    }
+
+    /** Whether it is selected, a revert has undone it, or it is a revert's that has overwritten a value unread. */
     private boolean isBad(LogBatch batch, RecordView record, Key key) {
-        return (selection.selects(batch) && selection.hasOffset(record.offset()))
-                || marks.readEndOffset(record) <= key.earlierOffset;
+        RevertMark mark = RevertMark.of(batch, record);
+        return isSelected(batch, record, mark)
+                || mark.readEndOffset() <= key.earlierOffset
+                || reverts.getOrDefault(record.key(), List.of()).stream()
+                        .anyMatch(each -> each.undoes(record.offset()));
+    }
+
+    private static ByteBuffer copyOfKey(RecordView record) {
+        return ByteBuffer.wrap(Objects.requireNonNull(record.keyCopy()));
     }
 
     private void forEachEarlier(LogBatch batch, BiConsumer<Key, RecordView> action) {
@@ -264,7 +297,7 @@ final class KeyHistory {
         long size = record.fieldBytes() + (long) HEADER_BYTES * record.headerCount();
         bytes += size - key.valueBytes;
         key.valueBytes = size;
-        key.earlier = new Value(record);
+        key.earlier = new Value(batch, record);
         key.earlierOffset = record.offset();
         key.suspect = selection.hasTime(batch) && selection.hasOffset(record.offset()) ? batch.producerId() : null;
     }

@@ -22,23 +22,17 @@ final class KeySearch {
     private final Function<LogWalk, LogWalk> log;
     private final TransferPartition partition;
     private final Selection selection;
-    private final LogWalk.Range range;
     private final @Nullable BackedUpLog backup;
 
-    /**
-     * @param log runs a walk
-     * @param range has every selected record
-     */
+    /** @param log runs a walk */
     KeySearch(
             Function<LogWalk, LogWalk> log,
             TransferPartition partition,
             Selection selection,
-            LogWalk.Range range,
             @Nullable Repository repository) {
         this.log = log;
         this.partition = partition;
         this.selection = selection;
-        this.range = range;
         this.backup = repository == null
                 ? null
                 : BackedUpLog.at(repository, partition, lastGoodMs()).orElse(null);
@@ -66,7 +60,7 @@ final class KeySearch {
         Deque<KeyHistory.Shard> shards = new ArrayDeque<>(List.of(KeyHistory.Shard.ALL));
         while (!shards.isEmpty()) {
             KeyHistory.Shard shard = shards.pop();
-            KeyHistory history = new KeyHistory(selection, new RevertMarks(partition), shard, bytesMax);
+            KeyHistory history = new KeyHistory(selection, shard, bytesMax);
             if (search(history)) {
                 action.accept(history);
             } else if (shard.bits() < SHARD_BITS_MAX) {
@@ -80,15 +74,16 @@ final class KeySearch {
 
     /** Returns whether the shard fits. */
     private boolean search(KeyHistory history) {
+        // Nothing in a compacted log bounds how long before its commit a record has arrived.
         if (backup != null) {
             backup.read(
-                    new LogWalk.Range(range.startOffset(), Long.MAX_VALUE, range.fromMs(), Long.MAX_VALUE),
+                    LogWalk.Range.ofOffsets(selection.startOffset(), Long.MAX_VALUE),
                     batch -> history.findKeys(batch, false));
         }
         if (!history.isFull()) {
             // What an open transaction holds back is read before the first write.
             walk(
-                    new LogWalk.Range(range.startOffset(), LogWalk.CURRENT_END, range.fromMs(), Long.MAX_VALUE),
+                    LogWalk.Range.ofOffsets(selection.startOffset(), LogWalk.CURRENT_END),
                     batch -> history.findKeys(batch, true));
         }
         if (history.isFull()) {

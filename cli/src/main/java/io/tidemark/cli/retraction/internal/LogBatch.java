@@ -45,6 +45,13 @@ record LogBatch(ByteBuffer bytes, long arrivalMs, boolean isExact, long abortedP
         return RecordBatch.count(bytes) <= RecordBatch.lastOffsetDelta(bytes);
     }
 
+    /** Without its records, so that it keeps no fetch in memory. */
+    LogBatch header() {
+        ByteBuffer header =
+                ByteBuffer.allocate(RecordBatch.HEADER_BYTES).put(0, bytes, bytes.position(), RecordBatch.HEADER_BYTES);
+        return new LogBatch(header, arrivalMs, isExact, abortedProducerId, mayBeCompacted);
+    }
+
     long baseOffset() {
         return RecordBatch.baseOffset(bytes);
     }
@@ -68,11 +75,6 @@ record LogBatch(ByteBuffer bytes, long arrivalMs, boolean isExact, long abortedP
 
     boolean isCommittedTransaction() {
         return CommitTimes.of(bytes) != CommitTimes.NONE;
-    }
-
-    /** Whether it may be of a transaction whose commit time a restore has removed. That leaves a producer without an epoch. */
-    boolean lacksCommitTime() {
-        return RecordBatch.producerId(bytes) >= 0 && RecordBatch.producerEpoch(bytes) == -1;
     }
 
     /** The time by which it is selected: that of its commit, or else that of its arrival. */

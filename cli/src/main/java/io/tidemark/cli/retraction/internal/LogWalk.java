@@ -12,8 +12,21 @@ final class LogWalk {
     /** As a range's end offset: the high watermark of the first response. */
     static final long CURRENT_END = -1;
 
-    /** The batches in half-open offsets that arrived at inclusive times. A visitor may also get some before it. */
-    record Range(long startOffset, long endOffset, long fromMs, long untilMs) {
+    /**
+     * The batches in half-open offsets that arrived at inclusive times. A visitor also gets the earlier ones of every transaction that
+     * may reach into those times, and can get others.
+     *
+     * @param unmarkedEndOffset below this, nothing shows where transactions begin
+     */
+    record Range(long startOffset, long endOffset, long fromMs, long untilMs, long unmarkedEndOffset) {
+        Range(long startOffset, long endOffset, long fromMs, long untilMs) {
+            this(startOffset, endOffset, fromMs, untilMs, 0);
+        }
+
+        Range withUnmarkedEnd(long offset) {
+            return new Range(startOffset, endOffset, fromMs, untilMs, offset);
+        }
+
         static Range ofOffsets(long startOffset, long endOffset) {
             return new Range(startOffset, endOffset, 0, Long.MAX_VALUE);
         }
@@ -132,15 +145,27 @@ final class LogWalk {
             } else if (hasTransactions && first.baseOffset() > boundaryOffset) {
                 highOffset = lowOffset;
             } else {
-                return true;
+                return !returnsToStart(first.baseOffset());
             }
         }
         offset = lowOffset + Math.max(0, highOffset - lowOffset) / 2;
         state = lowOffset < highOffset ? State.SEARCHING : State.READING;
-        if (state == State.READING && hasTransactions) {
-            offset = boundaryOffset;
+        if (state == State.READING) {
+            offset = hasTransactions ? boundaryOffset : offset;
+            returnsToStart(offset);
         }
         return false;
+    }
+
+    /** Moves to the start if a transaction may be open at this offset without a marker to show it. */
+    private boolean returnsToStart(long foundOffset) {
+        long startOffset = Math.max(range.startOffset(), logStartOffset);
+        if (foundOffset <= startOffset || foundOffset > Math.max(range.unmarkedEndOffset(), compactingEndOffset)) {
+            return false;
+        }
+        offset = startOffset;
+        state = State.READING;
+        return true;
     }
 
     private boolean visit(List<LogBatch> batches) {

@@ -32,7 +32,6 @@ final class PartitionTally {
     private long keptBetween;
     private long keptSinceLast;
     private boolean isApproximate;
-    private boolean lacksCommitTimes;
 
     /**
      * @param records the selected records, without the aborted ones
@@ -103,7 +102,6 @@ final class PartitionTally {
         keptBetween += keptSinceLast;
         keptSinceLast = 0;
         isApproximate |= !batch.isExact();
-        lacksCommitTimes |= batch.lacksCommitTime();
     }
 
     boolean isEmpty() {
@@ -135,10 +133,6 @@ final class PartitionTally {
     /** The retractions that already hide selected records. */
     Set<String> hiddenBy() {
         return hiddenBy;
-    }
-
-    boolean lacksCommitTimes() {
-        return lacksCommitTimes;
     }
 
     boolean isApproximate() {

@@ -2,12 +2,16 @@
 package io.tidemark.cli.retraction.internal;
 
 import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.terminal.PlanWarnings;
 import io.tidemark.cli.terminal.Table;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.text.Times;
 import io.tidemark.text.internal.Names;
+import io.tidemark.text.internal.Warnings;
+import io.tidemark.v1.PlanWarning;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Prints the findings of a selection. */
@@ -26,10 +30,10 @@ final class PlanText {
             List<PartitionTally.Counts> partitions,
             List<Producers.Row> producers,
             List<GroupPositions.Reader> groups,
-            List<String> partialTransactions,
+            List<PlanWarnings.Entry> findings,
             List<String> warnings) {}
 
-    static Plan json(Selection selection, Findings findings) {
+    static Plan json(Selection selection, Findings findings, List<PlanWarning> more) {
         return new Plan(
                 selection.isByTime() ? selection.fromMs() : null,
                 selection.isByTime() ? selection.toMs() : null,
@@ -38,7 +42,9 @@ final class PlanText {
                 List.copyOf(findings.counts.values()),
                 findings.producers.rows(),
                 List.copyOf(findings.readers.values()),
-                findings.doubts,
+                PlanWarnings.entries(Stream.of(findings.doubts, findings.others, more)
+                        .flatMap(List::stream)
+                        .toList()),
                 findings.warnings);
     }
 
@@ -103,11 +109,15 @@ final class PlanText {
     static void requireWhole(Terminal terminal, Findings findings, boolean allowsPartial) {
         findings.warnings.forEach(terminal::warn);
         if (allowsPartial) {
-            findings.doubts.forEach(terminal::warn);
+            PlanWarnings.print(terminal, findings.doubts);
         } else if (!findings.doubts.isEmpty()) {
-            throw CommandException.failed(String.join(". Also, ", findings.doubts)
+            throw CommandException.failed(sentences(findings.doubts)
                     + ". Nothing was changed; to proceed anyway, pass --allow-partial-transactions");
         }
+    }
+
+    static String sentences(List<PlanWarning> warnings) {
+        return String.join(". Also, ", Warnings.messages(warnings));
     }
 
     static CommandException nothingMatches(Selection selection, List<TransferPartition> partitions, Findings findings) {
@@ -119,6 +129,6 @@ final class PlanText {
                         ? selection.isByTime()
                                 ? "times are UTC unless they have an offset, and are those of arrival, not the records' timestamps"
                                 : "see 'tidemark topic offsets'"
-                        : String.join(". Also, ", findings.doubts)));
+                        : sentences(findings.doubts)));
     }
 }

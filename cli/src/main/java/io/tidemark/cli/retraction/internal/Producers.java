@@ -108,6 +108,12 @@ final class Producers {
                 && (batch.timeMs() >= times.firstMs() || !batch.isCommittedTransaction());
     }
 
+    /** Whether a batch is of a transaction that its producer committed before its selected ones. */
+    boolean isEarlierTransaction(LogBatch batch) {
+        Commits times = batch.isCommittedTransaction() ? commits.get(batch.producerId()) : null;
+        return times != null && batch.timeMs() < times.firstMs();
+    }
+
     private static @Nullable Sample sample(TransferPartition partition, LogBatch batch, long firstOffset) {
         for (RecordView record : batch.records()) {
             if (record.offset() >= firstOffset) {

@@ -18,14 +18,12 @@ final class RevertRounds {
     private final Map<ByteBuffer, KeyHistory.Value> wanted;
     private final Set<ByteBuffer> wrong;
     private final Map<Long, KeyHistory.Value> written = new HashMap<>();
-    private final RevertMarks marks;
     private long offset;
     private long writtenEndOffset;
     private boolean mayHaveMissed;
 
     /** The values are right for the log below the offset. */
-    RevertRounds(Map<ByteBuffer, KeyHistory.Value> values, long offset, RevertMarks marks) {
-        this.marks = marks;
+    RevertRounds(Map<ByteBuffer, KeyHistory.Value> values, long offset) {
         this.wanted = new LinkedHashMap<>(values);
         this.wrong = new HashSet<>(values.keySet());
         this.offset = offset;
@@ -67,10 +65,10 @@ final class RevertRounds {
             }
             KeyHistory.Value own = written.remove(record.offset());
             boolean isRight = own == null
-                    ? marks.readEndOffset(record) > Objects.requireNonNull(wanted.get(key)).offset
+                    ? RevertMark.of(batch, record).readEndOffset() > Objects.requireNonNull(wanted.get(key)).offset
                     : own == wanted.get(key);
             if (own == null && isRight) {
-                wanted.put(key, new KeyHistory.Value(record));
+                wanted.put(key, new KeyHistory.Value(batch, record));
             }
             if (isRight) {
                 wrong.remove(key);

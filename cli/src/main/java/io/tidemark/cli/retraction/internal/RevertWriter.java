@@ -33,6 +33,7 @@ final class RevertWriter {
 
     private final LogScanner scanner;
     private final Producer producer;
+    private final long producerId;
     private final Terminal terminal;
     private final TransferPartition partition;
     private final Consumer<ByteBuffer> onTooLarge;
@@ -43,12 +44,14 @@ final class RevertWriter {
     RevertWriter(
             LogScanner scanner,
             Producer producer,
+            long producerId,
             Terminal terminal,
             TransferPartition partition,
             Consumer<ByteBuffer> onTooLarge) {
         this.onTooLarge = onTooLarge;
         this.scanner = scanner;
         this.producer = producer;
+        this.producerId = producerId;
         this.terminal = terminal;
         this.partition = partition;
     }
@@ -65,7 +68,7 @@ final class RevertWriter {
 
     /** The values are right for the log below the offset. */
     void write(Map<ByteBuffer, KeyHistory.Value> values, long offset) {
-        RevertRounds rounds = new RevertRounds(values, offset, new RevertMarks(partition));
+        RevertRounds rounds = new RevertRounds(values, offset);
         catchUp(rounds);
         long firstOffset = rounds.offset();
         // A signal waits for the repetitions.
@@ -119,7 +122,7 @@ final class RevertWriter {
                             OptionalLong.empty(),
                             ByteString.copyFrom(key.duplicate()).toByteArray(),
                             value.bytes,
-                            new RevertMarks(partition).headers(key, value, rounds.offset())))));
+                            RevertMark.headers(value, rounds.offset(), producerId)))));
         } catch (TidemarkException e) {
             problem = e.getMessage();
         }

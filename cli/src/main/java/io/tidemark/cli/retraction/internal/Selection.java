@@ -32,7 +32,18 @@ record Selection(long fromMs, long toMs, long startOffset, long endOffset, Set<L
                 && batch.baseOffset() < endOffset
                 && batch.endOffset() > startOffset
                 && hasTime(batch)
-                && (producerIds.isEmpty() || producerIds.contains(batch.producerId()));
+                && hasProducer(batch.producerId());
+    }
+
+    boolean selects(RevertMark.Origin write) {
+        return hasOffset(write.offset())
+                && write.timeMs() >= fromMs
+                && write.timeMs() <= toMs
+                && hasProducer(write.producerId());
+    }
+
+    private boolean hasProducer(long producerId) {
+        return producerIds.isEmpty() || producerIds.contains(producerId);
     }
 
     boolean hasTime(LogBatch batch) {
@@ -43,10 +54,10 @@ record Selection(long fromMs, long toMs, long startOffset, long endOffset, Set<L
         return offset >= startOffset && offset < endOffset;
     }
 
-    /** The part of a log that has all selected records, if no transaction lasts longer than {@code transactionMs}. */
-    LogWalk.Range range(long transactionMs) {
+    /** Its part of a log, from a little earlier on. */
+    LogWalk.Range range(long earlierMs) {
         return isByTime()
-                ? new LogWalk.Range(0, OPEN, Math.max(0, fromMs - transactionMs), toMs + CommitTimes.CLOCK_ERROR_MS)
+                ? new LogWalk.Range(0, OPEN, Math.max(0, fromMs - earlierMs), toMs + CommitTimes.CLOCK_ERROR_MS)
                 : LogWalk.Range.ofOffsets(startOffset, endOffset);
     }
 

@@ -1,32 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.retraction.internal;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.cli.terminal.Printable;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.text.internal.Names;
+import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.ListTransactionsRequest;
 import io.tidemark.v1.Retraction;
+import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TransactionInfo;
 import io.tidemark.v1.TransactionState;
 import io.tidemark.wire.ReservedNames;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /** Reads a selection from the cluster, and checks that it has every record of its transactions. */
 final class Survey {
-    /** The brokers' default of {@code transaction.max.timeout.ms}. */
-    private static final long TRANSACTION_MS = 900_000;
-
-    /** A coordinator notices a timeout a little late. */
-    private static final long MARGIN_MS = 60_000;
-
     private static final int NAMED_MAX = 10;
 
     /** Only a user who sees every topic sees this arbitrary one. */
@@ -37,67 +35,75 @@ final class Survey {
     private final List<TransferPartition> partitions;
     private final Selection selection;
     private final List<Retraction> existing;
+    private final boolean allowsPartial;
+    private final Map<ByteString, TopicDescription> topics = new LinkedHashMap<>();
+    private boolean selectsCopiedTransactions;
 
-    /** How long before its commit a transaction's first record may have arrived; 0 until one is expected. */
-    private long transactionMs;
-
+    /** @param allowsPartial saves the search for the other records of the transactions */
     Survey(
             Admin admin,
             LogScanner scanner,
             List<TransferPartition> partitions,
             Selection selection,
-            List<Retraction> existing) {
+            List<Retraction> existing,
+            boolean allowsPartial) {
         this.admin = admin;
         this.scanner = scanner;
         this.partitions = partitions;
         this.selection = selection;
         this.existing = existing;
+        this.allowsPartial = allowsPartial;
+        admin.describeTopics(List.of()).forEach(topic -> topics.put(topic.getTopicId(), topic));
     }
 
-    /** @param allowsPartial saves the search for the other records of the transactions */
-    Findings run(GroupPositions groups, boolean allowsPartial) {
-        LogWalk probe = new LogWalk(partitions.get(0), LogWalk.Range.ofOffsets(0, LogWalk.CURRENT_END), batch -> false);
-        transactionMs = scanner.run(probe, 0).hasTransactions() ? longestTransactionMs() : 0;
-        Findings findings = tally(groups);
-        // A copy has the transactions of another cluster.
-        if (transactionMs == 0 && findings.producers.commits().isPresent()) {
-            transactionMs = TRANSACTION_MS + MARGIN_MS;
-            findings = tally(groups);
-        }
+    /** @param areCompacted whether the chosen topics are */
+    Findings run(GroupPositions groups, boolean areCompacted) {
+        Findings findings = tally(groups, areCompacted);
         reportUnread(findings);
         if (!allowsPartial) {
-            Findings found = findings;
-            found.producers.commits().ifPresent(commits -> findOtherParts(found, commits));
+            findings.producers.commits().ifPresent(commits -> findOtherParts(findings, commits, areCompacted));
         }
         return findings;
     }
 
-    /** The part of each log that {@link #run} has read. */
-    LogWalk.Range range() {
-        return selection.range(transactionMs);
+    private Lineage lineage(TransferPartition partition, boolean isCompacted) {
+        return Lineage.of(
+                topics.getOrDefault(partition.topicId(), TopicDescription.getDefaultInstance()),
+                partition.partition(),
+                isCompacted);
     }
 
-    private long longestTransactionMs() {
-        long longestMs = admin.transactions().list(ListTransactionsRequest.getDefaultInstance()).stream()
-                .mapToLong(TransactionInfo::getTimeoutMs)
-                .reduce(TRANSACTION_MS, Math::max);
-        return longestMs + MARGIN_MS;
-    }
-
-    private Findings tally(GroupPositions groups) {
+    private Findings tally(GroupPositions groups, boolean areCompacted) {
         Findings findings = new Findings();
+        Map<TransferPartition, UndatedRecords> checks = new LinkedHashMap<>();
         scanner.run(
                 partitions,
                 partition -> {
                     PartitionTally tally = new PartitionTally(
                             partition, selection, existing, findings.producers, groups.marks(partition.byName()));
-                    LogWalk walk = new LogWalk(partition, range(), batch -> {
+                    Lineage lineage = lineage(partition, areCompacted);
+                    UndatedRecords undated = new UndatedRecords(lineage);
+                    checks.put(partition, undated);
+                    LogWalk walk = new LogWalk(partition, lineage.range(selection, allowsPartial), batch -> {
                         tally.accept(batch);
+                        if (selection.selects(batch)) {
+                            undated.accept(batch);
+                            selectsCopiedTransactions |= lineage.isCopiedTransaction(batch);
+                        }
                         return true;
                     });
-                    return new LogScanner.Task(walk, () -> findings.add(walk, tally, groups));
+                    return new LogScanner.Task(walk, () -> {
+                        findings.add(walk, tally, groups);
+                        undated.onEnd(walk);
+                    });
                 },
                 LogScanner.PATIENCE_MS);
+        checks.forEach((partition, undated) -> {
+            long patienceMs = LogScanner.PATIENCE_MS / (findings.undated.isEmpty() ? 1 : 10);
+            if (undated.mayHaveTransactions(partition, walk -> scanner.run(walk, patienceMs))) {
+                findings.undated.add(partition.byName());
+            }
+        });
         return findings;
     }
 
@@ -106,19 +112,27 @@ final class Survey {
             List<String> places = findings.blocked.entrySet().stream()
                     .map(entry -> entry.getKey() + " from offset " + entry.getValue())
                     .toList();
-            findings.doubts.add(openTransactions(findings.blocked.keySet()) + " keeps the plan from reading "
-                    + Names.some(places, NAMED_MAX) + "; wait for it to end, or run 'tidemark transaction abort ID'");
+            findings.doubts.add(WarningCode.SELECTION_UNREAD.of(
+                    subjects(findings.blocked.keySet()),
+                    openTransactions(findings.blocked.keySet()) + " keeps the plan from reading "
+                            + Names.some(places, NAMED_MAX)
+                            + "; wait for it to end, or run 'tidemark transaction abort ID'"));
         }
         if (!findings.unconfirmed.isEmpty()) {
-            (findings.producers.commits().isPresent() ? findings.doubts : findings.warnings)
+            (findings.producers.commits().isPresent() ? findings.doubts : findings.others)
                     .add(
-                            "the leaders of " + names(findings.unconfirmed)
-                                    + " have not confirmed that the selection's last"
-                                    + " record has arrived; check 'tidemark cluster health' and the clocks, and run the command again");
+                            WarningCode.SELECTION_UNREAD.of(
+                                    subjects(findings.unconfirmed),
+                                    "the leaders of " + names(findings.unconfirmed)
+                                            + " have not confirmed that the selection's last"
+                                            + " record has arrived; check 'tidemark cluster health' and the clocks, and run the command again"));
         }
         if (!findings.undated.isEmpty()) {
-            findings.doubts.add("the restored records in " + names(findings.undated)
-                    + " no longer show where their transactions begin and end; check the first and last offsets");
+            findings.doubts.add(WarningCode.SELECTION_LACKS_COMMIT_TIMES.of(
+                    subjects(findings.undated),
+                    "the selected records in " + names(findings.undated)
+                            + " were restored, copied or compacted, and no longer show whether they belong to transactions; if"
+                            + " their producers use transactions, check the first and last offsets"));
         }
         if (findings.isApproximate() && selection.isByTime()) {
             findings.warnings.add("some arrival times are approximate; check the first and last offsets");
@@ -149,71 +163,88 @@ final class Survey {
     }
 
     /** Markers do not list a transaction's partitions, so this reads the time of the commits in all others. */
-    private void findOtherParts(Findings findings, Producers.Commits commits) {
+    private void findOtherParts(Findings findings, Producers.Commits commits, boolean areCompacted) {
         if (findings.producers.omitsCommits()) {
-            findings.doubts.add(
+            doubt(
+                    findings,
+                    Set.of(),
                     "the transactions of more than " + Producers.TRACKED_MAX + " producers cannot be checked");
             return;
         } else if (!admin.security().mayDescribeTopic(ANY_TOPIC)) {
-            findings.doubts.add("the selected transactions may have records in topics that this user may not describe");
+            doubt(
+                    findings,
+                    Set.of(),
+                    "the selected transactions may have records in topics that this user may not describe");
             return;
         }
-        Set<TransferPartition> chosen = Set.copyOf(partitions);
-        List<TransferPartition> others = admin.describeTopics(List.of()).stream()
-                .filter(topic -> !ReservedNames.isInternalTopic(topic.getName())
-                        && !ReservedNames.isDiscarded(topic.getName(), topic.getTopicId(), topic.getStatus()))
-                .flatMap(topic -> LogScanner.partitionsOf(topic).stream())
-                .filter(partition -> !selection.isByTime() || !chosen.contains(partition))
-                .toList();
-        LogWalk.Range range =
-                Selection.ofTimes(commits.firstMs(), commits.lastMs(), Set.of()).range(transactionMs);
-        Set<TopicPartition> torn = new TreeSet<>();
+        TransactionParts parts = new TransactionParts(findings.producers);
         Set<TopicPartition> unread = new TreeSet<>();
         try {
-            scanner.run(
-                    others,
-                    partition -> {
-                        HiddenRecords hidden = new HiddenRecords(existing, partition);
-                        Selection here = chosen.contains(partition) ? selection : null;
-                        LogWalk walk = new LogWalk(
-                                partition,
-                                range,
-                                batch -> !(leavesPart(findings.producers, here, hidden, batch)
-                                        && torn.add(partition.byName())));
-                        return new LogScanner.Task(walk, () -> {
-                            if (walk.state() != LogWalk.State.DONE) {
-                                unread.add(partition.byName());
-                            }
-                        });
-                    },
-                    LogScanner.PATIENCE_MS);
+            readParts(parts, commits, areCompacted, unread);
         } catch (TidemarkException e) {
-            findings.doubts.add(
+            doubt(
+                    findings,
+                    Set.of(),
                     "the selected transactions may have records in a topic that cannot be read: " + e.getMessage());
         }
+        Set<TopicPartition> torn = parts.torn();
+        unread.removeAll(findings.blocked.keySet());
         if (!torn.isEmpty()) {
-            findings.doubts.add("the selected transactions may have other records in " + names(torn)
-                    + "; select by time, in all their topics");
+            doubt(
+                    findings,
+                    torn,
+                    "the selected transactions may have other records in " + names(torn)
+                            + "; select by time, in all their topics");
         } else if (!unread.isEmpty()) {
-            findings.doubts.add(
+            doubt(
+                    findings,
+                    unread,
                     "the selected transactions may have records in " + names(unread)
                             + ", which cannot be read up to their commits; see 'tidemark transaction list' and 'tidemark cluster health'");
         }
     }
 
-    /** Whether a selected transaction may keep a visible record in this batch. The selection is null outside its partitions. */
-    static boolean leavesPart(
-            Producers producers, @Nullable Selection selection, HiddenRecords hidden, LogBatch batch) {
-        if (!producers.mayShareTransaction(batch)) {
-            return false;
-        }
-        List<HiddenRecords.Part> parts = hidden.of(batch);
-        return batch.offsets(0, Long.MAX_VALUE)
-                .anyMatch(offset ->
-                        !HiddenRecords.hides(parts, offset) && (selection == null || !selection.hasOffset(offset)));
+    private void readParts(
+            TransactionParts parts, Producers.Commits commits, boolean areCompacted, Set<TopicPartition> unread) {
+        Set<TransferPartition> chosen = Set.copyOf(partitions);
+        List<TransferPartition> all = topics.values().stream()
+                .filter(topic -> !ReservedNames.isInternalTopic(topic.getName())
+                        && !ReservedNames.isDiscarded(topic.getName(), topic.getTopicId(), topic.getStatus()))
+                .flatMap(topic -> LogScanner.partitionsOf(topic).stream())
+                .toList();
+        scanner.run(
+                all,
+                partition -> {
+                    HiddenRecords hidden = new HiddenRecords(existing, partition);
+                    Selection here = chosen.contains(partition) ? selection : null;
+                    // A window leaves out only batches that lack their commit time, and arrived before it.
+                    long lastMs = here != null && here.isByTime() ? commits.firstMs() : commits.lastMs();
+                    Lineage lineage = lineage(partition, here != null && areCompacted);
+                    // A transaction of this cluster has no part among the records that a mirror or a mount gets from
+                    // another.
+                    boolean skipsCopies = !selectsCopiedTransactions && !lineage.isPromoted();
+                    LogWalk walk = new LogWalk(
+                            partition,
+                            lineage.range(Selection.ofTimes(commits.firstMs(), lastMs, Set.of()), skipsCopies),
+                            batch -> parts.accept(partition.byName(), here, hidden, batch));
+                    return new LogScanner.Task(walk, () -> {
+                        if (walk.state() != LogWalk.State.DONE) {
+                            unread.add(partition.byName());
+                        }
+                    });
+                },
+                LogScanner.PATIENCE_MS);
+    }
+
+    private static void doubt(Findings findings, Set<TopicPartition> partitions, String message) {
+        findings.doubts.add(WarningCode.SELECTION_SPLITS_TRANSACTIONS.of(subjects(partitions), message));
+    }
+
+    private static List<String> subjects(Set<TopicPartition> partitions) {
+        return partitions.stream().map(TopicPartition::toString).toList();
     }
 
     private static String names(Set<TopicPartition> partitions) {
-        return Names.some(partitions.stream().map(TopicPartition::toString).toList(), NAMED_MAX);
+        return Names.some(subjects(partitions), NAMED_MAX);
     }
 }

@@ -29,7 +29,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -77,8 +76,7 @@ public final class TopicRetract implements Callable<Integer> {
     private record Result(
             @Nullable String id,
             boolean retracted,
-            @Json.Inline PlanText.Plan plan,
-            List<PlanWarnings.Entry> findings) {}
+            @Json.Inline PlanText.Plan plan) {}
 
     /** The command in a session. */
     public TopicRetract(Session session) {
@@ -108,8 +106,9 @@ public final class TopicRetract implements Callable<Integer> {
                     topicIds.stream().map(topic -> trial(id, topic)).toList());
             List<String> warnings = new ArrayList<>();
             GroupPositions groups = GroupPositions.query(session, config, topicIds, warnings::add);
-            Findings findings = new Survey(admin, scanner, partitions, selection, retractions.list(List.of()))
-                    .run(groups, options.allowsPartial());
+            Findings findings = new Survey(
+                            admin, scanner, partitions, selection, retractions.list(List.of()), options.allowsPartial())
+                    .run(groups, false);
             findings.warnings.addAll(warnings);
             requireChange(selection, partitions, findings);
             Map<ByteString, String> names = partitions.stream()
@@ -143,7 +142,9 @@ public final class TopicRetract implements Callable<Integer> {
         } else if (findings.alreadyHidden() == findings.records() + findings.aborted()) {
             throw CommandException.failed("retraction " + Names.brief(findings.hiddenBy)
                     + " already hides every record that was found, so nothing was changed; "
-                    + (findings.blocked.isEmpty() ? "see 'tidemark topic retractions'" : findings.doubts.get(0)));
+                    + (findings.blocked.isEmpty()
+                            ? "see 'tidemark topic retractions'"
+                            : findings.doubts.get(0).getMessage()));
         }
     }
 
@@ -154,7 +155,7 @@ public final class TopicRetract implements Callable<Integer> {
             List<Retraction> rows,
             DescribeBackupsResponse recorded,
             Map<ByteString, String> names) {
-        List<PlanWarning> standbys = LaggingCopies.mirrors(recorded, names);
+        findings.others.addAll(LaggingCopies.mirrors(recorded, names));
         Terminal terminal = session.terminal();
         String id = rows.get(0).getId();
         if (!output.isJson()) {
@@ -164,9 +165,9 @@ public final class TopicRetract implements Callable<Integer> {
         }
         boolean isRefused = !options.allowsPartial() && !findings.doubts.isEmpty();
         if (output.isJson() && isRefused) {
-            terminal.json(new Result(null, false, PlanText.json(selection, findings), PlanWarnings.entries(standbys)));
+            terminal.json(new Result(null, false, PlanText.json(selection, findings, List.of())));
         }
-        PlanWarnings.print(terminal, standbys);
+        PlanWarnings.print(terminal, findings.others);
         PlanText.requireWhole(terminal, findings, options.allowsPartial());
         retractions.validate(RetractionChange.RETRACTION_CHANGE_RETRACT, rows);
         boolean isRetracted = consent.isConfirmed();
@@ -180,12 +181,8 @@ public final class TopicRetract implements Callable<Integer> {
                     rows.stream().collect(Collectors.toMap(Retraction::getTopicId, row -> Long.MAX_VALUE))));
         }
         if (output.isJson()) {
-            terminal.json(new Result(
-                    isRetracted ? id : null,
-                    isRetracted,
-                    PlanText.json(selection, findings),
-                    PlanWarnings.entries(
-                            Stream.concat(standbys.stream(), lagging.stream()).toList())));
+            terminal.json(
+                    new Result(isRetracted ? id : null, isRetracted, PlanText.json(selection, findings, lagging)));
         }
         PlanWarnings.print(terminal, lagging);
         if (!isRetracted) {

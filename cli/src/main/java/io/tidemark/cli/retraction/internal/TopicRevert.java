@@ -11,12 +11,13 @@ import io.tidemark.cli.terminal.ConsentOptions;
 import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.Json;
 import io.tidemark.cli.terminal.OutputOptions;
-import io.tidemark.cli.terminal.Printable;
+import io.tidemark.cli.terminal.PlanWarnings;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Table;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.client.internal.IdentifiedProducer;
 import io.tidemark.client.internal.RetractionClient;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.producer.Producer;
@@ -28,6 +29,7 @@ import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +78,11 @@ public final class TopicRevert implements Callable<Integer> {
                     "For keys whose earlier value compaction may have removed: refuse, skip them, or delete them. Default: refuse.")
     private Lost lost = Lost.refuse;
 
+    @Option(
+            names = "--allow-shared-keys",
+            description = "Proceed although some keys also have records in other partitions, and exit with code 3.")
+    private boolean allowsShared;
+
     @Mixin
     private ConsentOptions consent = new ConsentOptions();
 
@@ -85,12 +92,8 @@ public final class TopicRevert implements Callable<Integer> {
     @Mixin
     private OutputOptions output = new OutputOptions();
 
-    private final List<String> lostKeys = new ArrayList<>();
-    private final Set<String> lackingKeys = new TreeSet<>();
-    private final List<String> largeKeys = new ArrayList<>();
+    private final RevertProblems problems = new RevertProblems();
     private final Set<String> suspects = new TreeSet<>();
-
-    private final Set<String> unread = new TreeSet<>();
 
     enum Lost {
         refuse,
@@ -130,9 +133,11 @@ public final class TopicRevert implements Callable<Integer> {
             List<TransferPartition> partitions = options.partitions(topics);
             Set<ByteString> topicIds =
                     partitions.stream().map(TransferPartition::topicId).collect(Collectors.toSet());
-            topics.stream()
+            List<TopicDescription> chosen = topics.stream()
                     .filter(topic -> topicIds.contains(topic.getTopicId()))
-                    .forEach(topic -> requireRevertible(admin, topic));
+                    .sorted(Comparator.comparing(TopicDescription::getName))
+                    .toList();
+            chosen.forEach(topic -> requireRevertible(admin, topic));
             Repository repository =
                     backup == null || store == null ? null : Repository.open(store, backup.passphrase());
             if (repository != null) {
@@ -140,16 +145,27 @@ public final class TopicRevert implements Callable<Integer> {
             }
             List<String> warnings = new ArrayList<>();
             GroupPositions groups = GroupPositions.query(session, config, topicIds, warnings::add);
-            Survey survey = new Survey(admin, scanner, partitions, selection, existing(config));
-            Findings findings = survey.run(groups, options.allowsPartial());
+            Findings findings = new Survey(
+                            admin, scanner, partitions, selection, existing(config), options.allowsPartial())
+                    .run(groups, true);
             findings.warnings.addAll(warnings);
-            Function<TransferPartition, KeySearch> searches = partition ->
-                    new KeySearch(walk -> read(scanner, walk), partition, selection, survey.range(), repository);
+            Function<TransferPartition, KeySearch> searches =
+                    partition -> new KeySearch(walk -> read(scanner, walk), partition, selection, repository);
             Map<TransferPartition, Keys> plan = new LinkedHashMap<>();
-            partitions.forEach(partition -> plan.put(partition, count(partition, searches.apply(partition))));
+            for (TopicDescription topic : chosen) {
+                SharedKeys shared = new SharedKeys(
+                        walk -> read(scanner, walk),
+                        LogScanner.partitionsOf(topic),
+                        KeySearch.BYTES_MAX,
+                        problems.shared::add);
+                partitions.stream()
+                        .filter(partition -> partition.topicId().equals(topic.getTopicId()))
+                        .forEach(partition -> plan.put(partition, count(partition, searches.apply(partition), shared)));
+                shared.flush();
+            }
             plan.values().removeIf(keys -> keys.total() == 0);
             warnOfSuspects(findings);
-            if (findings.counts.isEmpty() && plan.isEmpty() && lackingKeys.isEmpty()) {
+            if (findings.counts.isEmpty() && plan.isEmpty() && problems.lackingKeys.isEmpty()) {
                 throw PlanText.nothingMatches(selection, partitions, findings);
             }
             return finish(
@@ -162,10 +178,10 @@ public final class TopicRevert implements Callable<Integer> {
 
     /** An unfinished revert may have written behind an open transaction. */
     private LogWalk read(LogScanner scanner, LogWalk walk) {
-        if (scanner.run(walk, LogScanner.PATIENCE_MS / (unread.isEmpty() ? 1 : 10))
+        if (scanner.run(walk, LogScanner.PATIENCE_MS / (problems.unread.isEmpty() ? 1 : 10))
                         .state()
                 != LogWalk.State.DONE) {
-            unread.add(walk.partition().toString());
+            problems.unread.add(walk.partition().toString());
         }
         return walk;
     }
@@ -190,63 +206,43 @@ public final class TopicRevert implements Callable<Integer> {
         }
     }
 
-    private Keys count(TransferPartition partition, KeySearch search) {
+    private Keys count(TransferPartition partition, KeySearch search, SharedKeys shared) {
         long[] counts = new long[3];
         search.run(KeySearch.BYTES_MAX, history -> {
             history.values().values().forEach(value -> counts[value.bytes == null ? 1 : 0]++);
+            toWrite(history).keySet().forEach(key -> shared.add(partition, key));
             counts[2] += history.unknownKeys().size();
             history.suspects()
                     .map(Producers::label)
                     .filter(id -> suspects.size() < Producers.TRACKED_MAX)
                     .forEach(suspects::add);
-            noteLosses(partition, history);
+            problems.addLosses(partition, history);
         });
         return new Keys(partition.topic(), partition.partition(), counts[0], counts[1], counts[2]);
     }
 
-    /** A producer gets a new id when it restarts. A second revert would take the first one's writes for newer good values. */
+    /** A producer gets a new id when it restarts. */
     private void warnOfSuspects(Findings findings) {
         if (!suspects.isEmpty()) {
-            findings.warnings.add("producer " + Names.some(suspects, NAMED_MAX)
-                    + " wrote some of the earlier values in this window; if those are bad too, add --producer for them to this"
-                    + " command, because a second revert would keep what the first has written");
+            findings.warnings.add(
+                    "producer " + Names.some(suspects, NAMED_MAX)
+                            + " wrote some of the earlier values in this window; if those are bad too, add --producer for them");
         }
     }
 
-    private static void note(List<String> keys, TransferPartition partition, ByteBuffer key) {
-        String name = Printable.inline(Producers.text(key) + " in " + partition);
-        if (keys.size() < NAMED_MAX && !keys.contains(name)) {
-            keys.add(name);
+    private Map<ByteBuffer, KeyHistory.Value> toWrite(KeyHistory history) {
+        Map<ByteBuffer, KeyHistory.Value> values = history.values();
+        if (lost == Lost.delete) {
+            history.unknownKeys().stream()
+                    .filter(key -> !history.isReverted(key))
+                    .forEach(key -> values.put(key, KeyHistory.Value.TOMBSTONE));
         }
-    }
-
-    private static String named(List<String> keys) {
-        return (keys.size() < NAMED_MAX ? "the key " : "keys such as ") + String.join(", ", keys);
-    }
-
-    private void noteLosses(TransferPartition partition, KeyHistory history) {
-        history.unknownKeys().forEach(key -> note(lostKeys, partition, key));
-        if (history.mayLackKeys()) {
-            lackingKeys.add(partition.toString());
-        }
-    }
-
-    /** Empty if nothing is lost. */
-    private String losses() {
-        List<String> losses = new ArrayList<>();
-        if (!lostKeys.isEmpty()) {
-            losses.add("compaction may have removed the earlier value of " + named(lostKeys));
-        }
-        if (!lackingKeys.isEmpty()) {
-            losses.add("tombstones have expired in " + Names.brief(lackingKeys)
-                    + ", so keys that the selection deleted may be missing");
-        }
-        return String.join(". Also, ", losses);
+        return values;
     }
 
     private void requireValues(String state) {
-        if (lost == Lost.refuse && !losses().isEmpty()) {
-            throw CommandException.failed(losses() + ". " + state + "; pass "
+        if (lost == Lost.refuse && !problems.losses().isEmpty()) {
+            throw CommandException.failed(PlanText.sentences(problems.losses()) + ". " + state + "; pass "
                     + (backup == null ? "--repo with a backup" : "a --repo that has read more of the log")
                     + " from before the bad writes, or --lost-values skip or delete");
         }
@@ -254,35 +250,31 @@ public final class TopicRevert implements Callable<Integer> {
 
     private int finish(Selection selection, Findings findings, List<Keys> plan, Supplier<Written> write) {
         Terminal terminal = session.terminal();
+        boolean refusesShared = !allowsShared && !problems.shared.isEmpty();
         boolean isRefused = (!options.allowsPartial() && !findings.doubts.isEmpty())
-                || (lost == Lost.refuse && !losses().isEmpty());
+                || (lost == Lost.refuse && !problems.losses().isEmpty())
+                || refusesShared;
         if (!output.isJson()) {
             printPlan(selection, findings, plan);
         } else if (isRefused || !consent.isConfirmed()) {
-            terminal.json(new Result(false, null, plan, PlanText.json(selection, findings)));
+            terminal.json(new Result(false, null, plan, PlanText.json(selection, findings, problems.all())));
         }
+        PlanWarnings.print(terminal, findings.others);
         PlanText.requireWhole(terminal, findings, options.allowsPartial());
         requireValues("Nothing was changed");
+        if (refusesShared) {
+            throw CommandException.failed(
+                    problems.sharing().getMessage() + ". Nothing was changed; to proceed, pass --allow-shared-keys");
+        }
         Written written = consent.isConfirmed() ? write.get() : null;
-        if (!losses().isEmpty()) {
-            terminal.warn(losses());
-        }
-        if (!largeKeys.isEmpty()) {
-            terminal.warn("the earlier value of " + named(largeKeys)
-                    + " was not written, because it is too large without compression; raise the topic's max.message.bytes, and run"
-                    + " the command again");
-        }
-        if (!unread.isEmpty()) {
-            terminal.warn("the end of " + Names.brief(unread)
-                    + " could not be read; run the command again once its open transactions have ended");
-        }
+        PlanWarnings.print(terminal, problems.all());
         if (written == null) {
             terminal.news(
                     plan.isEmpty()
                             ? "Nothing needs to change."
                             : "Nothing was changed. To revert these keys, pass --yes.");
         } else if (output.isJson()) {
-            terminal.json(new Result(true, written, plan, PlanText.json(selection, findings)));
+            terminal.json(new Result(true, written, plan, PlanText.json(selection, findings, problems.all())));
         } else {
             terminal.line("Reverted " + PlanText.count(written.keys(), "key") + "."
                     + (written.repeated() == 0
@@ -290,9 +282,7 @@ public final class TopicRevert implements Callable<Integer> {
                             : " Wrote " + PlanText.count(written.repeated(), "newer value")
                                     + " again, which had arrived meanwhile."));
         }
-        return findings.isComplete() && unread.isEmpty() && losses().isEmpty() && largeKeys.isEmpty()
-                ? ExitCode.OK
-                : ExitCode.UNHEALTHY;
+        return findings.isComplete() ? PlanWarnings.exitCode(problems.all()) : ExitCode.UNHEALTHY;
     }
 
     private void printPlan(Selection selection, Findings findings, List<Keys> plan) {
@@ -318,17 +308,17 @@ public final class TopicRevert implements Callable<Integer> {
                 session.clients().producer(config.with("acks", "all").with("enable.idempotence", "true"))) {
             for (TransferPartition partition : partitions) {
                 RevertWriter writer = new RevertWriter(
-                        scanner, producer, session.terminal(), partition, key -> note(largeKeys, partition, key));
+                        scanner,
+                        producer,
+                        ((IdentifiedProducer) producer).producerId(),
+                        session.terminal(),
+                        partition,
+                        key -> problems.tooLarge.add(partition, key));
                 try {
                     searches.apply(partition).run(KeySearch.BYTES_MAX, history -> {
-                        noteLosses(partition, history);
+                        problems.addLosses(partition, history);
                         requireValues("The revert is unfinished");
-                        Map<ByteBuffer, KeyHistory.Value> values = history.values();
-                        if (lost == Lost.delete) {
-                            history.unknownKeys().stream()
-                                    .filter(key -> !history.isReverted(key))
-                                    .forEach(key -> values.put(key, new KeyHistory.Value(null)));
-                        }
+                        Map<ByteBuffer, KeyHistory.Value> values = toWrite(history);
                         if (!values.isEmpty()) {
                             writer.write(values, history.endOffset());
                         }

@@ -29,7 +29,7 @@ final class FakeLog {
     static final TransferPartition PARTITION =
             new TransferPartition("orders", ByteString.copyFromUtf8("0123456789abcdef"), 0);
 
-    static final RevertMarks MARKS = new RevertMarks(PARTITION);
+    static final long REVERTER = 77;
 
     final List<LogBatch> batches = new ArrayList<>();
     long startOffset;
@@ -61,9 +61,12 @@ final class FakeLog {
         return add(new LogBatch(builder.build(endOffset(), 0), arrivalMs, true, -1, false));
     }
 
-    /** A record with headers, and without idempotence. */
-    LogBatch write(long arrivalMs, ByteBuffer key, KeyHistory.Value value, List<Header> headers) {
+    /** A record with headers. */
+    LogBatch write(long producerId, long arrivalMs, ByteBuffer key, KeyHistory.Value value, List<Header> headers) {
         BatchBuilder builder = new BatchBuilder(Compression.NONE);
+        if (producerId >= 0) {
+            builder.producer(producerId, (short) 0, 0);
+        }
         builder.append(
                 1,
                 ByteString.copyFrom(key.duplicate()).toByteArray(),
@@ -76,9 +79,16 @@ final class FakeLog {
 
     /** The tombstone of a revert that had read the log below the offset. */
     void revert(long arrivalMs, String key, long readEndOffset) {
-        ByteBuffer name = ByteBuffer.wrap(bytes(key));
-        KeyHistory.Value value = new KeyHistory.Value(null);
-        write(arrivalMs, name, value, MARKS.headers(name, value, readEndOffset));
+        revert(arrivalMs, ByteBuffer.wrap(bytes(key)), KeyHistory.Value.TOMBSTONE, readEndOffset);
+    }
+
+    LogBatch revert(long arrivalMs, ByteBuffer key, KeyHistory.Value value, long readEndOffset) {
+        return write(REVERTER, arrivalMs, key, value, RevertMark.headers(value, readEndOffset, REVERTER));
+    }
+
+    /** Of the batch's first record. */
+    static KeyHistory.Value valueOf(LogBatch batch) {
+        return new KeyHistory.Value(batch, batch.records().iterator().next());
     }
 
     LogBatch commit(long producerId, long arrivalMs, long commitMs, String... records) {

@@ -6,14 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tidemark.backup.catalog.Gap;
 import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.catalog.Window;
-import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.record.CompactedBatches;
 import io.tidemark.record.RecordBatch;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -44,7 +45,7 @@ class KeySearchTest {
 
     private Map<String, String> search(Selection selection, long bytesMax) {
         Map<String, String> found = new TreeMap<>();
-        new KeySearch(log::run, FakeLog.PARTITION, selection, selection.range(50), null).run(bytesMax, history -> {
+        new KeySearch(log::run, FakeLog.PARTITION, selection, null).run(bytesMax, history -> {
             found.putAll(results(history));
             shards++;
         });
@@ -130,15 +131,120 @@ class KeySearchTest {
     }
 
     @Test
-    void ignoresTheHeaderOfARevertThatAnApplicationHasPassedOn() {
-        ByteBuffer key = ByteBuffer.wrap(FakeLog.bytes("a"));
-        KeyHistory.Value value = new KeyHistory.Value(
-                log.write(1, 300, "a=1").records().iterator().next());
-        RevertMarks elsewhere = new RevertMarks(new TransferPartition("orders", FakeLog.PARTITION.topicId(), 1));
+    void ignoresTheHeaderOfARevertThatAnApplicationHasReplayed() {
+        KeyHistory.Value good = FakeLog.valueOf(log.write(1, 10, "a=1"));
+        log.write(9, 110, "a=bad");
+        KeyHistory.Value reverted = FakeLog.valueOf(log.revert(300, key("a"), good, 2));
+        log.write(1, 310, "a=2");
 
-        log.write(310, key, value, elsewhere.headers(key, value, 0));
-        assertThat(search()).isEmpty();
-        log.write(320, key, value, FakeLog.MARKS.headers(key, new KeyHistory.Value(null), 0));
+        for (long producerId : new long[] {1, -1}) {
+            log.write(producerId, 320, key("a"), reverted, reverted.headers);
+            assertThat(search()).isEmpty();
+        }
+    }
+
+    private static ByteBuffer key(String text) {
+        return ByteBuffer.wrap(FakeLog.bytes(text));
+    }
+
+    /** Returns what it has written. */
+    private Map<String, String> revert(long arrivalMs, Selection selection) {
+        Map<String, String> found = new TreeMap<>();
+        new KeySearch(log::run, FakeLog.PARTITION, selection, null).run(KeySearch.BYTES_MAX, history -> {
+            found.putAll(results(history));
+            history.values().forEach((key, value) -> log.revert(arrivalMs, key, value, history.endOffset()));
+        });
+        return found;
+    }
+
+    @Test
+    void aSecondRevertReplacesTheBadValueThatTheFirstHasAppended() {
+        for (Selection second : List.of(
+                Selection.ofTimes(100, 200, Set.of(8L)),
+                Selection.ofTimes(100, 200, Set.of()),
+                Selection.ofOffsets(1, 3, Set.of()))) {
+            log = new FakeLog();
+            log.write(1, 10, "a=good");
+            log.write(8, 105, "a=missed", "new=missed");
+            log.write(9, 110, "a=bad", "new=bad");
+            assertThat(revert(300, BAD)).isEqualTo(Map.of("a", "missed", "new", "missed"));
+
+            assertThat(revert(310, second)).isEqualTo(Map.of("a", "good", "new", "deleted"));
+            assertThat(revert(320, second)).isEmpty();
+            assertThat(revert(330, BAD)).isEmpty();
+        }
+    }
+
+    @Test
+    void aBadValueThatARevertHasAppendedIsFoundAfterCompaction() {
+        log.write(1, 10, "a=good");
+        log.write(8, 105, "a=missed");
+        log.write(9, 110, "a=bad");
+        revert(300, Selection.ofOffsets(2, 3, Set.of()));
+        log.compact(log.endOffset());
+
+        assertThat(search(Selection.ofTimes(100, 200, Set.of(8L)), KeySearch.BYTES_MAX))
+                .isEqualTo(Map.of("a", "?"));
+    }
+
+    @Test
+    void selectingOnlyTheRecordsOfARevertTakesItBack() {
+        log.write(1, 10, "a=1");
+        log.write(9, 110, "a=2");
+        revert(300, BAD);
+
+        assertThat(revert(310, Selection.ofTimes(300, 300, Set.of()))).isEqualTo(Map.of("a", "2"));
+    }
+
+    @Test
+    void revertsOfGrowingSelectionsEndAsOneRevertOfAllWould() {
+        for (int seed = 0; seed < 500; seed++) {
+            Random random = new Random(seed);
+            log = new FakeLog();
+            Map<String, String> expected = new TreeMap<>();
+            Set<Long> bad = new HashSet<>();
+            long ms = 100;
+            for (long missed = 7; missed <= 9; missed++) {
+                for (int i = 0; i < 8; i++) {
+                    String key = "k" + random.nextInt(4);
+                    long producerId = 6L + random.nextInt(4);
+                    log.write(producerId, ++ms, key + "=" + ms);
+                    expected.merge(
+                            key,
+                            producerId == 6 ? "" + ms : "deleted",
+                            (old, now) -> now.equals("deleted") ? old : now);
+                }
+                bad.add(missed);
+                revert(++ms, Selection.ofTimes(100, ms, Set.copyOf(bad)));
+            }
+
+            Map<String, String> state = new TreeMap<>();
+            log.batches.forEach(batch -> state.put(
+                    text(ByteBuffer.wrap(Objects.requireNonNull(
+                            batch.records().iterator().next().keyCopy()))),
+                    text(FakeLog.valueOf(batch))));
+            assertThat(state).as("seed %d", seed).isEqualTo(expected);
+        }
+    }
+
+    @Test
+    void findsTheKeysOfATransactionHoweverLongItLasted() {
+        log.write(1, 10, "a=1", "b=1");
+        log.commit(9, 20, 90_000_000, "a=bad");
+        IntStream.range(0, 20).forEach(i -> log.write(1, 30 + i, "other=1"));
+        log.commit(9, 90_000_000, 90_000_000, "b=bad");
+
+        assertThat(search(Selection.ofTimes(90_000_000, 90_000_001, Set.of()), KeySearch.BYTES_MAX))
+                .isEqualTo(Map.of("a", "1", "b", "1"));
+    }
+
+    @Test
+    void leavesARevertThatPrecededTheSelectionAlone() {
+        log.write(1, 10, "other=1");
+        log.revert(20, "a", 0);
+        log.write(1, 30, "other=2");
+        log.compact(log.endOffset());
+
         assertThat(search()).isEmpty();
     }
 
@@ -163,7 +269,7 @@ class KeySearchTest {
 
     /** A backup has these first batches of the log. */
     private KeyHistory searchWithBackup(List<LogBatch> backup) {
-        KeyHistory history = new KeyHistory(BAD, FakeLog.MARKS, KeyHistory.Shard.ALL, KeySearch.BYTES_MAX);
+        KeyHistory history = new KeyHistory(BAD, KeyHistory.Shard.ALL, KeySearch.BYTES_MAX);
         backup.forEach(batch -> history.findKeys(batch, false));
         log.batches.forEach(batch -> history.findKeys(batch, true));
         log.batches.forEach(history::findValues);

@@ -68,6 +68,22 @@ class LogWalkTest {
     }
 
     @Test
+    void returnsToTheLogStartFromRecordsWithoutMarkers() {
+        IntStream.rangeClosed(1, 200).forEach(ms -> log.write(1, ms, "a=1"));
+        log.startOffset = 4;
+
+        for (long fromMs = 1; fromMs <= 101; fromMs++) {
+            walk(times(fromMs, 160).withUnmarkedEnd(100));
+            assertThat(seen).startsWith(5L).endsWith(160L).doesNotHaveDuplicates();
+        }
+        walk(times(150, 160).withUnmarkedEnd(100));
+        assertThat(seen).contains(150L).doesNotContain(100L);
+        log.compactingEndOffset = 170;
+        walk(times(150, 160));
+        assertThat(seen).startsWith(5L);
+    }
+
+    @Test
     void anOpenTransactionBlocksOnlyAWindowThatReachesIt() {
         LongStream.of(10, 20, 30, 40).forEach(ms -> log.write(1, ms, "a=1"));
         log.openFromOffset = 2;

@@ -269,12 +269,30 @@ class PartitionTallyTest {
         HiddenRecords rest =
                 new HiddenRecords(List.of(row(find(Selection.ofOffsets(2, 3, Set.of())), "a")), FakeLog.PARTITION);
 
-        assertThat(Survey.leavesPart(producers, half, none, batch)).isTrue();
-        assertThat(Survey.leavesPart(producers, half, rest, batch)).isFalse();
-        assertThat(Survey.leavesPart(producers, Selection.ofOffsets(1, 3, Set.of()), none, batch))
+        assertThat(TransactionParts.leavesPart(producers, half, none, batch)).isTrue();
+        assertThat(TransactionParts.leavesPart(producers, half, rest, batch)).isFalse();
+        assertThat(TransactionParts.leavesPart(producers, Selection.ofOffsets(1, 3, Set.of()), none, batch))
                 .isFalse();
-        assertThat(Survey.leavesPart(producers, null, none, earlier)).isFalse();
-        assertThat(Survey.leavesPart(producers, null, none, foreign)).isFalse();
+        assertThat(TransactionParts.leavesPart(producers, null, none, earlier)).isFalse();
+        assertThat(TransactionParts.leavesPart(producers, null, none, foreign)).isFalse();
+    }
+
+    @Test
+    void aBatchWithoutItsCommitTimeIsLeftOverUnlessAnEarlierCommitFollowsIt() {
+        log.write(1, 1_000, "old=1");
+        LogBatch earlier = log.commit(1, 2_000, 2_000, "a=0");
+        LogBatch compacted = log.write(1, 3_000, "a=1");
+        log.commit(1, 3_000, 5_000, "b=1");
+        Selection window = Selection.ofTimes(4_000, 6_000, Set.of());
+        TransactionParts parts = new TransactionParts(find(window).producers);
+        HiddenRecords none = new HiddenRecords(List.of(), FakeLog.PARTITION);
+
+        parts.accept(FakeLog.PARTITION.byName(), window, none, log.batches.get(0));
+        parts.accept(FakeLog.PARTITION.byName(), window, none, earlier);
+        parts.accept(FakeLog.PARTITION.byName(), window, none, log.batches.get(3));
+        assertThat(parts.torn()).isEmpty();
+        parts.accept(FakeLog.PARTITION.byName(), window, none, compacted);
+        assertThat(parts.torn()).containsExactly(FakeLog.PARTITION.byName());
     }
 
     @Test

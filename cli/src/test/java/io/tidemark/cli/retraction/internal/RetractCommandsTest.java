@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.google.protobuf.ByteString;
 import io.tidemark.cli.CommandRun;
 import io.tidemark.cli.NetworkClients;
 import io.tidemark.cli.Polling;
@@ -12,10 +13,20 @@ import io.tidemark.client.admin.Admin;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.client.producer.TransactionalProducer;
+import io.tidemark.client.transfer.ImportChunk;
+import io.tidemark.client.transfer.RawBatches;
+import io.tidemark.client.transfer.TransferClient;
+import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.testkit.EmbeddedCluster;
+import io.tidemark.v1.CreateTopicRequest;
+import io.tidemark.v1.TopicAlteration;
+import io.tidemark.v1.TopicOrigin;
+import io.tidemark.v1.TopicState;
+import io.tidemark.v1.TopicStatus;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -175,6 +186,81 @@ class RetractCommandsTest {
         assertThat(run(1, retract + 1)).contains("restored", "copy-0", "--allow-partial-transactions");
         run(0, retract + "1 --allow-partial-transactions");
         run(0, retract + 0);
+    }
+
+    /** A writable topic with these batches, as a mirror or a restore leaves it. */
+    private static void copy(String name, String owner, FakeLog log) {
+        try (Admin admin = Admin.create(cluster.clientConfig());
+                TransferClient transfers = TransferClient.create(cluster.clientConfig())) {
+            ByteString id = admin.createTopic(
+                            CreateTopicRequest.newBuilder()
+                                    .setName(name)
+                                    .setPartitionCount(1)
+                                    .setReplicationFactor(1)
+                                    .build(),
+                            TopicStatus.newBuilder()
+                                    .setState(TopicState.TOPIC_STATE_RESTORING)
+                                    .setOwner(owner)
+                                    .addOrigins(TopicOrigin.newBuilder()
+                                            .setClusterId("other")
+                                            .setTopic(name)
+                                            .setTopicId(FakeLog.PARTITION.topicId()))
+                                    .build())
+                    .getTopicId();
+            RawBatches batches = new RawBatches(
+                    ByteString.copyFrom(log.batches.stream()
+                            .map(batch -> ByteString.copyFrom(batch.bytes().duplicate()))
+                            .toList()),
+                    log.batches.stream().map(LogBatch::arrivalMs).toList(),
+                    0);
+            transfers
+                    .importChunk(new TransferPartition(name, id, 0, owner), new ImportChunk(0, batches))
+                    .join();
+            admin.alterTopics(List.of(TopicAlteration.newBuilder()
+                    .setTopicId(id)
+                    .setState(TopicState.TOPIC_STATE_WRITABLE)
+                    .build()));
+        }
+    }
+
+    @Test
+    void findsAllOfALongTransactionInACopy() {
+        long commitMs = System.currentTimeMillis() - 3_600_000;
+        FakeLog early = new FakeLog();
+        early.commit(900, commitMs - 7_200_000, commitMs, "a=early");
+        FakeLog late = new FakeLog();
+        late.commit(900, commitMs, commitMs, "b=late");
+        copy("early", "test", early);
+        copy("late", "test", late);
+        String window = " --from " + commitMs + " --to " + commitMs;
+
+        assertThat(run(1, "topic retract late -o json" + window)).contains("SELECTION_SPLITS_TRANSACTIONS", "early-0");
+        assertThat(json("topic retract early late" + window).get("records").getAsLong())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void refusesCopiedRecordsThatMayBeOfTransactions() {
+        long nowMs = System.currentTimeMillis();
+        FakeLog ofKafka = new FakeLog();
+        ofKafka.write(910, nowMs, "a=1", "b=1");
+        FakeLog ofTidemark = new FakeLog();
+        ofTidemark.write(nowMs << 11, nowMs, "a=1", "b=1");
+        FakeLog anonymous = new FakeLog();
+        anonymous.write(-1, nowMs, "a=1", "b=1");
+        copy("kafka", "test", ofKafka);
+        copy("idempotent", "test", ofTidemark);
+        copy("restored", "restore:" + new UUID(1, 1), anonymous);
+        copy("plain", "test", anonymous);
+        anonymous.marker(nowMs);
+        copy("mirrored", "test", anonymous);
+        String first = " --partition 0 --offsets 0 -o json";
+
+        for (String topic : List.of("kafka", "restored", "mirrored")) {
+            assertThat(run(1, "topic retract " + topic + first)).contains("SELECTION_LACKS_COMMIT_TIMES");
+            run(0, "topic retract " + topic + first + " --allow-partial-transactions");
+        }
+        Stream.of("idempotent", "plain").forEach(topic -> run(0, "topic retract " + topic + first));
     }
 
     @Test

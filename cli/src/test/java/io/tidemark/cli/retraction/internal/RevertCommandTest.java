@@ -9,6 +9,7 @@ import io.tidemark.cli.NetworkClients;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.client.Header;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.client.internal.IdentifiedProducer;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
@@ -100,7 +101,8 @@ class RevertCommandTest {
         assertThat(run(0, revert + " --yes -o json")).contains("\"keys\": 0");
         assertThat(run(0, "consume prices --partition 1 --from 7 -o json")
                         .lines()
-                        .map(line -> line.substring(line.indexOf("\"key\"")).replaceAll("\"7:[0-9a-f]+\"", "MARK")))
+                        .map(line -> line.substring(line.indexOf("\"key\""))
+                                .replaceAll("\"producer=\\d+ read=7 origin=[-,\\d]+\"", "MARK")))
                 .containsExactly(
                         "\"key\":\"a\",\"value\":\"1\",\"headers\":[{\"key\":\"h\",\"value\":\"1\"},{\"key\":\"tidemark.revert\",\"value\":MARK}]}",
                         "\"key\":\"new\",\"value\":null,\"headers\":[{\"key\":\"tidemark.revert\",\"value\":MARK}]}");
@@ -121,6 +123,98 @@ class RevertCommandTest {
         assertThat(run(0, revert + " --producer none")).containsPattern("producer \\d+ wrote .* in this window");
         assertThat(run(0, revert + " --producer none -o json")).containsPattern("\"producer \\d+ wrote");
         assertThat(run(0, revert)).doesNotContain("in this window");
+    }
+
+    @Test
+    void aSecondRevertReplacesABadValueThatTheFirstHasAppended() {
+        run(0, "topic create quotas --partitions 2 --config cleanup.policy=compact");
+        long missed;
+        try (Producer good = Producer.create(cluster.clientConfig());
+                Producer beforeRestart = Producer.create(cluster.clientConfig());
+                Producer bad = faulty()) {
+            missed = ((IdentifiedProducer) beforeRestart).producerId();
+            send(good, "quotas", "a", "good");
+            send(beforeRestart, "quotas", "a", "bad");
+            send(bad, "quotas", "a", "worse");
+        }
+        String revert = "topic revert quotas --from -1h --to now --yes --producer ";
+
+        run(0, revert + "none");
+        run(0, revert + missed);
+
+        assertThat(run(0, "consume quotas --partition 1")).isEqualTo("good\nbad\nworse\nbad\ngood\n");
+    }
+
+    @Test
+    void refusesKeysWhoseGoodValuesAreInAnotherPartition() {
+        run(0, "topic create users --partitions 2 --config cleanup.policy=compact");
+        try (Producer good = Producer.create(cluster.clientConfig());
+                Producer bad = faulty()) {
+            good.send(new ProducerRecord(
+                            "users",
+                            OptionalInt.of(0),
+                            OptionalLong.empty(),
+                            FakeLog.bytes("a"),
+                            FakeLog.bytes("1"),
+                            List.of()))
+                    .join();
+            Stream.of("a", "new").forEach(key -> send(bad, "users", key, "bad"));
+        }
+        String revert = "topic revert users --from -1h --to now --producer none --yes";
+
+        assertThat(run(1, revert + " --partition 1 -o json"))
+                .contains("REVERT_KEYS_SHARED", "the key a in users-1.", "--allow-shared-keys");
+        assertThat(run(0, "consume users --partition 1")).isEqualTo("bad\nbad\n");
+        assertThat(run(3, revert + " --allow-shared-keys")).contains("Reverted 2 keys.", "publish those again");
+    }
+
+    @Test
+    void repairsAKilledRevertInARestoredCopy(@TempDir Path repository) {
+        run(0, "topic create fees --partitions 2 --config cleanup.policy=compact");
+        try (Producer application = Producer.create(cluster.clientConfig());
+                Producer bad = faulty();
+                Producer killed = Producer.create(cluster.clientConfig())) {
+            send(bad, "fees", "a", "bad");
+            send(application, "fees", "a", "newer");
+            List<Header> mark =
+                    RevertMark.headers(KeyHistory.Value.TOMBSTONE, 1, ((IdentifiedProducer) killed).producerId());
+            killed.send(new ProducerRecord(
+                            "fees", OptionalInt.of(1), OptionalLong.empty(), FakeLog.bytes("a"), null, mark))
+                    .join();
+        }
+        run(0, "backup run --topic fees --repo " + repository);
+        run(0, "backup restore --topic fees --rename fees=copy --skip-groups --yes --repo " + repository);
+
+        assertThat(run(1, "topic revert copy --from -1h --to now --producer none"))
+                .contains("were restored");
+        assertThat(run(0, "topic revert copy --from -1h --to now --producer none --allow-partial-transactions --yes"))
+                .contains("Reverted 1 key.");
+        assertThat(run(0, "consume copy --partition 1 --last 1")).isEqualTo("newer\n");
+    }
+
+    @Test
+    void refusesCompactedRecordsThatMayBePartOfATransaction() {
+        run(
+                0,
+                "topic create books --partitions 2 --config cleanup.policy=compact --config segment.bytes=65536 --config min.cleanable.dirty.ratio=0.01");
+        try (Producer good = Producer.create(cluster.clientConfig());
+                TransactionalProducer bad =
+                        TransactionalProducer.create(cluster.clientConfig().with("transactional.id", "books"))) {
+            bad.begin();
+            Stream.of("a", "b").forEach(key -> send(bad, "books", key, "bad"));
+            bad.commit();
+            send(good, "books", "c", "undated");
+            send(good, "books", "filler", "replaced");
+            IntStream.range(0, 4).forEach(unused -> send(good, "books", "filler", "x".repeat(20_000)));
+        }
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> !run(0, "consume books --partition 1").contains("replaced"));
+
+        assertThat(run(1, "topic revert books --partition 1 --offsets 0 --yes -o json"))
+                .contains("SELECTION_SPLITS_TRANSACTIONS");
+        // Compaction leaves the last batches of a transaction in this form, unless its commit has raised the epoch.
+        assertThat(run(1, "topic revert books --partition 1 --offsets 3 --yes -o json"))
+                .contains("SELECTION_LACKS_COMMIT_TIMES", "--allow-partial-transactions");
     }
 
     @Test
@@ -177,13 +271,14 @@ class RevertCommandTest {
             RevertWriter writer = new RevertWriter(
                     scanner,
                     overtaken,
+                    ((IdentifiedProducer) own).producerId(),
                     silent,
                     LogScanner.partitionsOf(
                                     admin.describeTopics(List.of("rates")).get(0))
                             .get(1),
                     key -> {});
 
-            writer.write(Map.of(ByteBuffer.wrap(FakeLog.bytes("a")), new KeyHistory.Value(null)), 1);
+            writer.write(Map.of(ByteBuffer.wrap(FakeLog.bytes("a")), KeyHistory.Value.TOMBSTONE), 1);
 
             assertThat(writer.repeated()).isEqualTo(1);
         }

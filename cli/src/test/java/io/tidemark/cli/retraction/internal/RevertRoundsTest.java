@@ -22,10 +22,10 @@ class RevertRoundsTest {
 
     private RevertRounds start(String... earlier) {
         Map<ByteBuffer, KeyHistory.Value> values = new LinkedHashMap<>();
-        log.write(1, 1, earlier)
-                .records()
-                .forEach(record -> values.put(ByteBuffer.wrap(record.keyCopy()), new KeyHistory.Value(record)));
-        return new RevertRounds(values, log.endOffset(), FakeLog.MARKS);
+        LogBatch first = log.write(1, 1, earlier);
+        first.records()
+                .forEach(record -> values.put(ByteBuffer.wrap(record.keyCopy()), new KeyHistory.Value(first, record)));
+        return new RevertRounds(values, log.endOffset());
     }
 
     private void write(RevertRounds rounds, ByteBuffer key, KeyHistory.Value value) {
@@ -63,7 +63,7 @@ class RevertRoundsTest {
             log.batches.forEach(batch -> batch.records()
                     .forEach(record -> state.put(
                             KeySearchTest.text(ByteBuffer.wrap(record.keyCopy())),
-                            KeySearchTest.text(new KeyHistory.Value(record)))));
+                            KeySearchTest.text(new KeyHistory.Value(batch, record)))));
             assertThat(state).as("seed %d", seed).isEqualTo(expected);
             assertThat(rounds.mayHaveMissed()).isFalse();
         }
