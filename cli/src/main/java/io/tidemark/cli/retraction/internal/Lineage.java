@@ -53,27 +53,24 @@ record Lineage(TopicStatus status, int partition, boolean isCompacted, boolean i
         if (!isUndated(batch)) {
             return false;
         } else if (batch.producerId() == RecordBatch.NO_PRODUCER_ID) {
-            // Below feature level 12, a restore removes the producer with the commit time.
-            return isRestored();
+            // Below feature level 12, a restore removes the producer with the commit time. A mirror does not know of
+            // that.
+            return isCopied(batch);
         }
         // A restore leaves a producer without an epoch. Kafka has no commit times.
         return !CommitTimes.mayBeLost(batch.bytes()) || (isCopied(batch) && batch.producerId() < KAFKA_IDS_END);
     }
 
     /**
-     * Whether a selected batch may be of a transaction if its marker can have been in a later hole. Compaction leaves no commit time
-     * in a producer's last batches, and a copy does not tell whether its source was restored.
+     * Whether compaction can have removed a selected batch's commit time, as it does in a producer's last batches.
      *
      * @param hasTransactions whether the cluster has any
      */
-    boolean mayHideTransaction(LogBatch batch, boolean hasTransactions) {
-        return isUndated(batch)
-                && (batch.producerId() == RecordBatch.NO_PRODUCER_ID
-                        ? isCopied(batch)
-                        : isCompacted && (hasTransactions || isCopied(batch)));
+    boolean mayLoseCommitTime(LogBatch batch, boolean hasTransactions) {
+        return isCompacted && (hasTransactions || isCopied(batch));
     }
 
-    static boolean isUndated(LogBatch batch) {
+    private static boolean isUndated(LogBatch batch) {
         return !batch.isAborted() && !batch.isCommittedTransaction();
     }
 

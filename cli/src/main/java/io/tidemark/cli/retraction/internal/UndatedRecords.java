@@ -2,7 +2,7 @@
 package io.tidemark.cli.retraction.internal;
 
 import io.tidemark.client.transfer.TransferPartition;
-import io.tidemark.record.RecordBatch;
+import io.tidemark.record.CommitTimes;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -12,10 +12,8 @@ final class UndatedRecords {
     private boolean isHidden;
     private boolean hasTransactions;
 
-    /** The first batches without a commit time, which are the most likely to have lost it. */
-    private @Nullable LogBatch firstOfProducer;
-
-    private @Nullable LogBatch firstWithoutProducer;
+    /** Of the batches that compaction may have left without a commit time, the most likely one. */
+    private @Nullable LogBatch first;
 
     UndatedRecords(Lineage lineage) {
         this.lineage = lineage;
@@ -24,33 +22,25 @@ final class UndatedRecords {
     /** Takes the selected batches in order. */
     void accept(LogBatch batch) {
         isHidden |= lineage.hidesTransaction(batch);
-        if (Lineage.isUndated(batch)) {
-            if (batch.producerId() == RecordBatch.NO_PRODUCER_ID) {
-                firstWithoutProducer = firstWithoutProducer == null ? batch.header() : firstWithoutProducer;
-            } else {
-                firstOfProducer = firstOfProducer == null ? batch.header() : firstOfProducer;
-            }
+        if (first == null && CommitTimes.mayBeLost(batch.bytes())) {
+            first = batch.header();
         }
     }
 
     /** Takes the finished walk that has found the batches. */
     void onEnd(LogWalk walk) {
         hasTransactions = walk.hasTransactions();
-        isHidden |=
-                hasTransactions && firstOfProducer != null && firstOfProducer.baseOffset() < walk.compactingEndOffset();
+        isHidden |= hasTransactions && first != null && first.baseOffset() < walk.compactingEndOffset();
     }
 
-    /** @param log runs a walk */
+    /**
+     * Another replica or cluster may have compacted the log. A later hole is the only sign of that.
+     *
+     * @param log runs a walk
+     */
     boolean mayHaveTransactions(TransferPartition partition, Function<LogWalk, LogWalk> log) {
-        return isHidden
-                || mayPrecedeHole(partition, firstOfProducer, log)
-                || mayPrecedeHole(partition, firstWithoutProducer, log);
-    }
-
-    private boolean mayPrecedeHole(
-            TransferPartition partition, @Nullable LogBatch first, Function<LogWalk, LogWalk> log) {
-        if (first == null || !lineage.mayHideTransaction(first, hasTransactions)) {
-            return false;
+        if (isHidden || first == null || !lineage.mayLoseCommitTime(first, hasTransactions)) {
+            return isHidden;
         }
         boolean[] hasHole = {false};
         LogWalk walk = log.apply(

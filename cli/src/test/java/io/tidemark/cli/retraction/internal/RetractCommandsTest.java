@@ -251,8 +251,6 @@ class RetractCommandsTest {
         copy("kafka", "test", ofKafka);
         copy("idempotent", "test", ofTidemark);
         copy("restored", "restore:" + new UUID(1, 1), anonymous);
-        copy("plain", "test", anonymous);
-        anonymous.marker(nowMs);
         copy("mirrored", "test", anonymous);
         String first = " --partition 0 --offsets 0 -o json";
 
@@ -260,7 +258,7 @@ class RetractCommandsTest {
             assertThat(run(1, "topic retract " + topic + first)).contains("SELECTION_LACKS_COMMIT_TIMES");
             run(0, "topic retract " + topic + first + " --allow-partial-transactions");
         }
-        Stream.of("idempotent", "plain").forEach(topic -> run(0, "topic retract " + topic + first));
+        run(0, "topic retract idempotent" + first);
     }
 
     @Test
