@@ -45,8 +45,7 @@ final class MirrorUnfence extends LinkCommand {
         if (output.isJson()) {
             terminal.json(new Report(name, confirmed));
         } else if (confirmed) {
-            terminal.line(
-                    "Freed the reserved names of mirror " + name + ". Reopen a topic with 'tidemark topic set-state'.");
+            terminal.line("Lifted the fence of mirror " + name + ". Reopen a topic with 'tidemark topic set-state'.");
         }
         return ExitCode.OK;
     }

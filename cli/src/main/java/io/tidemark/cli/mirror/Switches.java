@@ -124,7 +124,7 @@ final class Switches {
                                     + ". Running producers and consumers follow it.")
                     + (after.getLink().getSourceFenced()
                             ? ""
-                            : "\nThe old source may still accept writes: keep producers away from it.");
+                            : "\nThe old source is not fenced: keep producers away from it. It may still accept writes.");
         }
     }
 

@@ -7,7 +7,10 @@ import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_RESYNC;
 import static io.tidemark.v1.MirrorSwitch.MIRROR_SWITCH_SWITCHOVER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tidemark.cli.NetworkClients;
 import io.tidemark.cli.terminal.PlanWarnings;
+import io.tidemark.cli.terminal.Session;
+import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.text.internal.MirrorWarnings;
 import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.MirrorDescription;
@@ -15,9 +18,10 @@ import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorPlan;
 import io.tidemark.v1.MirrorSwitch;
 import io.tidemark.v1.MirrorTail;
+import java.io.OutputStream;
 import org.junit.jupiter.api.Test;
 
-/** The exit code of a completed switch. */
+/** The exit code and the advice of a completed switch. */
 class SwitchOutcomeTest {
     private final MirrorPlan.Builder plan = MirrorPlan.newBuilder();
     private final MirrorLink.Builder link = MirrorLink.newBuilder();
@@ -30,6 +34,16 @@ class SwitchOutcomeTest {
 
         MirrorWarnings.addOfReversal(link, WarningCode.ACCESS_DIFFERS.of("reworded"));
         assertThat(exitCode(MIRROR_SWITCH_FAILBACK)).isEqualTo(3);
+    }
+
+    @Test
+    void anUnfencedSourceIsReportedInTheWordsThatAReleaseDocumented() {
+        Terminal terminal =
+                new Terminal(OutputStream.nullOutputStream(), OutputStream.nullOutputStream(), false, false);
+        SwitchCommand failover = new Switches.Failover(new Session(terminal, new NetworkClients()));
+
+        assertThat(failover.nextStep(MirrorDescription.getDefaultInstance()))
+                .contains("The old source is not fenced: keep producers away from it.");
     }
 
     @Test

@@ -52,7 +52,10 @@ class SwitchSelectionTest {
 
             assertThat(run(east, 1, "mirror unfence dr --yes").err()).contains("north, west", "--target-cluster-id");
             run(east, 1, "mirror unfence dr --yes --target-cluster-id south");
-            run(east, 0, "mirror unfence dr --yes --target-cluster-id west");
+            assertThat(run(east, 0, "mirror unfence dr --yes --target-cluster-id west")
+                            .out())
+                    .as("documented by a release")
+                    .contains("Lifted the fence of mirror dr.");
             run(east, 0, "mirror unfence dr --yes --target-cluster-id west");
             run(east, 1, "mirror unfence dr --yes");
 
