@@ -38,7 +38,11 @@ import io.tidemark.cli.topic.TopicCommand;
 import io.tidemark.cli.transaction.TransactionCommand;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
@@ -64,60 +68,58 @@ import picocli.CommandLine.ScopeType;
             "Exit codes: 0 success, 1 failure, 2 invalid arguments or config, 3 unhealthy."
         })
 final class TidemarkCommand {
+    private static final Set<String> USING_ALL_COMMANDS = Set.of("completion", "reference", "rehearse");
+
     private TidemarkCommand() {}
 
-    /**
-     * Builds the command tree for the given arguments. A command that starts a node is registered alone, because loading
-     * the others by reflection would slow down startup.
-     */
+    /** Builds the command tree for the given arguments. The named command is registered alone, because reflection is slow. */
     static CommandLine commandLine(Session session, String... words) {
         CommandLine root = new CommandLine(new TidemarkCommand());
-        String name = words.length > 0 ? words[0] : "";
-        if (name.equals(ServerCommand.NAME)) {
-            root.addSubcommand(new ServerCommand(session));
-        } else if (name.equals(DevCommand.NAME)) {
-            root.addSubcommand(new DevCommand(session));
-        } else {
-            addAll(root, session);
+        Map<String, Supplier<Object>> commands = commands(session);
+        if (words.length > 0 && commands.containsKey(words[0]) && !USING_ALL_COMMANDS.contains(words[0])) {
+            commands.keySet().retainAll(Set.of(words[0]));
         }
+        commands.values().forEach(command -> root.addSubcommand(command.get()));
         return configured(root, session);
     }
 
-    private static void addAll(CommandLine root, Session session) {
+    private static Map<String, Supplier<Object>> commands(Session session) {
         // Commands that cause outages or report their own progress keep the plain session.
         Session watched = WatchedClients.of(session);
-        root.addSubcommand(new DemoCommand(session))
-                .addSubcommand(new DevCommand(session))
-                .addSubcommand(ClusterCommand.commandLine(session))
-                .addSubcommand(TopicCommand.commandLine(watched))
-                .addSubcommand(BrokerCommand.commandLine(watched))
-                .addSubcommand(BalancerCommand.commandLine(watched))
-                .addSubcommand(PartitionCommand.commandLine(watched))
-                .addSubcommand(GroupCommand.commandLine(watched))
-                .addSubcommand(TransactionCommand.commandLine(watched))
-                .addSubcommand(UserCommand.commandLine(session))
-                .addSubcommand(AclCommand.commandLine(session))
-                .addSubcommand(QuotaCommand.commandLine(session))
-                .addSubcommand(QuorumCommand.commandLine(watched))
-                .addSubcommand(FeaturesCommand.commandLine(watched))
-                .addSubcommand(new Produce(watched))
-                .addSubcommand(new Consume(watched))
-                .addSubcommand(BackupCommand.commandLine(session))
-                .addSubcommand(TierCommand.commandLine(session))
-                .addSubcommand(PerfCommand.commandLine(session))
-                .addSubcommand(LogCommand.commandLine(session))
-                .addSubcommand(new ServerCommand(session))
-                .addSubcommand(new FormatCommand(session))
-                .addSubcommand(CertCommand.commandLine(session))
-                .addSubcommand(ConfigCommand.commandLine(watched))
-                .addSubcommand(new DoctorCommand(watched))
-                .addSubcommand(new ConsoleCommand(session))
-                .addSubcommand(MirrorCommand.commandLine(session))
-                .addSubcommand(DrillCommand.commandLine(session))
-                .addSubcommand(new CompletionCommand(session))
-                .addSubcommand(new ReferenceCommand(session))
-                .addSubcommand(new ArchiveClasses(session))
-                .addSubcommand(new Rehearse());
+        Map<String, Supplier<Object>> commands = new LinkedHashMap<>();
+        commands.put("demo", () -> new DemoCommand(session));
+        commands.put(DevCommand.NAME, () -> new DevCommand(session));
+        commands.put("cluster", () -> ClusterCommand.commandLine(session));
+        commands.put("topic", () -> TopicCommand.commandLine(watched));
+        commands.put("broker", () -> BrokerCommand.commandLine(watched));
+        commands.put("balancer", () -> BalancerCommand.commandLine(watched));
+        commands.put("partition", () -> PartitionCommand.commandLine(watched));
+        commands.put("group", () -> GroupCommand.commandLine(watched));
+        commands.put("transaction", () -> TransactionCommand.commandLine(watched));
+        commands.put("user", () -> UserCommand.commandLine(session));
+        commands.put("acl", () -> AclCommand.commandLine(session));
+        commands.put("quota", () -> QuotaCommand.commandLine(session));
+        commands.put("quorum", () -> QuorumCommand.commandLine(watched));
+        commands.put("features", () -> FeaturesCommand.commandLine(watched));
+        commands.put("produce", () -> new Produce(watched));
+        commands.put("consume", () -> new Consume(watched));
+        commands.put("backup", () -> BackupCommand.commandLine(session));
+        commands.put("tier", () -> TierCommand.commandLine(session));
+        commands.put("perf", () -> PerfCommand.commandLine(session));
+        commands.put("log", () -> LogCommand.commandLine(session));
+        commands.put(ServerCommand.NAME, () -> new ServerCommand(session));
+        commands.put("format", () -> new FormatCommand(session));
+        commands.put("cert", () -> CertCommand.commandLine(session));
+        commands.put("config", () -> ConfigCommand.commandLine(watched));
+        commands.put("doctor", () -> new DoctorCommand(watched));
+        commands.put("console", () -> new ConsoleCommand(session));
+        commands.put("mirror", () -> MirrorCommand.commandLine(session));
+        commands.put("drill", () -> DrillCommand.commandLine(session));
+        commands.put("completion", () -> new CompletionCommand(session));
+        commands.put("reference", () -> new ReferenceCommand(session));
+        commands.put("archive-classes", () -> new ArchiveClasses(session));
+        commands.put("rehearse", Rehearse::new);
+        return commands;
     }
 
     private static CommandLine configured(CommandLine root, Session session) {
