@@ -20,17 +20,21 @@ import time
 
 CLONE_NEWNET = 0x40000000
 TUNSETIFF = 0x400454CA
-IFF_TUN_NO_PI = 0x1001
+TUNSETOFFLOAD = 0x400454D0
+IFF_TUN_NO_PI_VNET_HDR = 0x5001
+TUN_F_CSUM_TSO4 = 0x3
 DEVICE = "tm-sites"
-# Large packets keep the cost per byte low.
-MTU = 65535
+HEADER_BYTES = 10
+PACKET_BYTES = HEADER_BYTES + 65535
 QUEUE_PACKETS = 4096
 
 
 def attach(address):
     device = os.open("/dev/net/tun", os.O_RDWR | os.O_NONBLOCK)
-    fcntl.ioctl(device, TUNSETIFF, struct.pack("16sH22x", DEVICE.encode(), IFF_TUN_NO_PI))
-    setup = f"link set lo up\nlink set {DEVICE} mtu {MTU} txqueuelen {QUEUE_PACKETS} up\naddr add {address}/29 dev {DEVICE}\n"
+    fcntl.ioctl(device, TUNSETIFF, struct.pack("16sH22x", DEVICE.encode(), IFF_TUN_NO_PI_VNET_HDR))
+    # With segmentation offload, one read carries many TCP segments.
+    fcntl.ioctl(device, TUNSETOFFLOAD, TUN_F_CSUM_TSO4)
+    setup = f"link set lo up\nlink set {DEVICE} txqueuelen {QUEUE_PACKETS} up\naddr add {address}/29 dev {DEVICE}\n"
     subprocess.run(["ip", "-batch", "-"], input=setup, text=True, check=True)
     return device
 
@@ -64,8 +68,9 @@ def carry(addresses, devices):
                 delays.update({(words[i], words[i + 1]): words[i + 2] / 1e6 for i in range(0, len(words), 3)})
                 print("applied", flush=True)
                 continue
-            packet = os.read(ready, MTU)
-            link = devices.index(ready), parties.get(packet[16:20]) if packet[0] >> 4 == 4 else None
+            packet = os.read(ready, PACKET_BYTES)
+            ip = packet[HEADER_BYTES : HEADER_BYTES + 20]
+            link = devices.index(ready), parties.get(ip[16:]) if ip[0] >> 4 == 4 else None
             if link[1] is not None and delays[link] >= 0 and len(queues[link]) < QUEUE_PACKETS:
                 queues[link].append((time.monotonic() + delays[link], packet))
 
