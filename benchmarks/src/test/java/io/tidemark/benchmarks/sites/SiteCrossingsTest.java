@@ -111,6 +111,7 @@ class SiteCrossingsTest {
             }
             application.awaitProgress();
             application.audit();
+            System.out.println("accounted for every record after: " + name);
         });
     }
 
