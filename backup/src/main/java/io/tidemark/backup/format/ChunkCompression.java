@@ -29,7 +29,7 @@ public enum ChunkCompression {
                 .orElseThrow(() -> new IOException("unknown codec " + id));
     }
 
-    /** Enough room for the output of any codec. */
+    /** Enough room for the output of any codec, and a {@link ChunkSeal}. */
     static int bound(int length) {
         return length + length / 128 + 128;
     }

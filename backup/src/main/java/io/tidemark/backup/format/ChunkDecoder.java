@@ -17,6 +17,17 @@ public final class ChunkDecoder {
     /** Decodes the chunk at {@code offset}. Throws an {@link IOException} with the reason if it is corrupt. */
     public static List<ArrivedBatch> decode(Encryption encryption, Chunk chunk, byte[] stored, int offset)
             throws IOException {
+        return decode(encryption, chunk, stored, offset, false);
+    }
+
+    /** Like {@link #decode}, but computes no SHA-256 if the chunk has a checksum that ties its plain bytes to the index entry. */
+    public static List<ArrivedBatch> decodeByChecksum(Encryption encryption, Chunk chunk, byte[] stored, int offset)
+            throws IOException {
+        return decode(encryption, chunk, stored, offset, true);
+    }
+
+    private static List<ArrivedBatch> decode(
+            Encryption encryption, Chunk chunk, byte[] stored, int offset, boolean acceptsSeal) throws IOException {
         int covered = chunk.storedBytes() - Integer.BYTES;
         if (stored.length - offset < chunk.storedBytes()) {
             throw new IOException("truncated");
@@ -27,7 +38,8 @@ public final class ChunkDecoder {
         byte[] packed =
                 encryption.decrypt(name(chunk.timelineId(), chunk.startOffset()), stored, offset + 1, covered - 1);
         byte[] plain = ChunkCompression.of(stored[offset]).decompress(packed, chunk.plainBytes());
-        if (!Sha256.hex(plain, plain.length).equals(chunk.sha256())) {
+        boolean isSealed = acceptsSeal && ChunkSeal.matches(packed, ByteBuffer.wrap(plain), chunk.sha256());
+        if (!isSealed && !Sha256.hex(plain, plain.length).equals(chunk.sha256())) {
             throw new IOException("content hash mismatch");
         }
         List<ArrivedBatch> batches = new ArrayList<>();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.format;
 
-import io.tidemark.record.RecordBatch;
+import io.tidemark.backup.catalog.internal.Fingerprint;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.HexFormat;
@@ -11,17 +11,11 @@ import java.util.HexFormat;
  * and batches without records, which an import may add or split. Not thread-safe.
  */
 public final class ContentHash {
-    private static final int AFTER_LEADER_EPOCH = RecordBatch.LENGTH_OVERHEAD_BYTES + Integer.BYTES;
-
     private final MessageDigest digest = Sha256.digest();
 
     /** Adds the batch at the buffer's position, without moving the position. */
     public void add(ByteBuffer batch) {
-        if (RecordBatch.count(batch) > 0) {
-            digest.update(batch.slice(batch.position(), RecordBatch.LENGTH_OVERHEAD_BYTES));
-            digest.update(batch.slice(
-                    batch.position() + AFTER_LEADER_EPOCH, RecordBatch.sizeBytes(batch) - AFTER_LEADER_EPOCH));
-        }
+        Fingerprint.forContent(batch, digest::update);
     }
 
     /** Returns the hash in hexadecimal and resets this object. */

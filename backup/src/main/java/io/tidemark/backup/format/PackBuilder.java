@@ -46,15 +46,8 @@ public final class PackBuilder {
         long startOffset = RecordBatch.baseOffset(batches.get(0).batch());
         long endOffset = RecordBatch.endOffset(batches.get(batches.size() - 1).batch());
         int position = out.size();
-        int packedBytes = compression.compress(plain, plainBytes, packed);
-        boolean shrank = packedBytes < plainBytes;
-        out.write(shrank ? compression.id : ChunkCompression.NONE.id);
-        encryption.encrypt(
-                ChunkDecoder.name(timelineId, startOffset),
-                shrank ? packed : plain,
-                Math.min(packedBytes, plainBytes),
-                out);
-        out.writeCrc(position);
+        String sha256 = Sha256.hex(plain, plainBytes);
+        write(ChunkDecoder.name(timelineId, startOffset), plainBytes, sha256, compression);
         chunks.add(new Chunk(
                 timelineId,
                 startOffset,
@@ -63,9 +56,27 @@ public final class PackBuilder {
                 new Window(firstMs, lastMs),
                 maxRecordTimeMs,
                 plainBytes,
-                Sha256.hex(plain, plainBytes),
+                sha256,
                 position,
                 out.size() - position));
+    }
+
+    private void write(String name, int plainBytes, String sha256, ChunkCompression compression) {
+        int position = out.size();
+        int packedBytes = compression.compress(plain, plainBytes, packed);
+        boolean isSealed = compression == ChunkCompression.ZSTD && plainBytes >= ChunkSeal.PLAIN_BYTES_MIN;
+        if (isSealed) {
+            packedBytes = ChunkSeal.append(packed, packedBytes, ByteBuffer.wrap(plain, 0, plainBytes), sha256);
+        }
+        // Bytes that do not shrink grow by a few dozen in zstd's frames, which the seal is worth.
+        if (isSealed || packedBytes < plainBytes) {
+            out.write(compression.id);
+            encryption.encrypt(name, packed, packedBytes, out);
+        } else {
+            out.write(ChunkCompression.NONE.id);
+            encryption.encrypt(name, plain, plainBytes, out);
+        }
+        out.writeCrc(position);
     }
 
     /** Appends a chunk of another pack as it is stored. */

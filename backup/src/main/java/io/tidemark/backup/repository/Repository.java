@@ -272,7 +272,7 @@ public final class Repository {
 
     List<ArrivedBatch> decode(Pack pack, Chunk chunk, byte[] stored, int offset) {
         try {
-            return ChunkDecoder.decode(storage.encryption(), chunk, stored, offset);
+            return ChunkDecoder.decodeByChecksum(storage.encryption(), chunk, stored, offset);
         } catch (IOException e) {
             throw unreadable(pack, chunk, "is corrupt (" + e.getMessage() + ")");
         }

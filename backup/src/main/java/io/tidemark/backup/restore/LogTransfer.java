@@ -43,8 +43,11 @@ final class LogTransfer {
         byTimeline.values().forEach(copy -> ends.put(copy, target.importedEnd(copy.partition)));
         ends.forEach((copy, end) -> copy.resumeAt(Await.result(end)));
 
-        backup.read(backup.packs(), this::isNeeded, this::add);
-        byTimeline.values().stream().filter(PartitionCopy::needsLastImport).forEach(copy -> send(copy, true));
+        try (HashThreads hashing = new HashThreads()) {
+            backup.read(backup.packs(), this::isNeeded, (chunk, batches) -> add(chunk, batches, hashing));
+            byTimeline.values().stream().filter(PartitionCopy::needsLastImport).forEach(copy -> send(copy, true));
+            hashing.finish();
+        }
         inFlight.forEach(Await::result);
         inFlight.clear();
     }
@@ -73,10 +76,10 @@ final class LogTransfer {
         return copy != null && copy.range.overlaps(chunk);
     }
 
-    private void add(Chunk chunk, List<ArrivedBatch> batches) {
+    private void add(Chunk chunk, List<ArrivedBatch> batches, HashThreads hashing) {
         PartitionCopy copy = Objects.requireNonNull(byTimeline.get(chunk.timelineId()));
         waitingBytes -= copy.waitingBytes();
-        copy.add(chunk, batches);
+        copy.add(chunk, batches, hashing);
         waitingBytes += copy.waitingBytes();
         if (copy.waitingBytes() >= IMPORT_BYTES) {
             send(copy, false);

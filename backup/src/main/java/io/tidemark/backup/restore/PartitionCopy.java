@@ -4,6 +4,7 @@ package io.tidemark.backup.restore;
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.BackupException;
 import io.tidemark.backup.catalog.Chunk;
+import io.tidemark.backup.catalog.internal.Fingerprint;
 import io.tidemark.backup.format.ContentHash;
 import io.tidemark.backup.restore.plan.LogRange;
 import io.tidemark.client.transfer.ImportChunk;
@@ -14,8 +15,9 @@ import io.tidemark.text.internal.WarningCode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
-/** One partition's batches on their way to the target, and the hashes of both sides. Not thread-safe. */
+/** One partition's batches on their way to the target, and the checksums of both sides. Not thread-safe. */
 final class PartitionCopy {
     /** The heap that a waiting batch takes beside its bytes. */
     private static final int BATCH_OVERHEAD_BYTES = 128;
@@ -28,8 +30,13 @@ final class PartitionCopy {
     private long logStartOffset;
     private final long approximateEndOffset;
     private final boolean keepsProducerIds;
-    private final ContentHash expected = new ContentHash();
-    private final ContentHash actual = new ContentHash();
+    private final Fingerprint actual = new Fingerprint();
+
+    // These two belong to the hash threads until the last step has ended.
+    private final Fingerprint expected = new Fingerprint();
+    private final ContentHash hash = new ContentHash();
+
+    private CompletableFuture<Void> hashed = CompletableFuture.completedFuture(null);
     private List<ArrivedBatch> waiting = new ArrayList<>();
     private long waitingBytes;
     private long sentEndOffset;
@@ -71,8 +78,9 @@ final class PartitionCopy {
     }
 
     /** Batches that an earlier attempt imported are only hashed. */
-    void add(Chunk chunk, List<ArrivedBatch> batches) {
+    void add(Chunk chunk, List<ArrivedBatch> batches, HashThreads threads) {
         int before = waiting.size();
+        List<ByteBuffer> selected = new ArrayList<>();
         for (ArrivedBatch arrived : batches) {
             ByteBuffer batch = range.select(arrived);
             if (RecordBatch.maxTimestampMs(arrived.batch()) > range.maxTimestampMs()) {
@@ -80,7 +88,7 @@ final class PartitionCopy {
             }
             if (batch != null) {
                 setProducerId(arrived.batch(), batch);
-                expected.add(batch);
+                selected.add(batch);
                 records += RecordBatch.count(batch);
                 bytes += batch.remaining();
                 if (RecordBatch.endOffset(batch) > sentEndOffset) {
@@ -96,6 +104,13 @@ final class PartitionCopy {
             // A single batch keeps its whole chunk in memory.
             waitingBytes += chunk.plainBytes() + (long) BATCH_OVERHEAD_BYTES * (waiting.size() - before);
         }
+        long heapBytes = chunk.plainBytes() + (long) BATCH_OVERHEAD_BYTES * (selected.size() + 1);
+        hashed = threads.after(hashed, heapBytes, () -> selected.forEach(this::addExpected));
+    }
+
+    private void addExpected(ByteBuffer batch) {
+        hash.add(batch);
+        Fingerprint.forContent(batch, expected::add);
     }
 
     /**
@@ -149,7 +164,7 @@ final class PartitionCopy {
 
     void addReadBack(ByteBuffer batch) {
         if (RecordBatch.endOffset(batch) > range.startOffset() || logStartOffset == range.startOffset()) {
-            actual.add(batch);
+            Fingerprint.forContent(batch, actual::add);
         }
     }
 
@@ -163,19 +178,12 @@ final class PartitionCopy {
             throw mismatch("it has offsets [" + found.startOffset() + ", " + found.endOffset() + ") instead of ["
                     + logStartOffset + ", " + range.endOffset() + ")");
         }
-        String expectedHash = expected.finish();
-        String actualHash = actual.finish();
-        if (!actualHash.equals(expectedHash)) {
-            throw mismatch("its SHA-256 is " + actualHash + " instead of " + expectedHash);
+        String sha256 = hash.finish();
+        if (actual.value() != expected.value()) {
+            throw mismatch("its records are not those with SHA-256 " + sha256);
         }
         return new RestoreResult.Partition(
-                partition.partition(),
-                logStartOffset,
-                range.endOffset(),
-                records,
-                bytes,
-                actualHash,
-                discardedFromOffset);
+                partition.partition(), logStartOffset, range.endOffset(), records, bytes, sha256, discardedFromOffset);
     }
 
     private BackupException mismatch(String difference) {

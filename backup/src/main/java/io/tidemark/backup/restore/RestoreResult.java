@@ -15,7 +15,7 @@ public record RestoreResult(RestorePlan plan, SortedMap<String, List<Partition>>
     /**
      * A restored log with the offsets {@code [startOffset, endOffset)}.
      *
-     * @param sha256 the content hash, which was the same in the backup and in the cluster
+     * @param sha256 the content hash of the records, which were the same in the backup and in the cluster
      * @param discardedFromOffset where the records that took effect after the restored time begin: {@code endOffset}, or lower if a
      *     transaction was still open then. Records that a filter by record time drops do not count.
      */

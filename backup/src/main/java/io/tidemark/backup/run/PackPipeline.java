@@ -11,6 +11,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -19,8 +23,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Encodes chunks on one thread and uploads packs on others, while the caller keeps fetching. At most 16 MiB wait to be
- * encoded and three packs are being uploaded; beyond that, {@link #add} blocks. After a failure it is unusable.
+ * Encodes chunks in parallel, joins them into packs in their order on one thread, and uploads packs on others, while the caller
+ * keeps fetching. At most 16 MiB wait for a pack and three packs are being uploaded; beyond that, {@link #add} blocks. After a
+ * failure it is unusable.
  */
 final class PackPipeline implements AutoCloseable {
     private static final int QUEUED_BYTES_MAX = 16 << 20;
@@ -30,29 +35,48 @@ final class PackPipeline implements AutoCloseable {
     /** A batch beyond this size passes through alone, since each stage holds a copy of it. */
     private static final int LARGE_BYTES = 4 << 20;
 
+    /** An encoder keeps buffers of up to four times its largest chunk, so only the packer encodes larger ones. */
+    private static final int PARALLEL_BYTES_MAX = 2 << 20;
+    /** With this, the encoders' buffers take at most an eighth of the heap. */
+    private static final long HEAP_BYTES_PER_ENCODER = 32L * PARALLEL_BYTES_MAX;
+    /** The queue holds no more full chunks. */
+    private static final int ENCODERS_MAX = 16;
+
     private final RepositoryWriter writer;
     private final ChunkCompression compression;
     private final Runnable whileWaiting;
-    private final ExecutorService encoder = pool(1, "tidemark-backup-encode");
+    private final ExecutorService encoders;
+    private final Queue<PackBuilder> idleEncoders = new ConcurrentLinkedQueue<>();
+    private final ExecutorService packer = pool(1, "tidemark-backup-pack");
     private final ExecutorService uploaders = pool(UPLOADS_MAX, "tidemark-backup-upload");
     private final Deque<Future<Long>> queued = new ArrayDeque<>();
     private long queuedBytes;
-    // These three belong to the encoder thread.
+    // These three belong to the packer thread.
     private final PackBuilder builder;
     private final Deque<Future<Pack>> uploads = new ArrayDeque<>();
     private final List<Pack> uploaded = new ArrayList<>();
 
     PackPipeline(RepositoryWriter writer, ChunkCompression compression, Runnable whileWaiting) {
+        Runtime runtime = Runtime.getRuntime();
+        this.encoders =
+                pool(encoderCount(runtime.availableProcessors(), runtime.maxMemory()), "tidemark-backup-encode");
         this.whileWaiting = whileWaiting;
         this.writer = writer;
         this.compression = compression;
         this.builder = writer.newPackBuilder();
     }
 
+    static int encoderCount(int processors, long heapBytes) {
+        return (int) Math.max(1, Math.min(Math.min(processors, ENCODERS_MAX), heapBytes / HEAP_BYTES_PER_ENCODER));
+    }
+
     void add(int timelineId, List<ArrivedBatch> batches, long sizeBytes) {
+        Future<Runnable> append = sizeBytes > PARALLEL_BYTES_MAX
+                ? CompletableFuture.completedFuture(() -> builder.add(timelineId, batches, compression))
+                : encoders.submit(() -> encode(timelineId, batches));
         queuedBytes += sizeBytes;
-        queued.add(encoder.submit(() -> {
-            builder.add(timelineId, batches, compression);
+        queued.add(packer.submit(() -> {
+            await(append).run();
             if (builder.sizeBytes() >= RepositoryWriter.PACK_BYTES) {
                 closePack();
             }
@@ -61,10 +85,20 @@ final class PackPipeline implements AutoCloseable {
         awaitQueue(sizeBytes > LARGE_BYTES ? 0 : QUEUED_BYTES_MAX);
     }
 
+    /** Returns the step that adds the encoded chunk to the pack. */
+    private Runnable encode(int timelineId, List<ArrivedBatch> batches) {
+        PackBuilder encoder = Objects.requireNonNullElseGet(idleEncoders.poll(), writer::newPackBuilder);
+        encoder.add(timelineId, batches, compression);
+        Chunk chunk = encoder.chunks().get(0);
+        byte[] stored = encoder.finish();
+        idleEncoders.add(encoder);
+        return () -> builder.copy(chunk, stored);
+    }
+
     /** Waits until every chunk is stored, and returns the packs since the last flush, in order. */
     List<Pack> flush() {
         awaitQueue(0);
-        return await(encoder.submit(() -> {
+        return await(packer.submit(() -> {
             if (builder.sizeBytes() > 0) {
                 closePack();
             }
@@ -77,7 +111,8 @@ final class PackPipeline implements AutoCloseable {
 
     @Override
     public void close() {
-        encoder.shutdownNow();
+        packer.shutdownNow();
+        encoders.shutdownNow();
         uploaders.shutdownNow();
         try {
             uploaders.awaitTermination(CLOSE_WAIT_S, TimeUnit.SECONDS);
