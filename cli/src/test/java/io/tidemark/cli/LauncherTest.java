@@ -165,7 +165,7 @@ class LauncherTest {
     }
 
     @Test
-    void asksForLargePagesForServersOnlyAndWhereThereAreSome() throws Exception {
+    void asksForLargePagesForServersAndBackupsOnlyAndWhereThereAreSome() throws Exception {
         Path modes = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
         boolean hasLargePages =
                 Files.isReadable(modes) && !Files.readString(modes).contains("[never]");
@@ -176,6 +176,8 @@ class LauncherTest {
         String client = run(launcher, java17, "topic", "list").output();
 
         assertThat(server.contains("UseTransparentHugePages")).isEqualTo(hasLargePages);
+        assertThat(run(launcher, java17, "backup", "restore").output().contains("UseTransparentHugePages"))
+                .isEqualTo(hasLargePages);
         assertThat(client).doesNotContain("UseTransparentHugePages");
     }
 
