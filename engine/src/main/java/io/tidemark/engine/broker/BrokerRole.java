@@ -7,7 +7,6 @@ import io.tidemark.engine.drill.BrokerOutage;
 import io.tidemark.engine.log.DiskHeadroom;
 import io.tidemark.engine.log.LogStore;
 import io.tidemark.engine.log.LogStore.StoredLog;
-import io.tidemark.engine.log.chronicle.QueueWarmUp;
 import io.tidemark.engine.memory.ThreadCounts;
 import io.tidemark.engine.observe.BrokerSnapshot;
 import io.tidemark.engine.observe.EngineMetrics;
@@ -118,6 +117,7 @@ final class BrokerRole {
     record Parts(
             MetadataClient metadata,
             LogStore store,
+            StorageWarmUp warmUp,
             EventLoops loops,
             EngineMetrics metrics,
             Clock clock,
@@ -267,15 +267,15 @@ final class BrokerRole {
                 new TransactionRequests(transactions.host(), parts.metadata()::image, parts.clock(), authorizer));
     }
 
-    /** Warms up the storage. Log recovery and registration follow in the background, once the image is known. */
+    /** Log recovery and registration follow in the background, once the image is known and the storage is warm. */
     void start() {
         // Register before progress, which releases responses: the brokers they name must be in starting by then.
         parts.metadata().addListener(starting);
         parts.metadata().addListener(progress);
         parts.metadata().addListener(health);
         diskReporter.start();
-        QueueWarmUp.run(directory.path());
-        progress.reached(0).thenRunAsync(this::recoverAndLive, decoding).exceptionally(death -> {
+        Runnable recovery = () -> parts.warmUp().awaitThen(this::recoverAndLive);
+        progress.reached(0).thenRunAsync(recovery, decoding).exceptionally(death -> {
             parts.fatal().onFatal("the broker could not start", death);
             return null;
         });

@@ -5,6 +5,7 @@ import io.tidemark.disk.internal.FileFaults;
 import io.tidemark.engine.broker.internal.config.ConfigKey;
 import io.tidemark.engine.broker.internal.config.LimitsInForce;
 import io.tidemark.engine.log.chronicle.ChronicleLogStore;
+import io.tidemark.engine.log.chronicle.QueueWarmUp;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.memory.ThreadCounts;
@@ -241,11 +242,13 @@ public final class Node {
             ChronicleLogStore logs = ChronicleLogStore.open(
                     directory.path().resolve("topics"),
                     () -> new ProducerFold(expiryMs, Clock.system().wallMs()));
+            StorageWarmUp warmUp = new StorageWarmUp(() -> QueueWarmUp.run(directory.path()), fatal);
+            closing.add("storage warm-up", warmUp::close);
             StrayLogs.report(directory.path());
             BrokerRole role = new BrokerRole(
                     config,
                     directory,
-                    new BrokerRole.Parts(metadata, logs, loops, pages.metrics(), Clock.system(), fatal));
+                    new BrokerRole.Parts(metadata, logs, warmUp, loops, pages.metrics(), Clock.system(), fatal));
             logs.startScrubbing(SCRUB_BYTES_PER_SECOND, config.number(ConfigKey.LOG_SCRUB_INTERVAL_MS), role::onDamage);
             return role;
         } catch (IOException unusable) {

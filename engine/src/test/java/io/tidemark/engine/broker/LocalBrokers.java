@@ -5,11 +5,13 @@ import static java.util.Objects.requireNonNull;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.tidemark.engine.log.LogStore;
+import io.tidemark.engine.log.chronicle.QueueWarmUp;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.memory.NodeMemory;
 import io.tidemark.engine.observe.EngineMetrics;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.runtime.Clock;
+import io.tidemark.engine.runtime.FatalListener;
 import io.tidemark.engine.transport.EventLoops;
 import io.tidemark.engine.transport.GrpcServer;
 import io.tidemark.metadata.client.MetadataClient;
@@ -85,16 +87,13 @@ final class LocalBrokers {
                         "1@127.0.0.1:1:2"));
         MetadataClient metadata = quorum.client();
         EventLoops loops = new EventLoops(2, NodeMemory.of(MemoryLimits.ofJvm()), null);
+        FatalListener fatal = (reason, cause) -> faults.add(id + ": " + reason);
+        StorageWarmUp warmUp = new StorageWarmUp(() -> QueueWarmUp.run(dir), fatal);
         BrokerRole role = new BrokerRole(
                 config,
                 new FormattedDirectory(dir, "test-cluster", id, UUID.nameUUIDFromBytes(new byte[] {(byte) id})),
                 new BrokerRole.Parts(
-                        metadata,
-                        store,
-                        loops,
-                        new EngineMetrics(new SimpleMeterRegistry()),
-                        clock,
-                        (reason, cause) -> faults.add(id + ": " + reason)));
+                        metadata, store, warmUp, loops, new EngineMetrics(new SimpleMeterRegistry()), clock, fatal));
         GrpcServer server = GrpcServer.start(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), portOf(id)),
                 loops,
@@ -102,6 +101,7 @@ final class LocalBrokers {
                 role.services(new BrokerExtensions(), Authorizer.ALLOW_ALL),
                 Authorizer.ALLOW_ALL);
         role.start();
+        warmUp.close();
         running.put(id, new Running(role, server, loops, metadata));
     }
 
