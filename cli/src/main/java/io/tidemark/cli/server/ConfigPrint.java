@@ -4,6 +4,7 @@ package io.tidemark.cli.server;
 import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
+import io.tidemark.engine.broker.NodeConfig;
 import java.util.SortedMap;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -28,7 +29,9 @@ final class ConfigPrint implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        SortedMap<String, String> effective = config.load().effective();
+        NodeConfig loaded = config.load();
+        loaded.warnings().forEach(session.terminal()::warn);
+        SortedMap<String, String> effective = loaded.effective();
         if (output.isJson()) {
             session.terminal().json(effective);
         } else {

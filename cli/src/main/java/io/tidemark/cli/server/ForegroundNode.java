@@ -60,6 +60,7 @@ final class ForegroundNode {
 
     /** Also catches errors such as a missing native library, after which other threads would keep the process alive. */
     synchronized void start(NodeConfig config, @Nullable FatalListener fatal) {
+        config.warnings().forEach(LOG::warn);
         try {
             started = new Started(fatal == null ? Node.start(config) : Node.start(config, fatal), config);
         } catch (StartupException | RuntimeException | LinkageError failure) {

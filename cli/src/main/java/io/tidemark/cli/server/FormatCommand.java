@@ -5,6 +5,7 @@ import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
+import io.tidemark.engine.broker.NodeConfig;
 import io.tidemark.metadata.ratis.DirectoryFormat;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,7 +35,9 @@ public final class FormatCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        SortedMap<String, String> effective = config.load().effective();
+        NodeConfig loaded = config.load();
+        loaded.warnings().forEach(session.terminal()::warn);
+        SortedMap<String, String> effective = loaded.effective();
         Path directory = Path.of(required(effective, "log.dirs"));
         String clusterId = required(effective, "cluster.id");
         int nodeId = Integer.parseInt(required(effective, "node.id"));

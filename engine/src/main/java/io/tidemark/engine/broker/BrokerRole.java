@@ -233,6 +233,7 @@ final class BrokerRole {
                         parts.metrics()));
         int partitions = (int) config.number(ConfigKey.MAX_BROKER_PARTITIONS);
         var defaults = ConfigKey.GROUP_CONFIGS.withTopicDefaults(config.values(), config.explicitTopicDefaults());
+        defaults.put(ConfigKey.DELETE_TOPIC_ENABLE.name(), config.text(ConfigKey.DELETE_TOPIC_ENABLE));
         AdminBackend admin = new AdminBackend(
                 new VetoedMetadata(parts.metadata()),
                 progress,

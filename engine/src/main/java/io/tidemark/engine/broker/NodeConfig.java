@@ -19,6 +19,7 @@ import io.tidemark.metadata.control.TopicConfigKey;
 import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.Endpoint;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -44,13 +45,25 @@ public final class NodeConfig {
             TopicConfigs.SEGMENT_MS, ConfigKey.LOG_ROLL_MS,
             TopicConfigs.RETENTION_MS, ConfigKey.LOG_RETENTION_MS,
             TopicConfigs.RETENTION_BYTES, ConfigKey.LOG_RETENTION_BYTES,
+            TopicConfigs.DELETE_GRACE_MS, ConfigKey.DELETE_GRACE_MS,
             TopicConfigs.MAX_MESSAGE_BYTES, ConfigKey.MESSAGE_MAX_BYTES,
             TopicConfigs.MIN_IN_SYNC_REPLICAS, ConfigKey.MIN_INSYNC_REPLICAS);
 
     private final NodeValues values;
+    private final List<String> sourceWarnings;
 
-    private NodeConfig(Map<String, String> values) {
+    private NodeConfig(Map<String, String> values, ConfigSources sources) {
         this.values = new NodeValues(values);
+        this.sourceWarnings = sources.warnings();
+    }
+
+    /** One line for each of Kafka's keys that has no effect on this node, and for each value that was assumed. */
+    public List<String> warnings() {
+        List<String> warnings = new ArrayList<>(sourceWarnings);
+        if (!hasBrokerRole() && !get(ConfigKey.DELETE_TOPIC_ENABLE)) {
+            warnings.add("delete.topic.enable has no effect without the broker role: set it on every broker");
+        }
+        return warnings;
     }
 
     NodeValues values() {
@@ -91,7 +104,8 @@ public final class NodeConfig {
     public static NodeConfig load(@Nullable Path file, Map<String, String> environment, Map<String, String> overrides)
             throws ConfigException {
         try {
-            NodeConfig config = new NodeConfig(ConfigSources.load(file, environment, overrides));
+            ConfigSources sources = ConfigSources.of(file, environment, overrides);
+            NodeConfig config = new NodeConfig(sources.complete(Map.of()), sources);
             config.check();
             return config;
         } catch (InvalidConfig invalid) {
@@ -111,9 +125,9 @@ public final class NodeConfig {
             throws ConfigException {
         try {
             ConfigSources sources = ConfigSources.of(null, environment, overrides);
-            NodeConfig partial = new NodeConfig(sources.values());
+            NodeConfig partial = new NodeConfig(sources.values(), sources);
             ConfigKey.LISTENER_ROLES.checkRoles(partial.values);
-            NodeConfig config = new NodeConfig(sources.complete(derive.apply(partial.listener())));
+            NodeConfig config = new NodeConfig(sources.complete(derive.apply(partial.listener())), sources);
             config.check();
             return config;
         } catch (InvalidConfig invalid) {

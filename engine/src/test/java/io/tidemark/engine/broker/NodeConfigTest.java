@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -135,7 +134,7 @@ class NodeConfigTest {
             controller.quorum.voters | 1@a:1:2,1@b:1:2        | voter 1 is listed twice
             controller.quorum.voters | 1@a:1:2,2@a:1:3        | a:1 is listed twice
             controller.quorum.voters | 1@a:1:70000            | 65535
-            controller.quorum.voters | 1@a:9093               | client port
+            controller.quorum.voters | 1@a:9093,2@b:9093:9092 | client port
             controller.quorum.voters | 1@PLAINTEXT://a:1:2    | without a scheme
             log.dirs                 | /data/one,/data/two    | must be one directory
             log.dirs                 | ~/data                 | not expanded
@@ -208,24 +207,16 @@ class NodeConfigTest {
     }
 
     @Test
-    void explainsWhyLeaderRebalancingHasNoSettings() {
-        for (String key : List.of("auto.leader.rebalance.enable", "leader.imbalance.check.interval.seconds")) {
-            assertThatThrownBy(() -> NodeConfig.load(null, Map.of(), Map.of(key, "1")))
-                    .hasMessageContainingAll(key, "always return to their preferred replicas");
-        }
-    }
-
-    @Test
     void reportsAllProblemsTogetherWithTheirSources() {
         assertThatThrownBy(() -> NodeConfig.load(
                         null,
                         Map.of("TIDEMARK_NUM_SHARDS", "0"),
-                        Map.of("zookeeper.connect", "z:1", "num.io.threads", "8")))
+                        Map.of("log.cleanup.policy", "compact", "max.message.bytes", "8")))
                 .hasMessageContainingAll(
                         "3 problems",
                         "TIDEMARK_NUM_SHARDS: num.shards=0",
-                        "--set: unknown config key \"zookeeper.connect\"; use controller.quorum.voters",
-                        "the closest setting is num.shards");
+                        "--set: unknown config key \"max.message.bytes\"; use message.max.bytes",
+                        "tidemark config set cleanup.policy=VALUE");
     }
 
     @Test

@@ -45,6 +45,7 @@ import org.apache.kafka.common.protocol.Errors;
 /** CreateTopics, DeleteTopics and CreatePartitions. A change is confirmed once this broker's metadata shows it. */
 final class TopicApis {
     private static final int DEFAULT = -1;
+    private static final int DELETION_DISABLED_VERSION = 3;
 
     private final AdminCalls calls;
     private final TopicRequests topics;
@@ -206,6 +207,9 @@ final class TopicApis {
                 .build();
         return topics.deleteTopic(call.context(), request).thenApply(done -> {
             Result result = Result.of(done.getError(), done.getErrorMessage());
+            if (!topics.deletesTopics() && call.version() >= DELETION_DISABLED_VERSION) {
+                result = result.replacing(Errors.INVALID_REQUEST, Errors.TOPIC_DELETION_DISABLED);
+            }
             return byId ? result.replacing(Errors.UNKNOWN_TOPIC_OR_PARTITION, Errors.UNKNOWN_TOPIC_ID) : result;
         });
     }

@@ -20,6 +20,7 @@ import io.tidemark.metadata.control.TopicConfigKey;
 import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.security.FairShare;
 import io.tidemark.text.internal.UncodedMessages;
 import io.tidemark.v1.ErrorCode;
@@ -29,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of a broker that admin operations use.
@@ -39,7 +41,8 @@ import java.util.function.Supplier;
  * @param partitionCount default partition count of new topics
  * @param replicationFactor default replication factor of new topics
  * @param nodeConfigs topic configs whose default is set in this node's configuration, by topic config name; also
- *     the node's explicit defaults and bounds for group configs, and its limits on the connections of an address
+ *     the node's explicit defaults and bounds for group configs, its limits on the connections of an address, and
+ *     {@code delete.topic.enable}
  * @param snapshot captures the state of this broker's replicas; may block briefly
  * @param diskTotalBytes the size of this broker's volume; 0 if unknown
  * @param brokerPartitions the partitions of one broker, of which users get shares
@@ -97,6 +100,20 @@ public record AdminBackend(
 
     int maxMessageBytes() {
         return nodeDefault(TopicConfigs.MAX_MESSAGE_BYTES);
+    }
+
+    boolean deletesTopics() {
+        return !"false".equals(nodeConfigs.get("delete.topic.enable"));
+    }
+
+    /** This node's default, which the controller does not know; null if the topic or the cluster has a value, or the node none. */
+    @Nullable
+    Long deleteGraceMs(TopicImage topic) {
+        String name = TopicConfigs.DELETE_GRACE_MS.name();
+        String own = nodeConfigs.get(name);
+        boolean isStored = topic.configs().containsKey(name)
+                || metadata.image().clusterConfigs().containsKey(name);
+        return own == null || isStored || own.equals("0") ? null : Long.valueOf(own);
     }
 
     List<String> kafkaConfigProblems(Map<String, String> configs) {

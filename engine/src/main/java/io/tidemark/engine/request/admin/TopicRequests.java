@@ -147,17 +147,31 @@ public final class TopicRequests {
         TopicImage topic = target.topic();
         TopicAccess.requireUnmoved(
                 context, backend.metadata().image(), Stream.of(topic == null ? request.getName() : topic.name()));
-        CompletionStage<CommandAnswer> done = topic == null
-                ? AdminBackend.refuse(target.error(), target.message())
-                : backend.submit(
-                        context,
-                        request.toBuilder().setName(topic.name()).build(),
-                        new ClusterCommand.DeleteTopic(
-                                topic.topicId(), request.hasGraceMs() ? request.getGraceMs() : null));
+        CompletionStage<CommandAnswer> done =
+                topic == null ? AdminBackend.refuse(target.error(), target.message()) : delete(context, request, topic);
         return done.thenApply(answer -> DeleteTopicResponse.newBuilder()
                 .setError(answer.error())
                 .setErrorMessage(answer.message())
                 .build());
+    }
+
+    private CompletionStage<CommandAnswer> delete(
+            RequestContext context, DeleteTopicRequest request, TopicImage topic) {
+        Long graceMs = request.hasGraceMs() ? Long.valueOf(request.getGraceMs()) : backend.deleteGraceMs(topic);
+        CompletionStage<CommandAnswer> done = deletesTopics()
+                ? backend.submit(new ClusterCommand.DeleteTopic(topic.topicId(), graceMs))
+                : AdminBackend.refuse(
+                        ErrorCode.ERROR_CODE_INVALID_REQUEST,
+                        "topic deletion is disabled: broker "
+                                + backend.identity().brokerId()
+                                + " has delete.topic.enable=false; restart the brokers without it");
+        return backend.audited(
+                context, request.toBuilder().setName(topic.name()).build(), done, false);
+    }
+
+    /** The node's {@code delete.topic.enable}. If false, a deletion fails as an invalid request. */
+    public boolean deletesTopics() {
+        return backend.deletesTopics();
     }
 
     /** Restores a deleted topic during its grace period. */

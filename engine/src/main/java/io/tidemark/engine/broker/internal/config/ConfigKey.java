@@ -73,6 +73,16 @@ public final class ConfigKey {
             "false",
             ValueType.BOOLEAN,
             "Whether a missing topic is created when a Kafka client asks for it. Does not apply to gRPC clients.");
+    public static final Setting<Boolean> DELETE_TOPIC_ENABLE = ALL.define(
+            "delete.topic.enable",
+            "true",
+            ValueType.BOOLEAN,
+            "Whether this broker accepts requests to delete a topic, in either protocol. Set it on every broker.");
+    public static final Setting<Long> DELETE_GRACE_MS = ALL.define(
+            "delete.grace.ms",
+            "0",
+            millis(0, Long.MAX_VALUE / 4),
+            "How long a topic that is deleted through this broker can be restored. Default of the topic config of that name.");
     public static final Setting<Optional<Endpoint>> CONTROLLER_LISTENER = ALL.define(
             "controller.listener",
             "",

@@ -6,6 +6,7 @@ import io.tidemark.text.TextFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,16 +20,11 @@ public final class ConfigSources {
     private final Map<String, String> values = new TreeMap<>();
     private final Map<String, String> origins = new TreeMap<>();
     private final List<String> problems = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
 
     private ConfigSources() {}
 
-    /** Returns the explicitly set values, valid and in canonical form. Each source overrides those before it. */
-    public static Map<String, String> load(
-            @Nullable Path file, Map<String, String> environment, Map<String, String> overrides) throws InvalidConfig {
-        return of(file, environment, overrides).complete(Map.of());
-    }
-
-    /** Reads all sources and checks each value. Required settings may still be missing. */
+    /** Reads all sources and checks each value. Each source overrides those before it. Required settings may still be missing. */
     public static ConfigSources of(@Nullable Path file, Map<String, String> environment, Map<String, String> overrides)
             throws InvalidConfig {
         ConfigSources sources = new ConfigSources();
@@ -49,9 +45,30 @@ public final class ConfigSources {
         });
         sources.add(overrides, "--set");
         Placeholders.expand(sources.values, environment);
+        KafkaVoters.complete(sources.values, sources.warnings);
+        sources.dropUnused();
         sources.missing().forEach(setting -> sources.values.remove(setting.name()));
         sources.validate();
         return sources;
+    }
+
+    /** One line for each assumption, and for each kind of key that has no effect. Those keys' values are never shown. */
+    public List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    private void dropUnused() {
+        Map<String, List<String>> byReason = new LinkedHashMap<>();
+        for (String name : values.keySet()) {
+            String reason = UnusedKeys.reason(name, values);
+            if (reason != null) {
+                byReason.computeIfAbsent(reason, unused -> new ArrayList<>()).add(name);
+            }
+        }
+        byReason.forEach((reason, names) -> {
+            names.forEach(values::remove);
+            warnings.add(String.join(", ", names) + (names.size() == 1 ? " has" : " have") + " no effect: " + reason);
+        });
     }
 
     public Map<String, String> values() {
@@ -68,7 +85,10 @@ public final class ConfigSources {
                             .map(setting -> setting.name() + " is not set")
                             .collect(Collectors.joining(", "))
                     + "; use the config file, --set or an environment variable such as "
-                    + ConfigKey.variable(missing.get(0)));
+                    + ConfigKey.variable(missing.get(0))
+                    + (missing.contains(ConfigKey.CONTROLLER_QUORUM_VOTERS)
+                            ? "; list every voter as ID@HOST:QUORUM_PORT:PORT"
+                            : ""));
         }
         return values();
     }
@@ -96,7 +116,7 @@ public final class ConfigSources {
         if (!name.startsWith(ListenerOverrides.PREFIX)) {
             ConfigKey.ALL
                     .problems(Map.of(name, value))
-                    .forEach(problem -> problems.add(origins.get(name) + ": " + problem));
+                    .forEach(problem -> problems.add(origins.getOrDefault(name, "derived") + ": " + problem));
             return value;
         }
         try {

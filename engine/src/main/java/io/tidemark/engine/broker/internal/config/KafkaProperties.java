@@ -81,37 +81,19 @@ final class KafkaProperties {
     }
 
     static void addHints(Settings settings) {
-
-        settings.hint("use controller.quorum.voters", "zookeeper.", "controller.quorum.bootstrap.servers");
+        settings.hint("use message.max.bytes", "max.message.bytes");
         settings.hint(
-                "use quorum.election.timeout.min.ms and quorum.election.timeout.max.ms",
-                "controller.quorum.election.timeout.ms",
-                "controller.quorum.fetch.timeout.ms");
-        settings.hint("the closest setting is num.shards", "num.io.threads");
+                "internal topics follow min.insync.replicas, up to 2; raise that, or lower this key",
+                "transaction.state.log.min.isr",
+                "share.coordinator.state.topic.min.isr");
         settings.hint(
-                "these threads are sized automatically; remove it",
-                "num.network.threads",
-                "num.recovery.threads.per.data.dir",
-                "num.replica.fetchers",
-                "background.threads");
-        settings.hint(
-                "use message.max.bytes", "socket.request.max.bytes", "replica.fetch.max.bytes", "max.message.bytes");
-        settings.hint(
-                "leaderships always return to their preferred replicas; remove it",
-                "auto.leader.rebalance.enable",
-                "leader.imbalance.");
-        settings.hint("socket options are not configurable; remove it", "socket.");
-        settings.hint(
-                "the transaction state topic follows min.insync.replicas, up to 2; remove it",
-                "transaction.state.log.min.isr");
-        settings.hint(
-                "transaction coordinators need no such tuning; remove it",
-                "transaction.abort.",
-                "transaction.remove.",
-                "transaction.partition.",
-                "transaction.state.log.load.",
-                "transaction.state.log.segment.");
-        settings.hint("the group coordinator stores the state of share groups; remove it", "share.");
+                "nodes load no plug-ins; remove it only if you can do without this one",
+                "create.topic.policy.class.name",
+                "alter.config.policy.class.name",
+                "client.quota.callback.class",
+                "principal.builder.class",
+                "config.providers",
+                "config.providers.");
         settings.hint(
                 "set ssl.certificate.location and ssl.ca.location to PEM files or stores, with ssl.key.password.file and"
                         + " ssl.truststore.password.file",
@@ -126,13 +108,21 @@ final class KafkaProperties {
                 "nodes use TLS 1.2 or 1.3 and always verify host names; remove it",
                 "ssl.protocol",
                 "ssl.enabled.protocols",
-                "ssl.cipher.suites",
-                "ssl.endpoint.identification.algorithm");
-        settings.hint("the metadata log is stored under log.dirs; remove it", "metadata.log.dir");
-        settings.hint("set compression.type on the producer", "compression.type");
+                "ssl.cipher.suites");
         settings.hint("use `tidemark config set durability=flushed` to fsync before acknowledging", "log.flush.");
-        settings.hint(
-                "compaction is a topic config: see `tidemark config describe`", "log.cleanup.policy", "log.cleaner.");
+        Map.of(
+                        "log.cleanup.policy", "cleanup.policy",
+                        "log.cleaner.delete.retention.ms", "delete.retention.ms",
+                        "log.cleaner.min.compaction.lag.ms", "min.compaction.lag.ms",
+                        "log.cleaner.max.compaction.lag.ms", "max.compaction.lag.ms",
+                        "log.message.timestamp.type", "message.timestamp.type",
+                        "log.message.timestamp.after.max.ms", "message.timestamp.after.max.ms",
+                        "log.message.timestamp.before.max.ms", "message.timestamp.before.max.ms",
+                        "log.message.timestamp.difference.max.ms", "message.timestamp.difference.max.ms")
+                .forEach((name, config) -> settings.hint(
+                        "remove it, and run `tidemark config set " + config + "=VALUE` before you create topics",
+                        name));
+        settings.hint("topics with cleanup.policy=compact are always compacted; remove it", "log.cleaner.enable");
         settings.hint(
                 "this is a topic config: set its default with `tidemark config set`",
                 "min.insync.racks",
