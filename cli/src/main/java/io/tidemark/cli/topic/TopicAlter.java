@@ -39,7 +39,10 @@ final class TopicAlter implements Callable<Integer> {
     @Parameters(paramLabel = "NAME", description = "Topic.")
     private String name = "";
 
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A config to set; may be repeated.")
+    @Option(
+            names = {"--set", "--config"},
+            paramLabel = "KEY=VALUE",
+            description = "A config to set; may be repeated.")
     private Map<String, String> set = new LinkedHashMap<>();
 
     @Option(names = "--remove", paramLabel = "KEY", description = "A config to reset to its default; may be repeated.")
@@ -82,6 +85,7 @@ final class TopicAlter implements Callable<Integer> {
         }
         try (Admin admin = session.clients().admin(cluster.clientConfig(Map.of()))) {
             admin.alterConfigs(name, set, remove);
+            ConfigWarnings.print(admin, name, set.keySet(), session.terminal());
         }
         if (output.isJson()) {
             session.terminal().json(Map.of("altered", name));

@@ -61,6 +61,7 @@ final class TopicCreate implements Callable<Integer> {
         int replicas = positive("--replication-factor", replicationFactor);
         try (Admin admin = session.clients().admin(cluster.clientConfig(Map.of()))) {
             print(admin.createTopic(name, partitions, replicas, configs));
+            ConfigWarnings.print(admin, name, configs.keySet(), session.terminal());
         }
         return ExitCode.OK;
     }

@@ -86,9 +86,19 @@ class KafkaConfigsTest {
         assertThat(overrides(topic("varied"))).hasSize(6).doesNotContainKeys("flush.ms", "segment.index.bytes");
     }
 
+    @Test
+    void nativeCallsSetKafkasConfigsToo() throws Exception {
+        GRPC.createTopic("both", 1, 1, Map.of("compression.type", "zstd", "retention.ms", "1s"));
+        GRPC.alterConfigs("both", Map.of("message.timestamp.after.max.ms", "5"), List.of());
+
+        assertThat(overrides(topic("both")))
+                .isEqualTo(Map.of(
+                        "compression.type", "zstd", "retention.ms", "1000", "message.timestamp.after.max.ms", "5"));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"retention.ms=0", "flush.messages=1", "min.insync.replicas=2", "compression.type=lz4"})
-    void nativeCallsStillRefuseThem(String config) {
+    @ValueSource(strings = {"retention.ms=0", "flush.messages=0", "min.insync.replicas=2", "compression.type=zip"})
+    void nativeCallsRefuseInvalidAndHazardousValues(String config) {
         String[] parts = config.split("=", -1);
 
         assertThatThrownBy(() -> GRPC.createTopic("native", 1, 1, Map.of(parts[0], parts[1])))

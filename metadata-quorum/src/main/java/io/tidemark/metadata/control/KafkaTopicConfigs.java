@@ -46,7 +46,7 @@ public final class KafkaTopicConfigs {
                 setting.type().parser());
     }
 
-    /** The configs beyond {@link TopicConfigs#keys}, in order of their names. Native calls can set only those of tiered storage, and the offset gap. */
+    /** The configs beyond {@link TopicConfigs#keys}, in order of their names. */
     public static List<TopicConfigKey<?>> keys() {
         return List.copyOf(KAFKA_ONLY.values());
     }

@@ -184,7 +184,7 @@ public final class TopicConfigs {
         SETTINGS.hint("it belongs to the cluster, so set it without a topic", Sites.PRIMARY_RACK);
         SETTINGS.hint("use max.message.bytes", "message.max.bytes");
         SETTINGS.hint("use durability=flushed to fsync before acknowledging", "flush.messages", "flush.ms");
-        SETTINGS.hint("set compression.type on the producer", "compression.type");
+        SETTINGS.hint("run `tidemark features upgrade`, or set compression.type on the producer", "compression.type");
     }
 
     private final Map<String, String> topic;

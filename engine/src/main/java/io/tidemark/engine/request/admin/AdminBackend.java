@@ -116,6 +116,10 @@ public record AdminBackend(
         return own == null || isStored || own.equals("0") ? null : Long.valueOf(own);
     }
 
+    NativeConfigs nativeConfigs(Map<String, String> configs) {
+        return new NativeConfigs(configs, metadata.image().featureLevel());
+    }
+
     List<String> kafkaConfigProblems(Map<String, String> configs) {
         return KafkaTopicConfigs.problems(configs, metadata.image().featureLevel());
     }

@@ -195,10 +195,12 @@ public final class ConfigRequests {
     }
 
     private Values nativeValues(AlterConfigsRequest request) {
-        int featureLevel = backend.metadata().image().featureLevel();
-        return new Values(
-                DeadLetterTopics.forCommand(TopicConfigs.canonical(request.getSetMap()), featureLevel),
-                DeadLetterTopics.problems(request.getSetMap()));
+        NativeConfigs configs = backend.nativeConfigs(request.getSetMap());
+        List<String> problems = configs.problems();
+        Stream.of(ReplicationThrottles.LEADER_REPLICAS, ReplicationThrottles.FOLLOWER_REPLICAS)
+                .filter(name -> request.getTopic().isEmpty() && request.containsSet(name))
+                .forEach(name -> problems.add(name + " lists the replicas of one topic; set it on that topic"));
+        return new Values(configs.forCommand(), problems);
     }
 
     private Values kafkaValues(AlterConfigsRequest request) {

@@ -25,10 +25,7 @@ final class TopicCreation {
 
     ClusterCommand toCommand(CreateTopicRequest request) {
         ClusterCommand.CreateTopic plain = toCommand(request, UUID.randomUUID());
-        return withConfigs(
-                plain,
-                DeadLetterTopics.forCommand(
-                        plain.configs(), parts.metadata().image().featureLevel()));
+        return withConfigs(plain, parts.nativeConfigs(plain.configs()).forCommand());
     }
 
     /** As {@link #toCommand}, with the configs under Kafka's rules. */

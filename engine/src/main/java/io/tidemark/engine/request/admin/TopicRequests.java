@@ -67,7 +67,7 @@ public final class TopicRequests {
                 context,
                 request,
                 request,
-                DeadLetterTopics::problems,
+                configs -> backend.nativeConfigs(configs).problems(),
                 () -> creation.toCommand(request),
                 CompletableFuture::completedFuture);
     }
