@@ -107,6 +107,7 @@ public final class Produce implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         LineFormat format = format();
+        cluster.warnIfSet(session.terminal(), "partitioner.class", "partitioner.ignore.keys", "interceptor.classes");
         long startNanos = System.nanoTime();
         PendingWrites writes = new PendingWrites();
         Optional<String> inputProblem;

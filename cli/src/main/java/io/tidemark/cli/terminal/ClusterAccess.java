@@ -3,9 +3,7 @@ package io.tidemark.cli.terminal;
 
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.ClientKeys;
-import io.tidemark.client.metadata.ClientProperties;
 import io.tidemark.client.metadata.ClientSecurity;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -42,18 +40,32 @@ public final class ClusterAccess {
      */
     public static ClusterAccess of(
             @Nullable String servers, @Nullable Path directory, @Nullable Path file, Map<String, String> overrides) {
+        return locate(
+                servers, directory, merged(file == null ? Map.of() : ClientFile.read(file), overrides), overrides);
+    }
+
+    /** A profile never falls back to the local cluster. */
+    static ClusterAccess ofProfile(Path file, Map<String, String> overrides) {
+        Map<String, String> own = ClientFile.read(file);
+        if (own.getOrDefault(SERVERS, "").isEmpty()) {
+            throw CommandException.usage(file + " has no " + SERVERS + "; add the cluster's addresses");
+        }
+        return locate(null, null, merged(own, overrides), overrides);
+    }
+
+    private static Map<String, String> merged(Map<String, String> file, Map<String, String> overrides) {
         overrides.keySet().stream().filter(ClientSecurity::isSecret).findFirst().ifPresent(name -> {
             throw CommandException.usage(
                     name + " must not be an argument, which other users can list; put it in the --client-config-file");
         });
-        Map<String, String> own = new TreeMap<>(file == null ? Map.of() : read(file));
+        Map<String, String> own = new TreeMap<>(file);
         own.putAll(overrides);
-        return locate(servers, directory, own, overrides);
+        return own;
     }
 
     /** Finds the second cluster of a command. It has no default, so its credentials go only to addresses that the user gave. */
     public static ClusterAccess ofSource(@Nullable String servers, @Nullable Path directory, @Nullable Path file) {
-        Map<String, String> own = file == null ? Map.of() : read(file);
+        Map<String, String> own = file == null ? Map.of() : ClientFile.read(file);
         if (servers == null && directory == null && !own.containsKey(SERVERS)) {
             throw CommandException.usage(
                     file + " has no " + SERVERS + "; add the source's addresses, or pass --source");
@@ -63,7 +75,7 @@ public final class ClusterAccess {
 
     /** Another user of a cluster that a command has found. Of the command's own settings it inherits only a missing CA. */
     public static ClusterAccess ofUser(Path file, ClientConfig cluster) {
-        Map<String, String> own = new TreeMap<>(read(file));
+        Map<String, String> own = new TreeMap<>(ClientFile.read(file));
         String authority = cluster.values().get(ClientKeys.SSL_CA.name());
         if (authority != null) {
             own.putIfAbsent(ClientKeys.SSL_CA.name(), authority);
@@ -95,6 +107,10 @@ public final class ClusterAccess {
         return new ClusterAccess(DEFAULT_BOOTSTRAP, own, overrides);
     }
 
+    boolean isSet(String name) {
+        return !settings.getOrDefault(name, "").isEmpty();
+    }
+
     String bootstrap() {
         return bootstrap;
     }
@@ -105,6 +121,7 @@ public final class ClusterAccess {
         // A command stays with the cluster that it addresses.
         values.put(ClientKeys.FOLLOW_REDIRECTS.name(), "false");
         values.putAll(settings);
+        values.keySet().removeIf(ClientFile::isUnused);
         values.putAll(defaults);
         values.putAll(overrides);
         values.put(SERVERS, bootstrap);
@@ -134,13 +151,5 @@ public final class ClusterAccess {
 
     private static List<String> addresses(String servers) {
         return List.of(servers.strip().split("\\s*,\\s*"));
-    }
-
-    private static Map<String, String> read(Path file) {
-        try {
-            return ClientProperties.read(file);
-        } catch (IOException e) {
-            throw CommandException.usage(String.valueOf(e.getMessage()));
-        }
     }
 }

@@ -40,11 +40,21 @@ public final class ClusterOptions {
                             + CONFIG_VARIABLE + ".")
     private @Nullable Path clientConfigFile;
 
+    @Option(
+            names = "--profile",
+            paramLabel = "NAME",
+            description =
+                    "A named cluster: the client settings in ~/.config/tidemark/profiles/NAME.properties, with its"
+                            + " bootstrap.servers.")
+    private @Nullable String profile;
+
     /** Cached because the file may be a pipe, which can be read only once. */
     private @Nullable ClusterAccess access;
 
     private ClusterAccess access() {
-        if (access == null) {
+        if (access == null && profile != null) {
+            access = ofProfile(profile);
+        } else if (access == null) {
             String named = System.getenv(CONFIG_VARIABLE);
             // The variable describes the user's usual cluster, not one that is named by its directory.
             boolean usesVariable =
@@ -53,6 +63,23 @@ public final class ClusterOptions {
                     bootstrapServer, clusterDirectory, usesVariable ? Path.of(named) : clientConfigFile, clientConfig);
         }
         return access;
+    }
+
+    private ClusterAccess ofProfile(String name) {
+        if (bootstrapServer != null || clusterDirectory != null || clientConfigFile != null) {
+            throw CommandException.usage(
+                    "--profile names the cluster and its settings; remove --bootstrap-server, --cluster and --client-config-file");
+        }
+        return ClusterAccess.ofProfile(ClientFile.ofProfile(name, System.getenv()), clientConfig);
+    }
+
+    /** Warns of those of the given unsupported settings that the file has, for a command whose result they would change. */
+    public void warnIfSet(Terminal terminal, String... unsupported) {
+        for (String name : unsupported) {
+            if (access().isSet(name)) {
+                terminal.warn("the client setting " + name + " is not supported, and is ignored");
+            }
+        }
     }
 
     /** Returns the bootstrap addresses, separated by commas. */

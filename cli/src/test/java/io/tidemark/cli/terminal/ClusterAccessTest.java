@@ -11,6 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterAccessTest {
     private final Path directory;
@@ -47,6 +49,61 @@ class ClusterAccessTest {
     void aSourceHasNoDefaultAddress() {
         assertThatThrownBy(() -> ClusterAccess.ofSource(null, null, directory.resolve("client.properties")))
                 .hasMessageContaining("has no bootstrap.servers");
+    }
+
+    @Test
+    void aFileMayHoldTheSettingsOfOtherPrograms() throws IOException {
+        assertThat(fromFile("""
+                        client.dns.lookup=use_all_dns_ips
+                        session.timeout.ms=45000
+                        key.serializer=org.example.Keys
+                        interceptor.classes=
+                        retries=3
+                        schema.registry.ssl.truststore.location=registry.jks
+                        linger.ms=7
+                        """)).containsEntry("linger.ms", "7").doesNotContainKeys("retries", "key.serializer");
+        assertThatThrownBy(() -> settings(null, Map.of("no.such", "1"))).hasMessageContaining("no.such");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ssl.cipher.suites",
+                "sasl.login.class",
+                "consumer.security.protocol",
+                "securty.protocol",
+                "SECURITY_PROTOCOL",
+                "config.providers",
+                "bootstrap.server",
+                "spring.kafka.bootstrap-servers",
+                "isolation.levle"
+            })
+    void aSettingThatMayChooseTheClusterOrProtectTheConnectionIsNotSkipped(String name) {
+        assertThatThrownBy(() -> fromFile("linger.ms=1\n" + name + "=x")).hasMessageContaining(name);
+    }
+
+    @Test
+    void aProfileIsAFileWithAddresses() throws IOException {
+        Path profiles = Files.createDirectories(directory.resolve(".config/tidemark/profiles"));
+        Path east = Files.writeString(profiles.resolve("east.properties"), "bootstrap.servers=east:9092");
+        Path blank = Files.writeString(profiles.resolve("blank.properties"), "linger.ms=1");
+        Map<String, String> home = Map.of("HOME", directory.toString());
+
+        assertThat(ClientFile.ofProfile("east", home)).isEqualTo(east);
+        assertThat(ClientFile.ofProfile("east", Map.of("XDG_CONFIG_HOME", directory + "/.config")))
+                .isEqualTo(east);
+        assertThat(ClusterAccess.ofProfile(east, Map.of()).bootstrap()).isEqualTo("east:9092");
+        assertThatThrownBy(() -> ClusterAccess.ofProfile(blank, Map.of()))
+                .hasMessageContaining("has no bootstrap.servers");
+        assertThatThrownBy(() -> ClientFile.ofProfile("west", home)).hasMessageContaining("one of blank, east");
+        assertThatThrownBy(() -> ClientFile.ofProfile("../east", home)).hasMessageContaining("must be a name");
+    }
+
+    private Map<String, String> fromFile(String text) throws IOException {
+        Path file = Files.writeString(directory.resolve("app.properties"), text);
+        return ClusterAccess.of("127.0.0.1:1", null, file, Map.of())
+                .clientConfig(Map.of())
+                .values();
     }
 
     private Map<String, String> settings(@Nullable String servers, Map<String, String> overrides) {

@@ -20,6 +20,10 @@ public final class ClientProperties {
             ClientKeys.SASL_PASSWORD_FILE,
             ClientKeys.SASL_TOKEN_FILE);
 
+    /** Kafka's settings that have the looks of a stray secret: no dot, or often no value. */
+    private static final List<String> NO_SECRETS =
+            List.of("retries", "interceptor.classes", "metric.reporters", "partitioner.class");
+
     private ClientProperties() {}
 
     /**
@@ -52,7 +56,8 @@ public final class ClientProperties {
     private static boolean mayHaveStraySecret(Map<String, String> settings) {
         boolean isSuspect = settings.size() == 1 || settings.containsValue("");
         return settings.entrySet().stream()
-                .filter(entry -> ClientKeys.SETTINGS.named(entry.getKey()) == null)
+                .filter(entry ->
+                        ClientKeys.SETTINGS.named(entry.getKey()) == null && !NO_SECRETS.contains(entry.getKey()))
                 .anyMatch(entry -> entry.getValue().matches("=?")
                         || (isSuspect && !entry.getKey().contains(".")));
     }
