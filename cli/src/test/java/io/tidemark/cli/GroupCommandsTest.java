@@ -135,6 +135,7 @@ class GroupCommandsTest {
         assertThat(run(0, "consume", "orders", "--group", "billing", "--max", "16")
                         .lines())
                 .hasSize(16);
+        assertThat(run(0, "consume", "orders", "--from", "-1h").lines()).hasSize(44);
         run(0, "group", "delete", "billing", "--yes");
         assertThat(run(0, "group", "list")).doesNotContain("billing");
     }

@@ -14,16 +14,17 @@ import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Terminal;
+import io.tidemark.cli.terminal.TimeArgument;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.text.Durations;
-import io.tidemark.text.Times;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.RestoreDrillResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.ToLongFunction;
@@ -157,14 +158,19 @@ final class BackupPrune implements Callable<Integer> {
     }
 
     /** The repository's times are the cluster's, so a local clock that is ahead must not shorten the history. */
+    private static long nowMs(Catalog catalog) {
+        return Math.max(0, Math.min(System.currentTimeMillis(), catalog.listedMs()));
+    }
+
     private ToLongFunction<Catalog> cutoffMs() {
         if (cutoff.keep != null) {
             long keepMs = durationMs("--keep", cutoff.keep);
-            return catalog -> Math.max(0, Math.min(System.currentTimeMillis(), catalog.listedMs())) - keepMs;
+            return catalog -> nowMs(catalog) - keepMs;
         }
         try {
-            long beforeMs = Times.parseEpochMillis(cutoff.before);
-            return catalog -> beforeMs;
+            String before = Objects.requireNonNull(cutoff.before);
+            long unused = TimeArgument.parse(before, 0);
+            return catalog -> TimeArgument.parse(before, nowMs(catalog));
         } catch (IllegalArgumentException e) {
             throw CommandException.usage("--before: " + e.getMessage());
         }

@@ -16,11 +16,11 @@ import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.PlanWarnings;
 import io.tidemark.cli.terminal.Session;
+import io.tidemark.cli.terminal.TimeArgument;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.MonotonicClock;
-import io.tidemark.text.Times;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -48,8 +48,6 @@ final class BackupRestore implements Callable<Integer> {
     private static final Pattern RENAME = Pattern.compile("([^=]+)=(.*)");
     private static final Pattern END_OFFSET = Pattern.compile("([^=:]+)[:-](\\d{1,9})=(\\d{1,18})");
     /** Shorter numbers are probably seconds or dates. */
-    private static final Pattern EPOCH_MILLIS = Pattern.compile("\\d{12,13}");
-
     private final Session session;
 
     @Mixin
@@ -61,8 +59,8 @@ final class BackupRestore implements Callable<Integer> {
     @Option(
             names = "--to-time",
             paramLabel = "TIME",
-            description = "Restore up to and including this millisecond: ISO 8601 (UTC without an offset) or epoch"
-                    + " milliseconds. Default: the last restorable point.")
+            description = "Restore up to and including this millisecond: ISO 8601 (UTC without an offset), epoch"
+                    + " milliseconds, or a time ago such as -1h. Default: the last restorable point.")
     private @Nullable String toTime;
 
     @Option(
@@ -215,7 +213,7 @@ final class BackupRestore implements Callable<Integer> {
     }
 
     static long parseEpochMillis(String text) {
-        return EPOCH_MILLIS.matcher(text).matches() ? Long.parseLong(text) : Times.parseEpochMillis(text);
+        return TimeArgument.parse(text, System.currentTimeMillis());
     }
 
     private static Matcher match(Pattern form, String text, String expectation) {

@@ -64,8 +64,9 @@ final class GroupReset implements Callable<Integer> {
     @Option(
             names = "--to",
             paramLabel = "WHERE",
-            description = "earliest, latest, an offset, a time like 2026-01-31T12:00:00Z, or +N or -N records from the"
-                    + " committed offset. Clamped to the log's range.")
+            description =
+                    "earliest, latest, an offset, a time like 2026-01-31T12:00:00Z or -1h, or +N or -N records from the"
+                            + " committed offset. Clamped to the log's range.")
     private @Nullable String to;
 
     @Option(

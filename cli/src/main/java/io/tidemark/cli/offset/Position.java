@@ -3,9 +3,9 @@ package io.tidemark.cli.offset;
 
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.Terminal;
+import io.tidemark.cli.terminal.TimeArgument;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.Consumer;
-import io.tidemark.text.Times;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -36,12 +36,13 @@ public record Position(Kind kind, long number) {
                 default ->
                     word.matches("\\+?\\d+")
                             ? new Position(Kind.OFFSET, Long.parseLong(word))
-                            : new Position(Kind.TIME, Math.max(0, Times.parseEpochMillis(text)));
+                            : new Position(
+                                    Kind.TIME, Math.max(0, TimeArgument.parse(text, System.currentTimeMillis())));
             };
         } catch (IllegalArgumentException e) {
             throw CommandException.usage(
-                    option + " must be earliest, latest, an offset or a time such as 2026-01-31T12:00:00Z, not '" + text
-                            + "'");
+                    option + " must be earliest, latest, an offset or a time such as 2026-01-31T12:00:00Z or -1h, not '"
+                            + text + "'");
         }
     }
 

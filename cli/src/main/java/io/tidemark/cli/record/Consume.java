@@ -68,8 +68,9 @@ public final class Consume implements Callable<Integer> {
     @Option(
             names = "--from",
             paramLabel = "earliest|latest|OFFSET|TIME",
-            description = "Where to start. A time, such as 2026-01-31T12:00Z, selects the first record at or after it"
-                    + " and is UTC unless it has an offset. Default: earliest.")
+            description =
+                    "Where to start. A time, such as 2026-01-31T12:00Z or -1h, selects the first record at or after it"
+                            + " and is UTC unless it has an offset. Default: earliest.")
     private @Nullable String from;
 
     @Option(names = "--last", paramLabel = "N", description = "Start at the last N records of each partition.")

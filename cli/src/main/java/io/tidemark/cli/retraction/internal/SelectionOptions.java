@@ -2,9 +2,9 @@
 package io.tidemark.cli.retraction.internal;
 
 import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.terminal.TimeArgument;
 import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.record.RecordBatch;
-import io.tidemark.text.Durations;
 import io.tidemark.text.Times;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.wire.ReservedNames;
@@ -24,7 +24,6 @@ import picocli.CommandLine.Parameters;
 /** The arguments that select bad records. */
 final class SelectionOptions {
     private static final Pattern OFFSETS = Pattern.compile("(\\d{1,18})(?:-(\\d{1,18}))?");
-    private static final Pattern AGO = Pattern.compile("-(\\d.*[A-Za-z])");
 
     @Parameters(paramLabel = "TOPIC", arity = "1..*", description = "The topics that have the bad records.")
     private List<String> topics = new ArrayList<>();
@@ -120,18 +119,10 @@ final class SelectionOptions {
     }
 
     private static long timeMs(String option, String text, long nowMs) {
-        Matcher ago = AGO.matcher(text);
         try {
-            if (text.equalsIgnoreCase("now")) {
-                return nowMs;
-            } else if (ago.matches()) {
-                return Math.max(0, nowMs - Durations.parseMillis(ago.group(1)));
-            }
-            return Math.max(0, text.matches("\\d{12,13}") ? Long.parseLong(text) : Times.parseEpochMillis(text));
+            return Math.max(0, TimeArgument.parse(text, nowMs));
         } catch (IllegalArgumentException e) {
-            throw CommandException.usage(
-                    option + " must be a time such as 2026-01-31T12:00:00Z, a time ago such as -1h, or" + " now, not \""
-                            + text + "\"");
+            throw CommandException.usage(option + " " + e.getMessage());
         }
     }
 
