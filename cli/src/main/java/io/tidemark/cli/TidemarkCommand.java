@@ -125,6 +125,7 @@ final class TidemarkCommand {
     private static CommandLine configured(CommandLine root, Session session) {
         root.getCommandSpec().addOption(helpOption());
         root.getCommandSpec().addOption(versionOption());
+        CommandHeadings.install(root);
         root.setCaseInsensitiveEnumValuesAllowed(true);
         root.setColorScheme(
                 CommandLine.Help.defaultColorScheme(session.terminal().isInteractive() ? Ansi.AUTO : Ansi.OFF));

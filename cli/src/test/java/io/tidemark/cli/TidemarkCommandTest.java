@@ -113,6 +113,20 @@ class TidemarkCommandTest {
     }
 
     @Test
+    void listsTheDailyCommandsFirstAndEveryOtherUnderAHeading() {
+        String help = CommandRun.of(cluster, "--help").out();
+
+        assertThat(help)
+                .containsSubsequence(
+                        "Everyday commands:", "\n  topic", "\n  consume", "Operate a cluster:", "\n  quorum");
+        assertThat(help.substring(help.indexOf("Other commands:"), help.indexOf("Examples:"))
+                        .lines()
+                        .filter(line -> line.matches("  \\w.*"))
+                        .map(line -> line.strip().split(" ", -1)[0]))
+                .containsExactly("completion", "reference");
+    }
+
+    @Test
     void showsTheVersionThatTheBuildWrote() {
         CommandRun run = CommandRun.of(cluster, "--version");
 
