@@ -92,6 +92,7 @@ class GroupCommandsTest {
                 take(first, read);
                 return read.size() == 40;
             });
+            assertThat(run(0, "group", "list", "--lag")).containsPattern("billing +stable +1 +consumer +- ");
             second.subscribe(Pattern.compile("ord.*"), RebalanceListener.NONE);
             await("they share the topic", () -> {
                 take(first, read);
@@ -120,6 +121,9 @@ class GroupCommandsTest {
     private void checkCommands() {
         assertThat(run(0, "group", "list")).contains("billing", "empty");
         write4More();
+        await("the lag is listed", () -> run(0, "group", "list")
+                .matches("(?s).*TYPE +LAG\\s+billing .* consumer +4\\s*"));
+        assertThat(run(0, "group", "list", "--lag", "-o", "json")).containsPattern("\"lagComplete\": ?true");
         JsonObject group = JsonParser.parseString(run(0, "group", "describe", "billing", "-o", "json"))
                 .getAsJsonObject();
         assertThat(group.get("state").getAsString()).isEqualTo("empty");

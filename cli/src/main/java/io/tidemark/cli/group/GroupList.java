@@ -6,11 +6,9 @@ import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Table;
-import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.GroupAdmin;
-import io.tidemark.client.admin.GroupLag;
-import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.GroupListing;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,13 +18,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "list", description = "List the groups with their type, state and number of members.")
+@Command(name = "list", description = "List the groups with their type, state, number of members and lag in records.")
 final class GroupList implements Callable<Integer> {
+    /** The listing must not wait for an offline partition, or for thousands of groups. */
+    private static final long LAG_WAIT_MS = 5_000;
+
     private final Session session;
 
     @Option(
             names = "--lag",
-            description = "Add each group's lag in records, and the records in flight of share groups.")
+            description =
+                    "Wait for each group's lag beyond five seconds, and add the records in flight of share groups.")
     private boolean withLag;
 
     @Mixin
@@ -40,8 +42,8 @@ final class GroupList implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
-        List<GroupJson> groups;
+    public Integer call() throws InterruptedException {
+        List<GroupJson> groups = new ArrayList<>();
         try (GroupAdmin admin = session.clients().groups(cluster.clientConfig(Map.of()))) {
             List<GroupListing> listed = admin.listGroups();
             Map<String, Long> inFlight = new HashMap<>();
@@ -49,7 +51,13 @@ final class GroupList implements Callable<Integer> {
                 admin.describeSharePartitions("")
                         .forEach(each -> inFlight.merge(each.getGroupId(), (long) each.getInFlight(), Long::sum));
             }
-            groups = listed.stream().map(group -> json(admin, group, inFlight)).toList();
+            List<String> ids = listed.stream().map(GroupListing::getGroupId).toList();
+            List<TotalLag> lags = withLag
+                    ? ids.stream().map(id -> TotalLag.of(admin, id)).toList()
+                    : TotalLag.within(LAG_WAIT_MS, admin, ids);
+            for (int i = 0; i < listed.size(); i++) {
+                groups.add(json(listed.get(i), lags.get(i), inFlight));
+            }
         }
         if (output.isJson()) {
             session.terminal().json(Map.of("groups", groups));
@@ -64,9 +72,18 @@ final class GroupList implements Callable<Integer> {
                     cell(group.inFlight())));
             table.print(session.terminal());
         } else {
-            Table table = new Table("GROUP", "STATE", "MEMBERS", "TYPE");
-            groups.forEach(group -> table.row(group.group(), group.state(), group.members(), group.type()));
+            Table table = new Table("GROUP", "STATE", "MEMBERS", "TYPE", "LAG");
+            groups.forEach(
+                    group -> table.row(group.group(), group.state(), group.members(), group.type(), cell(group.lag())));
             table.print(session.terminal());
+        }
+        long partial = groups.stream()
+                .filter(group -> group.lag() != null && !group.lagComplete())
+                .count();
+        if (partial > 0 && !output.isJson()) {
+            session.terminal()
+                    .warn("the lag of " + partial + " group(s) leaves out partitions that have no commit, or that"
+                            + " you may not describe; -o json shows which groups");
         }
         return ExitCode.OK;
     }
@@ -78,36 +95,24 @@ final class GroupList implements Callable<Integer> {
             String protocol,
             String type,
             @Nullable Long lag,
-            @Nullable Long inFlight) {}
+            @Nullable Long inFlight,
+            boolean lagComplete) {}
 
     private static Object cell(@Nullable Long number) {
         return number == null ? "-" : number;
     }
 
-    private GroupJson json(GroupAdmin admin, GroupListing group, Map<String, Long> inFlight) {
+    private GroupJson json(GroupListing group, TotalLag lag, Map<String, Long> inFlight) {
         return new GroupJson(
                 group.getGroupId(),
                 GroupText.state(group.getState()),
                 group.getMemberCount(),
                 group.getProtocol(),
                 GroupText.type(group.getProtocol()),
-                withLag ? lag(admin, group.getGroupId()) : null,
+                lag.records(),
                 withLag && GroupText.isShare(group.getProtocol())
                         ? inFlight.getOrDefault(group.getGroupId(), 0L)
-                        : null);
-    }
-
-    /** Null for a group that was deleted after the listing. */
-    private static @Nullable Long lag(GroupAdmin admin, String groupId) {
-        try {
-            return admin.lag(admin.describeGroup(groupId)).values().stream()
-                    .mapToLong(GroupLag::records)
-                    .sum();
-        } catch (TidemarkException e) {
-            if (e.code() != ErrorCode.ERROR_CODE_GROUP_NOT_FOUND) {
-                throw e;
-            }
-            return null;
-        }
+                        : null,
+                lag.isComplete());
     }
 }

@@ -34,7 +34,9 @@ import io.tidemark.wire.internal.OffsetGaps;
 import io.tidemark.wire.internal.ShareStates;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -274,8 +276,23 @@ final class GroupWire {
         response.setAssignor(group.assignor()).setProtocol(protocol(group));
         group.classic().members().forEach((memberId, member) -> response.addMembers(member(group, memberId, member)));
         group.members().forEach((memberId, member) -> response.addMembers(member(group, memberId, member)));
-        response.addAllOffsets(visibleOffsets(group));
+        response.addAllOffsets(visibleOffsets(group)).setHidesTopics(hidesTopics(group));
         return response.setOffsetsDigest(digest(response.getOffsetsList()));
+    }
+
+    private boolean hidesTopics(Group group) {
+        Set<String> names = new HashSet<>();
+        group.offsets().keySet().forEach(key -> names.add(nameOf(key.topicId())));
+        group.members().values().forEach(member -> names.addAll(member.topics()));
+        if (group.classic().protocolType().equals(ConsumerProtocol.TYPE)) {
+            ClusterImage current = image.get();
+            group.classic()
+                    .members()
+                    .values()
+                    .forEach(member ->
+                            names.addAll(ConsumerProtocol.topics(member, topic -> current.topic(topic) != null)));
+        }
+        return names.stream().anyMatch(name -> !name.isEmpty() && !isVisible(name));
     }
 
     /** Never 0. A consumer that commits the same positions again does not change it. */
