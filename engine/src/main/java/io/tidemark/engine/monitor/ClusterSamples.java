@@ -137,9 +137,13 @@ public final class ClusterSamples {
 
     /** A partition that was placed in one site has lost nothing; {@link Metric#PARTITIONS_RACK_BROKEN} and the doctor cover it. */
     private static boolean isInOneSite(ClusterImage image, PartitionImage partition) {
-        Stream<Integer> settled =
-                partition.replicas().stream().filter(id -> !partition.adding().contains(id));
-        return partition.hasLeader() && sitesOf(image, partition.isr().stream()) < 2 && sitesOf(image, settled) > 1;
+        List<Integer> settled = partition.replicas().stream()
+                .filter(id -> !partition.adding().contains(id))
+                .toList();
+        // The brokers of a site that is lost permanently get unregistered, and then have no rack.
+        boolean wasSpread =
+                sitesOf(image, settled.stream()) > 1 || !settled.stream().allMatch(image.brokers()::containsKey);
+        return partition.hasLeader() && sitesOf(image, partition.isr().stream()) < 2 && wasSpread;
     }
 
     private static long sitesOf(ClusterImage image, Stream<Integer> brokerIds) {

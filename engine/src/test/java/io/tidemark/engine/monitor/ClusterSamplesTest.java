@@ -71,6 +71,22 @@ class ClusterSamplesTest {
     }
 
     @Test
+    void aSiteStaysLostWhenItsBrokersAreUnregistered() throws IOException {
+        ClusterImage racks = image(broker(1, "east"), topic(inSync(1)));
+        var sites = new ClusterImage(
+                9,
+                "cluster",
+                racks.brokers().minus(2).minus(3),
+                racks.topics(),
+                racks.topicIds(),
+                TreePMap.singleton("primary.rack", "east"),
+                0,
+                racks.featureLevel());
+
+        assertThat(series(ClusterSamples.of(sites, 0, 10))).contains("cluster_partitions_one_site 1.0");
+    }
+
+    @Test
     void theLimitHidesNeitherTheOldestBackupNorAFailedDrill() throws IOException {
         var users = new TopicImage(new UUID(2, 2), "users", List.of(inSync(1)), new TreeMap<>());
         var oldest = new BackupCommands.Result(
