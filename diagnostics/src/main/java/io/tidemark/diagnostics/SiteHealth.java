@@ -82,10 +82,13 @@ final class SiteHealth {
         }
     }
 
+    /** An unregistered broker has no rack. It is taken to be of the absent site if the other has its half. */
     private boolean lacksOnly(String site, PartitionRecord partition) {
-        return BrokerSites.settled(partition).stream()
+        List<Integer> settled = BrokerSites.settled(partition);
+        String ofUnregistered = 2 * partition.getIsrCount() >= settled.size() ? site : "";
+        return settled.stream()
                 .allMatch(id -> partition.getIsrList().contains(id)
-                        || site.equals(sites.racks().get(id)));
+                        || site.equals(sites.racks().getOrDefault(id, ofUnregistered)));
     }
 
     private boolean isDown(String site) {

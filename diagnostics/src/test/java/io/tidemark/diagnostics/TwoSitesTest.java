@@ -30,6 +30,7 @@ class TwoSitesTest {
     private String thirdRack = "third";
     private Set<Integer> liveVoters = Set.of(1, 3, 5);
     private Set<Integer> fenced = Set.of();
+    private Set<Integer> unregistered = Set.of();
     private Map<Integer, List<Integer>> unreachable = Map.of();
     private boolean seesInternalTopics = true;
 
@@ -54,7 +55,7 @@ class TwoSitesTest {
     private DescribeClusterResponse cluster() {
         DescribeClusterResponse.Builder cluster =
                 DescribeClusterResponse.newBuilder().setPrimaryRack(primary);
-        IntStream.rangeClosed(1, 4).forEach(id -> cluster.addBrokersBuilder()
+        IntStream.rangeClosed(1, 4).filter(id -> !unregistered.contains(id)).forEach(id -> cluster.addBrokersBuilder()
                 .setBrokerId(id)
                 .setRack(RACKS.get(id - 1))
                 .setFenced(fenced.contains(id)));
@@ -192,6 +193,20 @@ class TwoSitesTest {
                         FindingCode.SITE_BLOCKS_WRITES,
                         FindingCode.PARTITION_UNDER_MIN_ISR,
                         FindingCode.PARTITION_OFFLINE);
+    }
+
+    @Test
+    void anUnregisteredBrokerIsPartOfAnAbsentSiteOnlyIfTheOtherIsWhole() {
+        fenced = Set.of(3, 4);
+        unregistered = Set.of(4);
+        assertThat(health(inBothSites(1, 2), partition(4, 2, 1)))
+                .extracting(Finding::code)
+                .containsExactly(FindingCode.SITE_DOWN, FindingCode.SITE_BLOCKS_WRITES);
+
+        unregistered = Set.of(2);
+        assertThat(health(partition(4, 1)))
+                .extracting(Finding::code)
+                .containsExactly(FindingCode.SITE_DOWN, FindingCode.PARTITION_UNDER_MIN_ISR);
     }
 
     @Test
