@@ -50,15 +50,16 @@ record Lineage(TopicStatus status, int partition, boolean isCompacted, boolean i
 
     /** Whether a selected batch may be of a transaction that the copy does not show. */
     boolean hidesTransaction(LogBatch batch) {
-        if (!isUndated(batch)) {
+        if (!isUndated(batch) || batch.producerId() == RecordBatch.NO_PRODUCER_ID) {
             return false;
-        } else if (batch.producerId() == RecordBatch.NO_PRODUCER_ID) {
-            // Below feature level 12, a restore removes the producer with the commit time. A mirror does not know of
-            // that.
-            return isCopied(batch);
         }
         // A restore leaves a producer without an epoch. Kafka has no commit times.
         return !CommitTimes.mayBeLost(batch.bytes()) || (isCopied(batch) && batch.producerId() < KAFKA_IDS_END);
+    }
+
+    /** Below feature level 12, a restore turns a transaction's batches into ones that nothing tells from plain writes. */
+    boolean mayHaveLostProducer(LogBatch batch) {
+        return isRestored() && batch.producerId() == RecordBatch.NO_PRODUCER_ID && batch.hasRecords();
     }
 
     /**

@@ -39,6 +39,9 @@ final class Survey {
     private final Map<ByteString, TopicDescription> topics = new LinkedHashMap<>();
     private boolean selectsCopiedTransactions;
 
+    /** Those with selected records that have no producer. */
+    private final Set<String> restoredTopics = new TreeSet<>();
+
     /** @param allowsPartial saves the search for the other records of the transactions */
     Survey(
             Admin admin,
@@ -89,6 +92,9 @@ final class Survey {
                         if (selection.selects(batch)) {
                             undated.accept(batch);
                             selectsCopiedTransactions |= lineage.isCopiedTransaction(batch);
+                            if (lineage.mayHaveLostProducer(batch)) {
+                                restoredTopics.add(partition.topic());
+                            }
                         }
                         return true;
                     });
@@ -133,6 +139,11 @@ final class Survey {
                     "the selected records in " + names(findings.undated)
                             + " were restored, copied or compacted, and no longer show whether they belong to transactions; if"
                             + " their producers use transactions, check the first and last offsets"));
+        }
+        if (!restoredTopics.isEmpty()) {
+            findings.warnings.add("if " + Names.brief(restoredTopics)
+                    + " had transactions and was restored below feature level 12, their records count as plain writes;"
+                    + " check the first and last offsets");
         }
         if (findings.isApproximate() && selection.isByTime()) {
             findings.warnings.add("some arrival times are approximate; check the first and last offsets");

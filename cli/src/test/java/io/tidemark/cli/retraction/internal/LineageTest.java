@@ -32,21 +32,6 @@ class LineageTest {
     }
 
     @Test
-    void onlyCopiedRecordsWithoutAProducerMayBeRestoredTransactions() {
-        FakeLog log = new FakeLog();
-        LogBatch copied = log.write(-1, 10, "a=1");
-        LogBatch own = log.write(-1, 20, "a=2");
-        assertThat(new Lineage(status.build(), 0, false, false).hidesTransaction(copied))
-                .isFalse();
-
-        status.addOrigins(TopicOrigin.getDefaultInstance()).addForkOffsets(1).addForkEpochs(3);
-        assertThat(new Lineage(status.build(), 0, false, false).hidesTransaction(copied))
-                .isTrue();
-        assertThat(new Lineage(status.build(), 0, false, false).hidesTransaction(own))
-                .isFalse();
-    }
-
-    @Test
     void aCompactedLogIsAlwaysReadFromItsStart() {
         assertThat(range(true, true).fromMs()).isZero();
     }

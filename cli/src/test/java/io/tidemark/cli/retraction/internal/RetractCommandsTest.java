@@ -17,6 +17,7 @@ import io.tidemark.client.transfer.ImportChunk;
 import io.tidemark.client.transfer.RawBatches;
 import io.tidemark.client.transfer.TransferClient;
 import io.tidemark.client.transfer.TransferPartition;
+import io.tidemark.record.RecordBatch;
 import io.tidemark.testkit.EmbeddedCluster;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.TopicAlteration;
@@ -246,12 +247,12 @@ class RetractCommandsTest {
         ofKafka.write(910, nowMs, "a=1", "b=1");
         FakeLog ofTidemark = new FakeLog();
         ofTidemark.write(nowMs << 11, nowMs, "a=1", "b=1");
-        FakeLog anonymous = new FakeLog();
-        anonymous.write(-1, nowMs, "a=1", "b=1");
+        FakeLog restored = new FakeLog();
+        RecordBatch.setProducer(restored.write(1, nowMs, "a=1", "b=1").bytes(), nowMs << 11, (short) -1, -1);
         copy("kafka", "test", ofKafka);
         copy("idempotent", "test", ofTidemark);
-        copy("restored", "restore:" + new UUID(1, 1), anonymous);
-        copy("mirrored", "test", anonymous);
+        copy("restored", "restore:" + new UUID(1, 1), restored);
+        copy("mirrored", "test", restored);
         String first = " --partition 0 --offsets 0 -o json";
 
         for (String topic : List.of("kafka", "restored", "mirrored")) {
@@ -259,6 +260,21 @@ class RetractCommandsTest {
             run(0, "topic retract " + topic + first + " --allow-partial-transactions");
         }
         run(0, "topic retract idempotent" + first);
+    }
+
+    @Test
+    void plainWritesInACopyNeedNoFlag() {
+        FakeLog plain = new FakeLog();
+        plain.write(-1, System.currentTimeMillis() - 60_000, "a=1", "b=1");
+        copy("plain-mirrored", "test", plain);
+        copy("plain-restored", "restore:" + new UUID(1, 2), plain);
+        String window = " --from -1h --to now --reason bad --yes";
+
+        assertThat(run(0, "topic retract plain-mirrored" + window))
+                .contains("hides 2 records")
+                .doesNotContain("warning");
+        assertThat(run(0, "topic retract plain-restored" + window))
+                .contains("hides 2 records", "if plain-restored had transactions");
     }
 
     @Test
