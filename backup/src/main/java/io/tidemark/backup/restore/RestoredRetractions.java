@@ -105,7 +105,8 @@ final class RestoredRetractions {
                     unchecked,
                     "The backup knows the retractions of " + Names.brief(unchecked) + " as of "
                             + Times.format(catalog.listedMs())
-                            + ". Repeat any later one that this plan does not list, before clients start."));
+                            + ", unless release 0.4.0 has written it. Repeat any that this plan does not list, before"
+                            + " clients start."));
         }
         return new RestorePlan(
                 plan.timeMs(),

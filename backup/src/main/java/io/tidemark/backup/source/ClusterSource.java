@@ -340,6 +340,7 @@ public final class ClusterSource implements BackupSource {
                         .setTopicId(TopicIds.bytes(topic.getKey()))
                         .setRestorableUntilMs(topic.getValue())
                         .setLocationId(locationId)
+                        .setKeepsRetractions(true)
                         .build())
                 .toList());
     }

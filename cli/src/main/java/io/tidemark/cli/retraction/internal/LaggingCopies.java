@@ -90,8 +90,8 @@ final class LaggingCopies {
                 : List.of(WarningCode.RETRACTION_NOT_BACKED_UP.of(
                         behind,
                         "A backup of " + Names.brief(behind) + " was last reported as of " + Times.format(oldestMs)
-                                + ", before the retraction. Until it runs again, a restore in a cluster without these"
-                                + " topics or their mirrors shows the records."));
+                                + ", before the retraction. Until a tool newer than release 0.4.0 runs it again, a"
+                                + " restore in a cluster without these topics or their mirrors shows the records."));
     }
 
     /** {@code topics} has names by id. */

@@ -2,6 +2,7 @@
 package io.tidemark.cli.retraction.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -19,6 +20,7 @@ import io.tidemark.client.transfer.TransferClient;
 import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.testkit.EmbeddedCluster;
+import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.CreateTopicRequest;
 import io.tidemark.v1.TopicAlteration;
 import io.tidemark.v1.TopicOrigin;
@@ -198,6 +200,8 @@ class RetractCommandsTest {
                                     .setName(name)
                                     .setPartitionCount(1)
                                     .setReplicationFactor(1)
+                                    // The records have timestamps of 1970.
+                                    .putConfigs("retention.ms", "-1")
                                     .build(),
                             TopicStatus.newBuilder()
                                     .setState(TopicState.TOPIC_STATE_RESTORING)
@@ -340,6 +344,36 @@ class RetractCommandsTest {
         assertThat(run(0, "topic retractions saved")).contains("A backup of saved");
         run(0, backup);
         assertThat(run(0, "topic retractions saved")).doesNotContain("A backup of saved");
+    }
+
+    @Test
+    void aBackupThatStoresNoRetractionsDoesNotCount() {
+        try (Admin admin = Admin.create(cluster.clientConfig());
+                Producer producer = Producer.create(cluster.clientConfig())) {
+            List<ByteString> ids = Stream.of("revealed", "untouched")
+                    .map(name -> admin.createTopic(name, 1, 1, Map.of()).getTopicId())
+                    .toList();
+            send(producer, "revealed", "bad");
+            String id = json("topic retract revealed --partition 0 --offsets 0 --reason x --yes")
+                    .get("id")
+                    .getAsString();
+            List<BackupStatus> report = ids.stream()
+                    .map(topicId -> BackupStatus.newBuilder()
+                            .setTopicId(topicId)
+                            .setRestorableUntilMs(Long.MAX_VALUE)
+                            .build())
+                    .toList();
+
+            assertThatThrownBy(() -> admin.recordBackups(report))
+                    .hasMessageContaining("too old to store the retractions of revealed,");
+            assertThat(admin.describeBackups().getStatusesList())
+                    .extracting(BackupStatus::getTopicId)
+                    .contains(ids.get(1))
+                    .doesNotContain(ids.get(0));
+
+            run(0, "topic reinstate " + id);
+            admin.recordBackups(report);
+        }
     }
 
     @Test

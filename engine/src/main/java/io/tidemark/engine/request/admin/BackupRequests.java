@@ -10,13 +10,22 @@ import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.command.MetadataFormatException;
 import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.FeatureLevel;
+import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.Uuids;
+import io.tidemark.metadata.image.internal.Retractions;
+import io.tidemark.text.internal.Names;
+import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.DescribeBackupsRequest;
 import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.RecordBackupsRequest;
 import io.tidemark.v1.RecordBackupsResponse;
+import io.tidemark.v1.Retraction;
+import java.util.Collection;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Records and describes the last backup and restore drill of each topic. See {@link AdminRequests}. */
@@ -33,16 +42,29 @@ public final class BackupRequests {
     public CompletionStage<RecordBackupsResponse> recordBackups(RequestContext context, RecordBackupsRequest request) {
         backend.authorizer().require(context, Permission.CLUSTER_DESCRIBE, Authorizer.CLUSTER);
         ControlLimits.check(request.getStatusesCount(), STATUSES_MAX, "topics");
+        ClusterImage image = backend.metadata().image();
         if (!backend.authorizer().allows(context, Permission.CLUSTER_ALTER, Authorizer.CLUSTER)) {
-            ClusterImage image = backend.metadata().image();
             request.getStatusesList().stream()
                     .map(status -> image.topics().get(Uuids.of(status.getTopicId())))
                     .filter(Objects::nonNull)
                     .forEach(topic -> backend.authorizer().require(context, Permission.TOPIC_READ, topic.name()));
         }
+        RecordBackupsRequest.Builder accepted = RecordBackupsRequest.newBuilder();
+        Set<String> revealed = new TreeSet<>();
+        for (BackupStatus status : request.getStatusesList()) {
+            TopicImage topic = image.topics().get(Uuids.of(status.getTopicId()));
+            if (topic != null && lacksRetraction(status, Retractions.of(image, topic.topicId()))) {
+                revealed.add(topic.name());
+            } else {
+                accepted.addStatuses(status);
+            }
+        }
         CompletionStage<CommandAnswer> done;
         try {
-            done = backend.submit(BackupCommands.read(request));
+            done = backend.submit(BackupCommands.read(accepted.build()))
+                    .thenCompose(answer -> revealed.isEmpty() || answer.error() != ErrorCode.ERROR_CODE_UNSPECIFIED
+                            ? CompletableFuture.completedFuture(answer)
+                            : refuseRevealing(revealed));
         } catch (MetadataFormatException e) {
             done = AdminBackend.refuse(ErrorCode.ERROR_CODE_INVALID_REQUEST, String.valueOf(e.getMessage()));
         }
@@ -50,6 +72,21 @@ public final class BackupRequests {
                 .setError(answer.error())
                 .setErrorMessage(answer.message())
                 .build());
+    }
+
+    /** A backup tool of release 0.4.0 copies retracted records without the retractions, and cannot tell that itself. */
+    private static boolean lacksRetraction(BackupStatus status, Collection<Retraction> rows) {
+        return !status.getKeepsRetractions()
+                && status.getRestorableUntilMs() > 0
+                && rows.stream()
+                        .anyMatch(row -> !row.getReinstated() && row.getTimeMs() <= status.getRestorableUntilMs());
+    }
+
+    private static CompletionStage<CommandAnswer> refuseRevealing(Set<String> topics) {
+        return AdminBackend.refuse(
+                ErrorCode.ERROR_CODE_INVALID_REQUEST,
+                "this backup tool is too old to store the retractions of " + Names.brief(topics)
+                        + ", so a restore would show their retracted records; upgrade the tool, and run the backup again");
     }
 
     /** Returns the recorded results. */
