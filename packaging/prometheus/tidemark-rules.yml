@@ -227,6 +227,15 @@ groups:
           summary: "Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind on {{ $labels.topic }}"
           runbook_url: docs/operations/alerts.md#tidemarkconsumerlag
 
+      - alert: TidemarkConsumerWithoutCommit
+        expr: max by (cluster, group, topic) (tidemark_group_partitions_without_commit) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Group {{ $labels.group }} has no committed offset in {{ $value }} assigned partitions of {{ $labels.topic }}"
+          runbook_url: docs/operations/alerts.md#tidemarkconsumerwithoutcommit
+
       - alert: TidemarkDeadLettersWaiting
         expr: max by (cluster, group) (tidemark_share_dead_letters_blocked) > 0
         for: 5m

@@ -66,6 +66,7 @@ class AlertRulesTest {
     @Test
     void everyAlertHasAFaultInThePrometheusTest() throws IOException {
         String test = Packaged.read("system-tests/src/test/java/io/tidemark/monitoring/PrometheusAlertsTest.java")
+                + Packaged.read("system-tests/src/test/java/io/tidemark/monitoring/ConsumerAlertsTest.java")
                 + Packaged.read("system-tests/src/test/java/io/tidemark/monitoring/QueueAlertsTest.java")
                 + Packaged.read("system-tests/src/test/java/io/tidemark/monitoring/SiteAlertsTest.java");
         String awaited = String.join(",", find("awaitFiring\\(([^)]+)\\)", test));

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.monitor;
 
+import com.google.protobuf.ByteString;
+import io.tidemark.engine.group.ClassicGroup;
 import io.tidemark.engine.group.CommittedOffset;
+import io.tidemark.engine.group.ConsumerProtocol;
 import io.tidemark.engine.group.Group;
 import io.tidemark.engine.monitor.LagQueries.Position;
 import io.tidemark.engine.observe.Metric;
@@ -58,6 +61,9 @@ public final class GroupSamples {
         LagQueries leaders = new LagQueries(image, transport);
         Set<Position> partitions = new HashSet<>();
         groups.forEach(group -> group.offsets().keySet().forEach(key -> partitions.add(new Position(key, -1))));
+        groups.stream()
+                .flatMap(group -> withoutCommit(group, image))
+                .forEach(key -> partitions.add(new Position(key, -1)));
         GroupSamples samples = new GroupSamples(image, leaders.read(partitions));
         List<Subscription> reported = samples.largest(groups, detailLimit);
         Set<Position> unread = reported.stream()
@@ -66,16 +72,53 @@ public final class GroupSamples {
                 .limit(AGES_MAX)
                 .collect(Collectors.toCollection(LinkedHashSet::new));
         samples.report(reported, leaders.read(unread));
-        groups.stream()
-                .flatMap(samples::lostJobs)
-                .sorted(LARGEST_FIRST)
-                .limit(detailLimit)
-                .forEach(lost -> samples.out.add(
-                        Metric.GROUP_LOST_JOBS,
-                        lost.lagRecords(),
-                        lost.group().groupId(),
-                        lost.topic().name()));
+        samples.addLargest(Metric.GROUP_LOST_JOBS, groups.stream().flatMap(samples::lostJobs), detailLimit);
+        samples.addLargest(
+                Metric.GROUP_PARTITIONS_WITHOUT_COMMIT, groups.stream().flatMap(samples::unstarted), detailLimit);
         return samples.out;
+    }
+
+    private void addLargest(Metric metric, Stream<Subscription> counts, int limit) {
+        counts.sorted(LARGEST_FIRST)
+                .limit(limit)
+                .forEach(each -> out.add(
+                        metric,
+                        each.lagRecords(),
+                        each.group().groupId(),
+                        each.topic().name()));
+    }
+
+    /** The assigned partitions without a committed offset. A share group's offsets are not its members' to commit. */
+    private static Stream<PartitionKey> withoutCommit(Group group, ClusterImage image) {
+        ClassicGroup classic = group.classic();
+        Stream<PartitionKey> assigned = classic.protocolType().equals(ConsumerProtocol.TYPE)
+                        && group.members().isEmpty()
+                ? classic.members().keySet().stream()
+                        // The last assignment counts during a rebalance, which a stuck member causes again and again.
+                        .map(member -> classic.assignments().getOrDefault(member, ByteString.EMPTY))
+                        .flatMap(assignment -> ConsumerProtocol.partitions(assignment, image).stream())
+                : group.targets().values().stream().flatMap(Set::stream);
+        return group.isShare()
+                ? Stream.empty()
+                : assigned.distinct().filter(key -> {
+                    CommittedOffset committed = group.offsets().get(key);
+                    return committed == null || !committed.isPosition();
+                });
+    }
+
+    /** How many of those partitions have records, by topic. Their lag is unknown, since only the member knows where it began. */
+    private Stream<Subscription> unstarted(Group group) {
+        List<Subscription> found = new ArrayList<>();
+        withoutCommit(group, image)
+                .filter(key -> lag(key, 0) > 0)
+                .collect(Collectors.groupingBy(PartitionKey::topicId, Collectors.counting()))
+                .forEach((topicId, count) -> {
+                    TopicImage topic = image.topics().get(topicId);
+                    if (topic != null && !topic.isDeleted()) {
+                        found.add(new Subscription(group, topic, count));
+                    }
+                });
+        return found.stream();
     }
 
     /** A share group's unfinished offsets below the log start. A leader counts them only when the group next fetches. */

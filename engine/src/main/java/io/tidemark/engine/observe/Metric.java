@@ -191,6 +191,12 @@ public enum Metric {
             "Time since the oldest of those records arrived at its leader; 0 without lag",
             "group",
             "topic"),
+    GROUP_PARTITIONS_WITHOUT_COMMIT(
+            Section.GROUP,
+            "tidemark_group_partitions_without_commit",
+            "Assigned partitions that have records and no committed offset, which the lag leaves out; absent if there are none",
+            "group",
+            "topic"),
     GROUP_MEMBERS(Section.GROUP, "tidemark_group_members", "Members of a group that has a lag series", "group"),
     GROUP_LOST_JOBS(Section.GROUP, "tidemark_group_lost_jobs", "Deleted jobs of an idle share group", "group", "topic"),
     SHARE_RECORDS_IN_FLIGHT(
@@ -449,10 +455,8 @@ public enum Metric {
 
     /** The Prometheus type. */
     public String type() {
-        if (exportedName.endsWith("_total")) {
-            return "counter";
-        }
-        return exportedName.endsWith("_latency_seconds") ? "histogram" : "gauge";
+        String otherwise = exportedName.endsWith("_latency_seconds") ? "histogram" : "gauge";
+        return exportedName.endsWith("_total") ? "counter" : otherwise;
     }
 
     /** The name in Micrometer, which adds the suffixes of counters and timers itself. */
@@ -462,18 +466,14 @@ public enum Metric {
 
     /** Finds or registers a counter. It is never removed, so the label values must come from a bounded set. */
     public Counter counter(MeterRegistry registry, String... labelValues) {
-        return Counter.builder(meterName())
-                .description(help)
-                .tags(tags(labelValues))
-                .register(registry);
+        Counter.Builder counter = Counter.builder(meterName()).description(help);
+        return counter.tags(tags(labelValues)).register(registry);
     }
 
     /** Registers a gauge. The supplier must not block; while it returns NaN, the series is absent. */
     public void gauge(MeterRegistry registry, DoubleSupplier value, String... labelValues) {
-        Gauge.builder(meterName(), value::getAsDouble)
-                .description(help)
-                .tags(tags(labelValues))
-                .register(registry);
+        Gauge.Builder<?> gauge = Gauge.builder(meterName(), value::getAsDouble);
+        gauge.description(help).tags(tags(labelValues)).register(registry);
     }
 
     /** A gauge whose series change over time. */

@@ -8,6 +8,10 @@ import static io.tidemark.engine.monitor.Fixtures.inSync;
 import static io.tidemark.engine.monitor.Fixtures.series;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import io.tidemark.engine.group.ClassicGroup;
+import io.tidemark.engine.group.ClassicMember;
+import io.tidemark.engine.group.ClassicState;
 import io.tidemark.engine.group.CommittedOffset;
 import io.tidemark.engine.group.Group;
 import io.tidemark.metadata.image.BrokerImage;
@@ -25,6 +29,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +39,7 @@ import org.pcollections.TreePMap;
 
 class GroupSamplesTest {
     private int queries;
+    private long logStart = 10;
     private long recordsEnd = 100;
 
     @Test
@@ -107,6 +114,50 @@ class GroupSamplesTest {
                 .containsExactly("group_lost_jobs{group=\"idle\",topic=\"orders\"} 5.0");
     }
 
+    @Test
+    void assignedPartitionsWithRecordsAndNoCommitAreCountedInBothProtocols() throws Exception {
+        // Version 0, the topic "orders", and its partitions 0 and 1.
+        ByteString both = ByteString.fromHex("0000" + "00000001" + "00066f7264657273" + "000000020000000000000001");
+        ClassicGroup classic = new ClassicGroup(
+                new ClassicState(ClassicState.Phase.STABLE, "consumer", "m"),
+                TreePMap.singleton("m", new ClassicMember("", "", "", 1, 1, List.of())),
+                TreePMap.singleton("m", both));
+        List<Group> groups = List.of(
+                assigned(group("none")),
+                assigned(group("some", 100, -1)),
+                assigned(group("all", 100, 100)),
+                group("stopped", 100),
+                new Group(
+                        "classic",
+                        null,
+                        TreePMap.empty(),
+                        TreePMap.empty(),
+                        TreePMap.empty(),
+                        TreePMap.empty(),
+                        classic));
+
+        assertThat(scrape(image(inSync(1), inSync(2)), groups))
+                .filteredOn(line -> line.startsWith("group_partitions_without_commit"))
+                .containsExactlyInAnyOrder(
+                        "group_partitions_without_commit{group=\"none\",topic=\"orders\"} 2.0",
+                        "group_partitions_without_commit{group=\"classic\",topic=\"orders\"} 2.0",
+                        "group_partitions_without_commit{group=\"some\",topic=\"orders\"} 1.0");
+
+        logStart = 100;
+        assertThat(scrape(image(inSync(1), inSync(2)), groups)).noneMatch(line -> line.contains("without_commit"));
+    }
+
+    private static Group assigned(Group group) {
+        SortedSet<PartitionKey> both = new TreeSet<>(List.of(new PartitionKey(TOPIC, 0), new PartitionKey(TOPIC, 1)));
+        return new Group(
+                group.groupId(),
+                null,
+                TreePMap.empty(),
+                TreePMap.singleton("m", both),
+                TreePMap.empty(),
+                group.offsets());
+    }
+
     private List<String> scrape(ClusterImage image, List<Group> groups) throws Exception {
         return series(GroupSamples.of(groups, image, this::respond, 10));
     }
@@ -118,7 +169,7 @@ class GroupSamplesTest {
         ReadLagResponse.Builder response = ReadLagResponse.newBuilder();
         request.getQueriesList()
                 .forEach(query -> response.addReadings(LagReading.newBuilder()
-                        .setLogStartOffset(10)
+                        .setLogStartOffset(logStart)
                         .setHighWatermark(100)
                         .setAgeMs(query.getOffset() >= recordsEnd ? 0 : 1_000 * (100 - query.getOffset()))));
         return broker.brokerId() == 3

@@ -59,7 +59,7 @@ class MetricsPageTest {
             case REPLICA ->
                 "Per replica\nAt most `metrics.replica.limit` replicas are listed. The leader reports the lag of the follower in the `replica` label.";
             case GROUP ->
-                "Consumer groups\nA group's coordinator reports these for the partitions with a committed offset, for gRPC and Kafka consumers alike."
+                "Consumer groups\nA group's coordinator reports the lag of the partitions with a committed offset, for gRPC and Kafka consumers alike."
                         + " The lag of a [share group](../guide/queues.md) leaves out its finished records. Partition leaders report the `tidemark_share_` series,"
                         + " and forget a group that has not fetched for a minute, unless its dead letters are waiting.";
             case TRANSACTION -> "Transactions\nEach broker reports the transactional ids that it coordinates.";
