@@ -310,6 +310,7 @@ final class GroupWire {
                 .setInstanceId(member.instanceId())
                 .setRack(member.rack())
                 .setClientId(member.clientId())
+                .setClientHost(member.kafka() == null ? "" : member.kafka().clientHost())
                 .setMemberEpoch(current.memberEpoch())
                 .addAllTopics(member.topics().stream().filter(this::isVisible).toList())
                 .addAllAssignment(partitions(current.assigned()))
@@ -325,6 +326,7 @@ final class GroupWire {
                 .setMemberId(memberId)
                 .setInstanceId(member.instanceId())
                 .setClientId(member.clientId())
+                .setClientHost(member.clientHost())
                 .setMemberEpoch(group.groupEpoch())
                 .setProtocolType(group.classic().protocolType());
         if (group.classic().protocolType().equals(ConsumerProtocol.TYPE)) {
