@@ -6,9 +6,13 @@ import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.console.schema.internal.Decoding;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** What a search requires of a record's content. An empty condition matches every record. */
@@ -24,6 +28,14 @@ final class RecordFilter {
 
     private static final int UPPER_CASE_CHARS = 64;
 
+    /** How much white space a match may have where it spans two pieces. */
+    private static final int SPACE_BYTES_MAX = 4_096;
+
+    /** A first quote that is followed by punctuation closes a string. */
+    private static final Pattern STARTS_IN_STRING = Pattern.compile("[^\"]*+\"\\s*+[:,}\\]]");
+
+    private final @Nullable Pattern keyTokens;
+    private final @Nullable Pattern textTokens;
     private final String key;
     private final String keyJson;
     private final byte[] keyBytes;
@@ -38,6 +50,46 @@ final class RecordFilter {
         this.keyJson = new JsonPrimitive(key).toString();
         this.keyBytes = key.getBytes(StandardCharsets.UTF_8);
         this.text = upperCase(text);
+        this.keyTokens = tokens(key);
+        this.textTokens = tokens(this.text);
+    }
+
+    /** Matches a piece of JSON with any white space around the punctuation outside its strings. Null for other text. */
+    private static @Nullable Pattern tokens(String piece) {
+        if (piece.chars().noneMatch(c -> "\"{}[]".indexOf(c) >= 0)) {
+            return null;
+        }
+        List<String> tokens = new ArrayList<>();
+        StringBuilder token = new StringBuilder();
+        boolean inString = STARTS_IN_STRING.matcher(piece).lookingAt();
+        boolean isEscaped = false;
+        for (int at = 0; at < piece.length(); at++) {
+            char c = piece.charAt(at);
+            if (!inString && "{}[],:".indexOf(c) >= 0) {
+                tokens.add(token.toString().strip());
+                tokens.add(String.valueOf(c));
+                token.setLength(0);
+            } else {
+                token.append(c);
+                inString ^= c == '"' && !isEscaped;
+            }
+            isEscaped = c == '\\' && !isEscaped;
+        }
+        tokens.add(inString ? token.toString().stripLeading() : token.toString().strip());
+        return Pattern.compile(tokens.stream()
+                .filter(each -> !each.isEmpty())
+                .map(Pattern::quote)
+                .collect(Collectors.joining("\\s*+")));
+    }
+
+    private boolean isKey(@Nullable String json) {
+        return json != null && keyTokens != null && keyTokens.matcher(json).matches();
+    }
+
+    private boolean contains(String content) {
+        String upper = upperCase(content);
+        return upper.contains(text)
+                || (textTokens != null && textTokens.matcher(upper).find());
     }
 
     boolean needsKey() {
@@ -51,8 +103,11 @@ final class RecordFilter {
     boolean matchesKey(byte @Nullable [] bytes, @Nullable Decoding decoded) {
         if (key.isEmpty() || Arrays.equals(bytes, keyBytes)) {
             return true;
-        } else if (decoded != null && (key.equals(decoded.json()) || keyJson.equals(decoded.json()))) {
+        } else if (decoded != null
+                && (key.equals(decoded.json()) || keyJson.equals(decoded.json()) || isKey(decoded.json()))) {
             return true;
+        } else if (keyTokens != null && bytes != null && bytes.length <= WINDOW_BYTES) {
+            return isKey(new String(bytes, StandardCharsets.UTF_8));
         } else if (bytes != null && bytes.length == Long.BYTES) {
             return key.equals(String.valueOf(ByteBuffer.wrap(bytes).getLong()));
         }
@@ -71,10 +126,7 @@ final class RecordFilter {
     }
 
     private boolean isIn(@Nullable String content) {
-        return content != null
-                && (upperCase(content).contains(text)
-                        || (content.indexOf('\\') >= 0
-                                && upperCase(unescape(content)).contains(text)));
+        return content != null && (contains(content) || (content.indexOf('\\') >= 0 && contains(unescape(content))));
     }
 
     /** A JSON parser would not do: the content may be a piece of a document, or text that only contains one. */
@@ -118,7 +170,8 @@ final class RecordFilter {
 
     private boolean isIn(byte @Nullable [] bytes) {
         for (int start = 0; bytes != null && start < bytes.length; start += WINDOW_BYTES) {
-            int length = Math.min(bytes.length - start, WINDOW_BYTES + BYTES_PER_CHAR_MAX * text.length());
+            int length =
+                    Math.min(bytes.length - start, WINDOW_BYTES + SPACE_BYTES_MAX + BYTES_PER_CHAR_MAX * text.length());
             if (isIn(new String(bytes, start, length, StandardCharsets.UTF_8))) {
                 return true;
             }

@@ -52,6 +52,31 @@ class RecordFilterTest {
         }
     }
 
+    @Test
+    void whiteSpaceBetweenJsonTokensIsIgnoredButNotInStrings() {
+        String compact = "{'customer':'alice','note':'a, \\'b\\': c','sizes':[1,2]}".replace('\'', '"');
+        String spaced =
+                "{\n  'customer' : 'alice',\n  'note': 'a, \\'b\\': c',\n  'sizes': [ 1, 2 ]\n}".replace('\'', '"');
+        for (String value : List.of(compact, spaced, "x".repeat(RecordFilter.WINDOW_BYTES - 9) + spaced)) {
+            for (String text : List.of(
+                    "'customer': 'alice'",
+                    "'customer':'ali",
+                    "mer': 'alice',   'note",
+                    " 'sizes': [ 1,2 ] }",
+                    "'note':'a, \\'b\\': c'")) {
+                assertThat(finds(text.replace('\'', '"'), value)).as(text).isTrue();
+            }
+            for (String text : List.of("'customer': 'bob'", "'note': 'a,\\'b", "'customer': ' alice'", "[12]")) {
+                assertThat(finds(text.replace('\'', '"'), value)).as(text).isFalse();
+            }
+        }
+        RecordFilter key = new RecordFilter("{ \"id\": 7 }", "");
+        assertThat(key.matchesKey("{\"id\":7}".getBytes(UTF_8), null)).isTrue();
+        assertThat(key.matchesKey(new byte[6], new Decoding(1, "Avro", "{\"id\":7}", null)))
+                .isTrue();
+        assertThat(key.matchesKey("{\"id\":71}".getBytes(UTF_8), null)).isFalse();
+    }
+
     private static boolean finds(String text, String value) {
         return new RecordFilter("", text).matchesText(record(value.getBytes(UTF_8)), null, null);
     }
