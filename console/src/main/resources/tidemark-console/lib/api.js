@@ -34,7 +34,7 @@ export function isTransient({ kind }) {
 export async function poll({ route, params = {}, everyMs }, signal, onResult) {
   while (!signal.aborted) {
     /** @type {Result<T>} */
-    const result = await get(`api/${route}${queryString(params)}`, signal);
+    const result = await get(route, params, signal);
     if (signal.aborted) return;
     onResult(result);
     const pauseMs = result.failure ? (isTransient(result.failure) ? RETRY_MS : REFUSED_RETRY_MS) : everyMs;
@@ -45,11 +45,11 @@ export async function poll({ route, params = {}, everyMs }, signal, onResult) {
   }
 }
 
-/** @template T @param {string} url @param {AbortSignal} signal @returns {Promise<Result<T>>} */
-async function get(url, signal) {
+/** One request. @template T @param {string} route @param {Params} params @param {AbortSignal} signal @returns {Promise<Result<T>>} */
+export async function get(route, params, signal) {
   try {
     const headers = { Authorization: `Bearer ${localStorage.getItem("token")}` };
-    const response = await fetch(url, { headers, signal, cache: "no-store" });
+    const response = await fetch(`api/${route}${queryString(params)}`, { headers, signal, cache: "no-store" });
     const body = await response.json();
     return response.ok ? { data: body } : { failure: body };
   } catch {

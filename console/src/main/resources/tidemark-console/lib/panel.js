@@ -30,7 +30,7 @@ export function failureNotice({ kind, message }) {
 
 /**
  * @template T
- * @param {Parameters<typeof poll>[0]} request
+ * @param {Parameters<typeof poll>[0] & {rendersRepeats?: boolean}} request
  * @param {(data: T) => Content} render
  * @returns {Panel}
  */
@@ -46,7 +46,7 @@ export function panel(request, render) {
       if (!result.failure) last = { data: result.data, atMs: Date.now() };
       else if (!isTransient(result.failure)) last = undefined;
       const json = JSON.stringify(result);
-      if (json === shown) return;
+      if (json === shown && !request.rendersRepeats) return;
       shown = json;
       slot.removeAttribute("aria-busy");
       const { failure } = result;

@@ -2,12 +2,14 @@
 // The record browser, a tab of the topic view.
 import { card, empty, field, notice, pageLinks, select, tag, toolbar } from "../lib/components.js";
 import { h } from "../lib/dom.js";
+import { downloads } from "../lib/download.js";
 import { bytes, count, hexDump, indentJson, plural, timestamp } from "../lib/format.js";
 import { current, href, hrefWith } from "../lib/location.js";
 import { panel } from "../lib/panel.js";
 /** @import { OffsetRange } from "../lib/cluster.js" */
 /** @import { Long } from "../lib/format.js" */
-/** @import { View } from "../lib/panel.js" */
+/** @import { Params } from "../lib/location.js" */
+/** @import { Panel, View } from "../lib/panel.js" */
 
 /**
  * @typedef {{size: number, truncated: boolean, text?: string, hex?: string}} Payload
@@ -23,14 +25,17 @@ const STARTS = {
   offset: "From offset",
   before: "Before offset",
   time: "From time",
+  only: "One whole record",
+  live: "Live",
 };
 export const ISOLATION = { "": "Committed", read_uncommitted: "Also open and aborted" };
 const HEADINGS = ["Timestamp (UTC)", "Partition", "Offset", "Key", "Value"];
 const PREVIEW_CHARS = 512;
+const LIVE_RECORDS_MAX = 200;
 
 /** @type {View} */
 export const records = ({ name, partition, from, offset, at, isolation }) => {
-  const byOffset = from === "offset" || from === "before";
+  const byOffset = from === "offset" || from === "before" || from === "only";
   const time = from === "time" ? millis(at) : "";
   const params = { name, partition, from, time, offset: byOffset ? offset : "", isolation };
   return [
@@ -42,9 +47,59 @@ export const records = ({ name, partition, from, offset, at, isolation }) => {
       select("Records", "isolation", ISOLATION),
       h("button", {}, "Reload"),
     ),
-    panel({ route: "records", params }, render),
+    ...(from === "only" ? [downloads(params)] : []),
+    from === "live"
+      ? live({ name, partition, isolation })
+      : from === "only"
+        ? panel({ route: "record", params }, whole)
+        : panel({ route: "records", params }, render),
   ];
 };
+
+/** Each request continues at the cursor that the last one returned. @param {Params} params @returns {Panel} */
+function live(params) {
+  return (slot, signal) => {
+    /** @type {LogRecord[]} */
+    let items = [];
+    let shown = items;
+    let skipped = 0n;
+    /** @type {Set<string>} */
+    const gaps = new Set();
+    /** @type {unknown} */
+    let added;
+    /** @param {{items: LogRecord[], cursor: string, skipped: Long, gaps: string[], held: Long}} step */
+    const add = (step) => {
+      // After a failure, the panel renders the last step again.
+      if (step !== added) {
+        added = step;
+        params.cursor = step.cursor;
+        items = [...step.items, ...items].slice(0, LIVE_RECORDS_MAX);
+        skipped += BigInt(step.skipped);
+        step.gaps.forEach((gap) => gaps.add(gap));
+      }
+      const isPaused = shown.length > 0 && slot.querySelector(".record[open]");
+      if (!isPaused) shown = items;
+      const state = `${isPaused ? "Paused while a record is open" : "Live"} · ${plural(shown.length, "record")}`;
+      const sample = skipped > 0n ? ` · ${count(String(skipped))} offsets came too fast to be shown` : "";
+      const list = shown.length ? recordList(shown) : empty("Waiting for new records.");
+      // The card comes first, so that a new notice does not replace an open record.
+      return [card("", pageLinks(state + sample, {}), list), omissions([...gaps], step.held)];
+    };
+    panel({ route: "tail", params, everyMs: 1000, rendersRepeats: true }, add)(slot, signal);
+  };
+}
+
+/** @param {LogRecord} record */
+function whole(record) {
+  const place = `Partition ${record.partition} · Offset ${count(record.offset)} · ${timestamp(record.timestampMs)} UTC`;
+  return card("", pageLinks(place, {}), h("div", { class: "record whole" }, h("div", {}, parts(record))));
+}
+
+/** @param {LogRecord} record */
+function parts(record) {
+  const { key, value, decodedKey, decodedValue } = record;
+  return [section("Key", key, decodedKey), section("Value", value, decodedValue), headerSection(record)];
+}
 
 /** The value of a field for a time in UTC, in milliseconds. @param {string | undefined} text */
 export function millis(text) {
@@ -93,17 +148,23 @@ function row(record) {
   const { partition, offset, timestampMs, key, value, decodedKey, decodedValue } = record;
   const cells = [timestamp(timestampMs), partition, offset, preview(key, decodedKey), preview(value, decodedValue)];
   const spans = cells.map((cell) => h("span", {}, cell));
-  const parts = [section("Key", key, decodedKey), section("Value", value, decodedValue), headerSection(record)];
-  const body = h("div", {}, parts);
+  const { name, isolation } = current().params;
+  const target = href("topic", { name, partition: String(partition), from: "only", offset, isolation });
+  const body = h(
+    "div",
+    {},
+    parts(record),
+    h("p", { class: "more" }, h("a", { href: target }, "Show or download the whole record")),
+  );
   return h("details", { class: "record", "data-key": `${partition}/${offset}` }, h("summary", {}, spans), body);
 }
 
 /** @param {Payload | undefined} payload @param {Decoded} [decoded] */
-function preview(payload, decoded) {
-  if (decoded?.json) return decoded.json.slice(0, PREVIEW_CHARS);
+function preview(payload, decoded, charsMax = PREVIEW_CHARS) {
+  if (decoded?.json) return decoded.json.slice(0, charsMax);
   if (!payload?.size) return tag(payload ? "empty" : "null");
   const { text, hex = "", truncated } = payload;
-  const start = text?.slice(0, PREVIEW_CHARS) ?? [tag("hex"), hex.slice(0, PREVIEW_CHARS).replace(/../g, " $&")];
+  const start = text?.slice(0, charsMax) ?? [tag("hex"), hex.slice(0, charsMax).replace(/../g, " $&")];
   return [start, truncated && "…"];
 }
 
@@ -115,12 +176,15 @@ function section(heading, payload, decoded) {
     return [titled(heading, facts), h("pre", {}, indentJson(decoded.json))];
   }
   const { size, truncated, text = "", hex } = payload;
-  // Kafka's integer and long serializers write these sizes, big-endian.
-  const integer = hex && [4, 8].includes(size) && `as int${size * 8}: ${BigInt.asIntN(size * 8, BigInt(`0x${hex}`))}`;
-  const facts = [hex ? "binary" : "UTF-8", bytes(size), integer, truncated && "truncated"];
+  const facts = [hex ? "binary" : "UTF-8", bytes(size), integer(payload), truncated && "truncated"];
   const reason =
     decoded && h("p", { class: "muted" }, `Not decoded with schema ${decoded.schemaId}: ${decoded.problem}`);
   return [titled(heading, facts), reason, h("pre", {}, hex ? hexDump(hex) : indentJson(text))];
+}
+
+/** Kafka's integer and long serializers write these sizes, big-endian. @param {Payload} payload */
+function integer({ size, hex }) {
+  return hex && [4, 8].includes(size) && `as int${size * 8}: ${BigInt.asIntN(size * 8, BigInt(`0x${hex}`))}`;
 }
 
 /** @param {string} heading @param {(string | false | undefined)[]} facts */
@@ -131,7 +195,11 @@ function titled(heading, facts) {
 
 /** @param {LogRecord} record */
 function headerSection({ headers, headerCount }) {
-  const lines = headers.map(({ key, value }) => h("div", {}, h("strong", {}, preview(key)), ": ", preview(value)));
+  const lines = headers.map(({ key, value }) => {
+    const number = value && integer(value);
+    const name = h("strong", {}, preview(key, undefined, Infinity));
+    return h("div", {}, name, ": ", preview(value, undefined, Infinity), number && [" ", tag(number)]);
+  });
   const limit = headerCount > headers.length && tag(`first ${headers.length} of ${count(headerCount)}`);
   return headerCount > 0 && [h("h3", {}, "Headers", limit), h("pre", {}, lines)];
 }

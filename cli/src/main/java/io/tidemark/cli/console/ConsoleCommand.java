@@ -66,7 +66,7 @@ public final class ConsoleCommand implements Callable<Integer> {
         if (port < 0 || port > PORT_MAX) {
             throw CommandException.usage("--port must be from 0 to " + PORT_MAX + ", not " + port);
         }
-        RecordDecoder decoder = registry.decoder();
+        RecordDecoder decoder = registry.displayDecoder();
         SERVER_PROPERTIES.forEach(System.getProperties()::putIfAbsent);
         try (ClusterSource source = new ClusterSource(cluster.clientConfig(Map.of()));
                 ConsoleServer server = new ConsoleServer(port, routes(source, decoder))) {

@@ -24,12 +24,12 @@ final class DecodedRecords {
 
     @Nullable
     Decoding key(ConsumerRecord record) {
-        return reporting("key", record, decoder.key(record.key()));
+        return reporting("key", record, decoder.key(record.topic(), record.key()));
     }
 
     @Nullable
     Decoding value(ConsumerRecord record) {
-        return reporting("value", record, decoder.value(record.value()));
+        return reporting("value", record, decoder.value(record.topic(), record.value()));
     }
 
     private @Nullable Decoding reporting(String part, ConsumerRecord record, @Nullable Decoding decoding) {

@@ -7,12 +7,15 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The schema registry of the commands that show records. Nothing else can name one. */
 public final class RegistryOptions {
     private static final int PORT_MAX = 65_535;
+    private static final int URLS_MAX = 5;
 
     @Option(
             names = "--schema-registry",
@@ -28,27 +31,50 @@ public final class RegistryOptions {
 
     /** Checks the options without contacting the registry. */
     public RecordDecoder decoder() {
+        return decoder(false);
+    }
+
+    /** Like {@link #decoder}, for people rather than scripts: Protobuf's decimals are numbers. */
+    public RecordDecoder displayDecoder() {
+        return decoder(true);
+    }
+
+    private RecordDecoder decoder(boolean showsDecimals) {
         if (url == null && credentials != null) {
             throw CommandException.usage("--schema-registry-credentials needs --schema-registry");
         }
         return url == null
                 ? RecordDecoder.NONE
-                : RecordDecoder.of(parse(url), credentials == null ? null : read(credentials));
+                : RecordDecoder.of(parseAll(url), credentials == null ? null : read(credentials), showsDecimals);
+    }
+
+    private static List<URI> parseAll(String list) {
+        String[] each = list.split(",", -1);
+        if (each.length > URLS_MAX) {
+            throw CommandException.usage("--schema-registry takes at most " + URLS_MAX + " URLs");
+        }
+        return Stream.of(each).map(String::strip).map(RegistryOptions::parse).toList();
     }
 
     /** No message repeats the URL, which may hold a password. */
     private static URI parse(String text) {
         String expected =
-                "--schema-registry must be one URL such as https://registry.example.net:8081, without a query";
+                "--schema-registry must be a URL such as https://registry.example.net:8081, without a query, or several with commas";
         try {
-            URI parsed = new URI(text);
+            // An underscore makes the host unknown to this parser.
+            URI parsed = new URI(text.replace('_', 'x'));
             if (parsed.getRawUserInfo() != null) {
                 throw CommandException.usage("--schema-registry must not contain a user or password, which other users"
                         + " could see; pass --schema-registry-credentials");
             } else if (!text.matches("https?://[^?#,]+") || parsed.getHost() == null || parsed.getPort() > PORT_MAX) {
                 throw CommandException.usage(expected);
             }
-            return parsed;
+            URI given = new URI(text);
+            if (given.getHost() == null && text.startsWith("https")) {
+                throw CommandException.usage(
+                        "--schema-registry: TLS cannot verify a host name with an underscore; use another name of the host");
+            }
+            return given;
         } catch (URISyntaxException invalid) {
             throw CommandException.usage(expected);
         }
@@ -62,7 +88,7 @@ public final class RegistryOptions {
             }
             return secret;
         } catch (IOException unreadable) {
-            throw CommandException.failed("cannot read --schema-registry-credentials " + file + ": " + unreadable);
+            throw CommandException.failed("--schema-registry-credentials: " + unreadable.getMessage());
         }
     }
 }

@@ -14,9 +14,12 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -68,6 +71,36 @@ class DecodedConsumeTest {
         }
     }
 
+    @Test
+    void aListOfUrlsAndAComposeNameAreAccepted() {
+        cluster.create("orders", 1, 1);
+
+        // The topic is empty, so no registry is contacted.
+        assertThat(CommandRun.of(
+                                cluster,
+                                "consume",
+                                "orders",
+                                "--schema-registry=http://schema_registry:8081, https://b")
+                        .exitCode())
+                .isZero();
+    }
+
+    @Test
+    void anEmptyCredentialsFileIsNamedOnce(@TempDir Path directory) throws IOException {
+        Path file = Files.createFile(directory.resolve("registry.secret"));
+
+        assertThat(CommandRun.of(
+                                cluster,
+                                "consume",
+                                "orders",
+                                "--schema-registry=http://localhost",
+                                "--schema-registry-credentials=" + file)
+                        .err())
+                .containsOnlyOnce(file.toString())
+                .contains("is empty")
+                .doesNotContain("Exception");
+    }
+
     private static HttpServer registry() throws IOException {
         HttpServer registry = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         registry.createContext("/schemas/ids/1", exchange -> {
@@ -91,6 +124,9 @@ class DecodedConsumeTest {
                 "localhost:8081",
                 "http://me:secret@localhost",
                 "http://localhost?secret",
+                "http://me:secret@schema_registry",
+                "http://localhost,secret",
+                "https://secret_registry",
                 "http://"
             })
     void anInvalidUrlIsRefusedWithoutRepeatingIt(String url) {

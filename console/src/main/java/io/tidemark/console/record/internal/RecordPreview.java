@@ -19,10 +19,11 @@ record RecordPreview(
         int headerCount,
         @Nullable Decoded decodedKey,
         @Nullable Decoded decodedValue) {
-    private static final int KEY_BYTES_MAX = 1_024;
-    private static final int VALUE_BYTES_MAX = 16_384;
-    private static final int HEADER_BYTES_MAX = 256;
-    private static final int HEADERS_MAX = 20;
+    /** How much of a record is kept: the bytes of its key, its value and each header, and the number of headers. */
+    record Limits(int keyBytes, int valueBytes, int headerBytes, int headers) {
+        static final Limits IN_A_LIST = new Limits(1_024, 16_384, 256, 20);
+        static final Limits ALONE = new Limits(1 << 20, 1 << 20, 1 << 20, 1_000);
+    }
 
     record HeaderPreview(@Nullable Payload key, @Nullable Payload value) {}
 
@@ -47,21 +48,25 @@ record RecordPreview(
     }
 
     static RecordPreview of(ConsumerRecord record, RecordDecoder decoder) {
+        return of(record, decoder, Limits.IN_A_LIST);
+    }
+
+    static RecordPreview of(ConsumerRecord record, RecordDecoder decoder, Limits limits) {
         List<HeaderPreview> headers = record.headers().stream()
-                .limit(HEADERS_MAX)
+                .limit(limits.headers)
                 .map(header -> new HeaderPreview(
-                        Payload.of(header.key().getBytes(StandardCharsets.UTF_8), HEADER_BYTES_MAX),
-                        Payload.of(header.value(), HEADER_BYTES_MAX)))
+                        Payload.of(header.key().getBytes(StandardCharsets.UTF_8), limits.headerBytes),
+                        Payload.of(header.value(), limits.headerBytes)))
                 .toList();
         return new RecordPreview(
                 record.partition(),
                 record.offset(),
                 record.timestampMs(),
-                Payload.of(record.key(), KEY_BYTES_MAX),
-                Payload.of(record.value(), VALUE_BYTES_MAX),
+                Payload.of(record.key(), limits.keyBytes),
+                Payload.of(record.value(), limits.valueBytes),
                 headers,
                 record.headers().size(),
-                Decoded.of(decoder.key(record.key()), KEY_BYTES_MAX),
-                Decoded.of(decoder.value(record.value()), VALUE_BYTES_MAX));
+                Decoded.of(decoder.key(record.topic(), record.key()), limits.keyBytes),
+                Decoded.of(decoder.value(record.topic(), record.value()), limits.valueBytes));
     }
 }

@@ -35,7 +35,17 @@ public final class RecordRoutes {
     }
 
     public Map<String, Function<Query, Object>> byName() {
-        return Map.of("records", this::page, "search", query -> read(query, RecordSearch::step));
+        return Map.of(
+                "records",
+                this::page,
+                "search",
+                query -> read(query, RecordSearch::step),
+                "tail",
+                query -> read(query, RecordTail::step),
+                "record",
+                query -> read(query, WholeRecord::show),
+                "download",
+                query -> read(query, WholeRecord::download));
     }
 
     /** See {@link RecordPages}. */

@@ -166,9 +166,10 @@ final class RecordSearch {
         if (record.timestampMs() < fromMs || record.timestampMs() > untilMs) {
             return;
         }
-        Decoding key = filter.needsKey() ? selection.decoder().key(record.key()) : null;
+        Decoding key = filter.needsKey() ? selection.decoder().key(record.topic(), record.key()) : null;
         boolean hasKey = filter.matchesKey(record.key(), key);
-        Decoding value = hasKey && filter.needsValue() ? selection.decoder().value(record.value()) : null;
+        Decoding value =
+                hasKey && filter.needsValue() ? selection.decoder().value(record.topic(), record.value()) : null;
         if (hasKey && filter.matchesText(record, key, value)) {
             matches.add(RecordPreview.of(record, selection.decoder()));
             return;

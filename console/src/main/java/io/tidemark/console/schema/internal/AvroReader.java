@@ -8,13 +8,20 @@ import java.io.IOException;
 import java.io.Writer;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import org.apache.avro.LogicalType;
 import org.apache.avro.LogicalTypes;
 import org.apache.avro.NameValidator;
@@ -27,9 +34,6 @@ import org.apache.avro.io.DecoderFactory;
  * record claims, and load the classes that a schema names.
  */
 final class AvroReader implements PayloadReader {
-    /** Printing a number takes more than linear time. */
-    private static final int DECIMAL_BYTES_MAX = 128;
-
     private final Schema root;
 
     AvroReader(List<SchemaText> texts, FullNames names) throws IOException {
@@ -71,6 +75,7 @@ final class AvroReader implements PayloadReader {
         private final ByteArrayInputStream rest;
         private final BinaryDecoder in;
         private final JsonWriter out;
+        private final IdentityHashMap<Schema, Long> recordTypes = new IdentityHashMap<>();
 
         Walk(ByteArrayInputStream rest, JsonWriter out) {
             this.rest = rest;
@@ -81,14 +86,7 @@ final class AvroReader implements PayloadReader {
         void value(Schema schema, int depth) throws IOException {
             PayloadReader.checkDepth(depth);
             switch (schema.getType()) {
-                case RECORD -> {
-                    out.beginObject();
-                    for (Schema.Field field : schema.getFields()) {
-                        out.name(field.name());
-                        value(field.schema(), depth + 1);
-                    }
-                    out.endObject();
-                }
+                case RECORD -> fields(schema, false, depth);
                 case ARRAY -> {
                     out.beginArray();
                     for (long count = in.readArrayStart(); count > 0; count = count == 1 ? in.arrayNext() : count - 1) {
@@ -104,8 +102,7 @@ final class AvroReader implements PayloadReader {
                     }
                     out.endObject();
                 }
-                // A union cannot hold a union, so this is no further level.
-                case UNION -> value(schema.getTypes().get(in.readIndex()), depth);
+                case UNION -> branch(schema, depth);
                 case ENUM -> out.value(schema.getEnumSymbols().get(in.readEnum()));
                 case FIXED -> binary(schema, take(schema.getFixedSize()));
                 case BYTES -> binary(schema, take(in.readLong()));
@@ -117,6 +114,35 @@ final class AvroReader implements PayloadReader {
                 case BOOLEAN -> out.value(in.readBoolean());
                 case NULL -> out.nullValue();
             }
+        }
+
+        private void fields(Schema record, boolean named, int depth) throws IOException {
+            out.beginObject();
+            if (named) {
+                out.name("@type").value(record.getFullName());
+            }
+            for (Schema.Field field : record.getFields()) {
+                out.name(field.name());
+                value(field.schema(), depth + 1);
+            }
+            out.endObject();
+        }
+
+        /** A union cannot hold a union, so this is no further level. Records of several types may have the same fields. */
+        private void branch(Schema union, int depth) throws IOException {
+            Schema branch = union.getTypes().get(in.readIndex());
+            if (isRecord(branch)) {
+                long records = recordTypes.computeIfAbsent(
+                        union,
+                        same -> union.getTypes().stream().filter(Walk::isRecord).count());
+                fields(branch, records > 1, depth);
+            } else {
+                value(branch, depth);
+            }
+        }
+
+        private static boolean isRecord(Schema schema) {
+            return schema.getType() == Schema.Type.RECORD;
         }
 
         private String string() throws IOException {
@@ -135,6 +161,9 @@ final class AvroReader implements PayloadReader {
                     && bytes.length > 0
                     && bytes.length <= DECIMAL_BYTES_MAX) {
                 out.value(new BigDecimal(new BigInteger(bytes), decimal.getScale()));
+            } else if (schema.getLogicalType() instanceof LogicalTypes.Uuid && bytes.length == 2 * Long.BYTES) {
+                ByteBuffer halves = ByteBuffer.wrap(bytes);
+                out.value(new UUID(halves.getLong(), halves.getLong()).toString());
             } else {
                 out.value(Base64.getEncoder().encodeToString(bytes));
             }
@@ -150,7 +179,26 @@ final class AvroReader implements PayloadReader {
                     out.value(Instant.EPOCH.plus(number, ChronoUnit.MICROS).toString());
                 case "timestamp-nanos" ->
                     out.value(Instant.EPOCH.plusNanos(number).toString());
+                case "local-timestamp-millis" -> local(number, ChronoUnit.MILLIS);
+                case "local-timestamp-micros" -> local(number, ChronoUnit.MICROS);
+                case "local-timestamp-nanos" -> local(number, ChronoUnit.NANOS);
+                case "time-millis" -> timeOfDay(number, ChronoUnit.MILLIS);
+                case "time-micros" -> timeOfDay(number, ChronoUnit.MICROS);
                 default -> out.value(number);
+            }
+        }
+
+        private void local(long number, ChronoUnit unit) throws IOException {
+            out.value(DateTimeFormatter.ISO_LOCAL_DATE_TIME.format(
+                    Instant.EPOCH.plus(number, unit).atOffset(ZoneOffset.UTC)));
+        }
+
+        /** A number outside the day stays a number, as in a column of MySQL's TIME. */
+        private void timeOfDay(long number, ChronoUnit unit) throws IOException {
+            if (number >= 0 && number < Duration.ofDays(1).dividedBy(unit.getDuration())) {
+                out.value(DateTimeFormatter.ISO_LOCAL_TIME.format(LocalTime.MIDNIGHT.plus(number, unit)));
+            } else {
+                out.value(number);
             }
         }
 

@@ -44,7 +44,7 @@ final class JsonTextReader implements PayloadReader {
         }
     }
 
-    private static void copy(JsonReader in, JsonWriter out, int depth) throws IOException {
+    static void copy(JsonReader in, JsonWriter out, int depth) throws IOException {
         PayloadReader.checkDepth(depth);
         switch (in.peek()) {
             case BEGIN_OBJECT -> {

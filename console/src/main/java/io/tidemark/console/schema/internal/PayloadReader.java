@@ -9,6 +9,9 @@ interface PayloadReader {
     /** How deeply a record's values may be nested. */
     int DEPTH_MAX = 64;
 
+    /** Printing a number takes more than linear time. */
+    int DECIMAL_BYTES_MAX = 128;
+
     String format();
 
     /** Writes the bytes from {@code start} to the end as JSON on one line. */

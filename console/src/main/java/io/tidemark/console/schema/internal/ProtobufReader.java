@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.console.schema.internal;
 
+import com.google.gson.stream.JsonWriter;
 import com.google.protobuf.Any;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -11,7 +12,6 @@ import com.google.protobuf.TypeRegistry;
 import com.google.protobuf.WireFormat;
 import com.google.protobuf.util.JsonFormat;
 import java.io.IOException;
-import java.io.StringReader;
 import java.io.Writer;
 import java.util.HashSet;
 import java.util.List;
@@ -31,11 +31,13 @@ final class ProtobufReader implements PayloadReader {
     /** The content of an Any is copied once more for each Any around it. */
     private static final int PACKED_BYTES_MAX = 4 * RecordDecoder.BYTES_MAX;
 
+    private final boolean showsDecimals;
     private final FileDescriptor file;
     private final TypeRegistry types;
     private final JsonFormat.Printer printer;
 
-    ProtobufReader(List<SchemaText> texts, FullNames names) throws UndecodableException {
+    ProtobufReader(List<SchemaText> texts, FullNames names, boolean showsDecimals) throws UndecodableException {
+        this.showsDecimals = showsDecimals;
         ProtoFiles files = new ProtoFiles(names);
         FileDescriptor last = null;
         for (SchemaText text : texts) {
@@ -62,13 +64,14 @@ final class ProtobufReader implements PayloadReader {
         CodedInputStream in = CodedInputStream.newInstance(bytes, start, bytes.length - start);
         Descriptor type = typeOf(in);
         int from = start + in.getTotalBytesRead();
-        new Survey().check(type, in, 0);
+        Survey survey = new Survey();
+        survey.check(type, in, 0);
         DynamicMessage message =
                 DynamicMessage.parseFrom(type, CodedInputStream.newInstance(bytes, from, bytes.length - from));
-        LimitedText escaped = new LimitedText();
-        printer.appendTo(message, escaped);
-        // The printer escapes the characters of HTML, which would keep a search from finding them.
-        JsonTextReader.copy(new StringReader(escaped.toString()), out);
+        ProtobufJson json = new ProtobufJson(printer, types, showsDecimals, new JsonWriter(out));
+        if (survey.isBeyondMapping || !json.tryMapping(message)) {
+            json.write(message);
+        }
     }
 
     /** A count and that many indexes, from the file down to a nested type. A count of zero means the first message. */
@@ -93,6 +96,7 @@ final class ProtobufReader implements PayloadReader {
     private final class Survey {
         private int messages;
         private int packedBytes;
+        private boolean isBeyondMapping;
 
         void check(Descriptor type, CodedInputStream in, int depth) throws IOException {
             PayloadReader.checkDepth(depth);
@@ -103,10 +107,15 @@ final class ProtobufReader implements PayloadReader {
             } else if (type.getFullName().equals(Any.getDescriptor().getFullName())) {
                 throw new UndecodableException("the schema defines its own " + type.getFullName());
             }
+            isBeyondMapping |= showsDecimals && type.getFullName().equals(ProtobufJson.DECIMAL);
             Set<FieldDescriptor> seen = new HashSet<>();
             for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
                 FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
-                if (field == null || !fits(field, WireFormat.getTagWireType(tag))) {
+                if (field == null && ProtobufJson.canMark(type, tag)) {
+                    isBeyondMapping = true;
+                    count(1);
+                    in.skipField(tag);
+                } else if (field == null || !fits(field, WireFormat.getTagWireType(tag))) {
                     throw new UndecodableException("it does not match the schema: " + type.getFullName()
                             + " has no such field " + WireFormat.getTagFieldNumber(tag));
                 } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
@@ -128,8 +137,8 @@ final class ProtobufReader implements PayloadReader {
         private void count(int more) throws UndecodableException {
             messages += more;
             if (messages > MESSAGES_MAX) {
-                throw new UndecodableException(
-                        "it has more than " + MESSAGES_MAX + " nested messages and unknown enum values");
+                throw new UndecodableException("it has more than " + MESSAGES_MAX
+                        + " nested messages, unknown fields and unknown enum values");
             }
         }
 
@@ -148,6 +157,8 @@ final class ProtobufReader implements PayloadReader {
 
         private void checkConstant(FieldDescriptor field, int number) throws UndecodableException {
             if (field.getEnumType().findValueByNumber(number) == null) {
+                // A closed enum keeps the number among the unknown fields.
+                isBeyondMapping |= field.legacyEnumFieldTreatedAsClosed();
                 // The descriptor's names repeat the enum's.
                 count(1 + field.getEnumType().getFullName().length() / NAME_CHARS_PER_MESSAGE);
             }
@@ -161,10 +172,10 @@ final class ProtobufReader implements PayloadReader {
             } else if (!any.getTypeUrl().isEmpty()) {
                 Descriptor packed = types.getDescriptorForTypeUrl(any.getTypeUrl());
                 if (packed == null) {
-                    throw new UndecodableException(
-                            "it contains a " + any.getTypeUrl() + ", which the schema does not import");
+                    isBeyondMapping = true;
+                } else {
+                    check(packed, any.getValue().newCodedInput(), depth + 1);
                 }
-                check(packed, any.getValue().newCodedInput(), depth + 1);
             }
         }
 

@@ -3,9 +3,11 @@ package io.tidemark.console.schema.internal;
 
 import io.tidemark.client.metadata.MonotonicClock;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes keys and values in Confluent's wire format: a zero byte, a schema id of four bytes, and the payload. Thread-safe. */
@@ -27,24 +29,28 @@ public final class RecordDecoder {
     /**
      * Decodes with the schemas of one registry, which it contacts on first use.
      *
+     * @param urls of the same registry, tried in turn
      * @param credentials USER:PASSWORD for basic authentication; null for none
+     * @param showsDecimals whether a Protobuf decimal of Kafka Connect is a number, instead of what Protobuf's mapping gives
      */
-    public static RecordDecoder of(URI registry, @Nullable String credentials) {
-        return new RecordDecoder(
-                new SchemaCache(new RegistryClient(registry, credentials, TIMEOUT), MonotonicClock::nowMs));
+    public static RecordDecoder of(List<URI> urls, @Nullable String credentials, boolean showsDecimals) {
+        return new RecordDecoder(new SchemaCache(
+                new RegistryClient(urls, credentials, TIMEOUT, InetAddress::getByName),
+                MonotonicClock::nowMs,
+                showsDecimals));
     }
 
     /** Null if the key names no schema. May wait for the registry. */
-    public @Nullable Decoding key(byte @Nullable [] bytes) {
-        return decode(bytes, SchemaCache.Part.KEY);
+    public @Nullable Decoding key(String topic, byte @Nullable [] bytes) {
+        return decode(topic, bytes, SchemaCache.Part.KEY);
     }
 
     /** Null if the value names no schema. May wait for the registry. */
-    public @Nullable Decoding value(byte @Nullable [] bytes) {
-        return decode(bytes, SchemaCache.Part.VALUE);
+    public @Nullable Decoding value(String topic, byte @Nullable [] bytes) {
+        return decode(topic, bytes, SchemaCache.Part.VALUE);
     }
 
-    private @Nullable Decoding decode(byte @Nullable [] bytes, SchemaCache.Part part) {
+    private @Nullable Decoding decode(String topic, byte @Nullable [] bytes, SchemaCache.Part part) {
         if (schemas == null || bytes == null || bytes.length < HEADER_BYTES || bytes[0] != 0) {
             return null;
         }
@@ -57,7 +63,7 @@ public final class RecordDecoder {
             if (bytes.length > BYTES_MAX) {
                 throw new UndecodableException("it is larger than " + (BYTES_MAX >> 20) + " MiB");
             }
-            PayloadReader reader = schemas.reader(id, part);
+            PayloadReader reader = schemas.reader(id, topic, part);
             LimitedText json = new LimitedText();
             reader.toJson(bytes, HEADER_BYTES, json);
             return new Decoding(id, reader.format(), json.toString(), null);

@@ -6,8 +6,10 @@ import com.google.gson.JsonParseException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -26,11 +28,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads schemas through the REST API of Confluent's registry. Every request goes to a path under the one URL: redirects are not
- * followed, and a reference is looked up by its subject and version.
+ * Reads schemas through the REST API of Confluent's registry. Every request goes to a path under one of its URLs: redirects are not
+ * followed, and a reference is looked up by its subject and version. Not thread-safe.
  */
 final class RegistryClient {
     /** For a schema and all that it refers to. */
@@ -38,13 +42,28 @@ final class RegistryClient {
 
     static final int REFERENCES_MAX = 100;
 
-    private final String base;
+    /** A schema and all that it refers to may take as long as so many requests that time out. */
+    static final int TIMEOUTS_PER_SCHEMA = 6;
+
+    /** The prefix of a subject in a context other than the default. */
+    private static final Pattern CONTEXT = Pattern.compile("^:\\.[^:]*:");
+
+    private final List<URI> urls;
+    private final Resolver resolver;
     private final @Nullable String authorization;
     private final Duration timeout;
     private final HttpClient http = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .followRedirects(HttpClient.Redirect.NEVER)
             .build();
+
+    /** The index of the URL that responded last. */
+    private int current;
+
+    @FunctionalInterface
+    interface Resolver {
+        InetAddress resolve(String host) throws UnknownHostException;
+    }
 
     /** The registry cannot be used now, whichever schema is wanted. */
     static final class UnavailableException extends IOException {
@@ -56,6 +75,7 @@ final class RegistryClient {
     }
 
     private record Response(
+            @Nullable String subject,
             @Nullable String schemaType,
             @Nullable String schema,
             @Nullable List<Reference> references) {}
@@ -63,30 +83,63 @@ final class RegistryClient {
     private record Reference(
             @Nullable String name, @Nullable String subject, int version) {}
 
-    /** @param timeout for a schema and all that it refers to */
-    RegistryClient(URI url, @Nullable String credentials, Duration timeout) {
-        this.base = url.toString().replaceAll("/+$", "");
+    /** @param timeout for one request */
+    RegistryClient(List<URI> urls, @Nullable String credentials, Duration timeout, Resolver resolver) {
+        this.urls = List.copyOf(urls);
+        this.resolver = resolver;
         this.timeout = timeout;
         this.authorization = credentials == null
                 ? null
                 : "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The schema with this id, last, after those that it needs. */
-    List<SchemaText> read(int id) throws IOException {
+    /** The schema that has this id in the context of the subject, last, after those that it needs. */
+    List<SchemaText> read(int id, String subject) throws IOException {
         Lookup lookup = new Lookup();
-        lookup.add("", "/schemas/ids/" + id, "schema " + id);
+        String path = "/schemas/ids/" + id;
+        String what = "schema " + id;
+        Response response = lookup.find(path + "?subject=" + encode(subject), what);
+        // A registry may know the id only under its own subjects, which need not be named after the topic.
+        lookup.add("", response == null ? lookup.get(path, what) : response, what, "");
         return lookup.found;
     }
 
+    private static String encode(String subject) {
+        return URLEncoder.encode(subject, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    private static String contextOf(@Nullable String subject, String otherwise) {
+        Matcher context = CONTEXT.matcher(Objects.requireNonNullElse(subject, ""));
+        return context.find() ? context.group() : otherwise;
+    }
+
+    /** The JDK's client refuses a host name with an underscore, as Compose allows it, so that one is given as its address. */
+    private URI locate(URI url, String path) throws UnavailableException {
+        String authority = url.getRawAuthority();
+        if (url.getHost() == null) {
+            String host = authority.replaceFirst(":\\d*$", "");
+            try {
+                String address = resolver.resolve(host).getHostAddress();
+                authority =
+                        (address.contains(":") ? "[" + address + "]" : address) + authority.substring(host.length());
+            } catch (UnknownHostException unknown) {
+                throw new UnavailableException(
+                        "cannot reach the registry: its host is unknown; check --schema-registry");
+            }
+        }
+        return URI.create(url.getScheme() + "://" + authority + url.getRawPath().replaceAll("/+$", "") + path);
+    }
+
     private final class Lookup {
-        private final long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        private final Duration limit = timeout.multipliedBy(TIMEOUTS_PER_SCHEMA);
+        private final long deadlineNanos = System.nanoTime() + limit.toNanos();
         private final List<SchemaText> found = new ArrayList<>();
         private final Set<String> named = new HashSet<>();
         private int bytesLeft = BYTES_MAX;
 
-        void add(String name, String path, String what) throws IOException {
-            Response response = get(path, what);
+        /** A reference without a context lies in that of the schema which has it. */
+        void add(String name, Response response, String what, String outerContext) throws IOException {
+            String context = contextOf(response.subject, outerContext);
             String type = Objects.requireNonNullElse(response.schemaType, "AVRO");
             // JSON describes itself, so its references are not needed.
             for (Reference reference :
@@ -99,22 +152,48 @@ final class RegistryClient {
                 } else if (named.size() == REFERENCES_MAX && !named.contains(reference.name)) {
                     throw new UndecodableException("the schema has more than " + REFERENCES_MAX + " references");
                 } else if (named.add(reference.name)) {
-                    String subject = URLEncoder.encode(reference.subject, StandardCharsets.UTF_8)
-                            .replace("+", "%20");
-                    add(
-                            reference.name,
-                            "/subjects/" + subject + "/versions/" + reference.version + "?deleted=true",
-                            "version " + reference.version + " of subject " + reference.subject);
+                    String subject = contextOf(reference.subject, "").isEmpty()
+                            ? context + reference.subject
+                            : reference.subject;
+                    String path = "/subjects/" + encode(subject) + "/versions/" + reference.version + "?deleted=true";
+                    String wanted = "version " + reference.version + " of subject " + subject;
+                    add(reference.name, get(path, wanted), wanted, contextOf(subject, ""));
                 }
             }
             found.add(new SchemaText(name, type, Objects.requireNonNull(response.schema)));
         }
 
-        private Response get(String path, String what) throws IOException {
-            HttpResponse<byte[]> response = send(path);
+        Response get(String path, String what) throws IOException {
+            Response response = find(path, what);
+            if (response == null) {
+                throw new UndecodableException("the registry does not have " + what);
+            }
+            return response;
+        }
+
+        /** Null if the registry does not have it. */
+        @Nullable
+        Response find(String path, String what) throws IOException {
+            for (int left = urls.size() - 1; ; left--) {
+                if (System.nanoTime() - deadlineNanos >= 0) {
+                    throw new UndecodableException(
+                            "the schema and its references were not read within " + limit.toSeconds() + " s");
+                }
+                try {
+                    return parse(send(locate(urls.get(current), path)), what);
+                } catch (UnavailableException down) {
+                    current = (current + 1) % urls.size();
+                    if (left == 0) {
+                        throw down;
+                    }
+                }
+            }
+        }
+
+        private @Nullable Response parse(HttpResponse<byte[]> response, String what) throws IOException {
             int status = response.statusCode();
             if (status == 404) {
-                throw new UndecodableException("the registry does not have " + what);
+                return null;
             } else if (status == 403) {
                 throw new UndecodableException("the registry refuses access to " + what + "; check the credentials");
             } else if (status == 401) {
@@ -137,8 +216,8 @@ final class RegistryClient {
             }
         }
 
-        private HttpResponse<byte[]> send(String path) throws IOException {
-            HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base + path))
+        private HttpResponse<byte[]> send(URI target) throws IOException {
+            HttpRequest.Builder request = HttpRequest.newBuilder(target)
                     .header("Accept", "application/vnd.schemaregistry.v1+json, application/json");
             if (authorization != null) {
                 request.header("Authorization", authorization);
@@ -146,7 +225,7 @@ final class RegistryClient {
             LimitedBody body = new LimitedBody(bytesLeft);
             CompletableFuture<HttpResponse<byte[]>> pending = http.sendAsync(request.build(), headers -> body);
             try {
-                return pending.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+                return pending.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
             } catch (ExecutionException failed) {
                 if (body.isTooLarge) {
                     throw new UndecodableException(

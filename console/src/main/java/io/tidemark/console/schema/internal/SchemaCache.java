@@ -29,22 +29,28 @@ final class SchemaCache {
         VALUE
     }
 
+    /** Each context of a registry counts ids on its own, and the subject selects the context. */
+    private record Key(int id, String subject) {}
+
     private record Entry(@Nullable PayloadReader reader, String problem, int chars, long expiryMs) {}
 
     private final RegistryClient registry;
     private final LongSupplier clockMs;
-    private final Map<Integer, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+    private final boolean showsDecimals;
+    private final Map<Key, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
     private final Map<Part, Integer> failures = new EnumMap<>(Part.class);
     private long failuresExpiryMs = Long.MIN_VALUE;
     private int chars;
     private @Nullable Entry outage;
 
-    SchemaCache(RegistryClient registry, LongSupplier clockMs) {
+    SchemaCache(RegistryClient registry, LongSupplier clockMs, boolean showsDecimals) {
+        this.showsDecimals = showsDecimals;
         this.registry = registry;
         this.clockMs = clockMs;
     }
 
-    synchronized PayloadReader reader(int id, Part part) throws UndecodableException {
+    synchronized PayloadReader reader(int number, String topic, Part part) throws UndecodableException {
+        Key id = new Key(number, topic + (part == Part.KEY ? "-key" : "-value"));
         Entry entry = entries.get(id);
         if (entry == null || clockMs.getAsLong() >= entry.expiryMs) {
             entry = lookUp(id, part);
@@ -55,7 +61,7 @@ final class SchemaCache {
         return entry.reader;
     }
 
-    private Entry lookUp(int id, Part part) {
+    private Entry lookUp(Key id, Part part) {
         long nowMs = clockMs.getAsLong();
         if (nowMs >= failuresExpiryMs) {
             failures.clear();
@@ -68,7 +74,7 @@ final class SchemaCache {
                     "not looked up after " + FAILURES_MAX + " unusable schema ids; the data may have no schema", 0);
         }
         try {
-            List<SchemaText> texts = registry.read(id);
+            List<SchemaText> texts = registry.read(id.id, id.subject);
             int length = texts.stream().mapToInt(text -> text.text().length()).sum();
             FullNames names = new FullNames();
             PayloadReader reader = parse(texts, names);
@@ -89,11 +95,11 @@ final class SchemaCache {
         }
     }
 
-    private static PayloadReader parse(List<SchemaText> texts, FullNames names) throws IOException {
+    private PayloadReader parse(List<SchemaText> texts, FullNames names) throws IOException {
         String type = texts.get(texts.size() - 1).type();
         return switch (type) {
             case "AVRO" -> new AvroReader(texts, names);
-            case "PROTOBUF" -> new ProtobufReader(texts, names);
+            case "PROTOBUF" -> new ProtobufReader(texts, names, showsDecimals);
             case "JSON" -> new JsonTextReader();
             default -> throw new UndecodableException("schemas of type " + type + " are not supported");
         };
@@ -103,7 +109,7 @@ final class SchemaCache {
         return new Entry(null, problem, problem.length(), clockMs.getAsLong() + ageMs);
     }
 
-    private Entry keep(int id, Entry entry) {
+    private Entry keep(Key id, Entry entry) {
         Entry replaced = entries.put(id, entry);
         chars += entry.chars - (replaced == null ? 0 : replaced.chars);
         Iterator<Entry> oldest = entries.values().iterator();

@@ -10,6 +10,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -102,7 +103,7 @@ class RecordDecoderTest {
                 .isEqualTo(
                         "{'items':{'a':{'n':-2}},'at':'1970-01-01T00:00:01Z','state':'PAID','rank':0,'account':'7','sizes':[1,2]}");
         assertThat(problem(1, hex("0208"))).contains("message type");
-        assertThat(problem(1, hex("00 1001"))).contains("no such field 2");
+        assertThat(json(1, hex("00 1001"))).isEqualTo("{'note':'','@unknown':[{'field':2,'varint':'1'}]}");
         assertThat(problem(1, hex("00 0801"))).contains("no such field 1");
     }
 
@@ -119,10 +120,11 @@ class RecordDecoderTest {
 
     @Test
     void otherDataNamesNoSchema() {
-        assertThat(decoder.value(null)).isNull();
-        assertThat(decoder.value("plain text".getBytes(UTF_8))).isNull();
-        assertThat(decoder.key(ByteBuffer.allocate(8).putLong(42).array())).isNull();
-        assertThat(RecordDecoder.NONE.value(framed(1, new byte[1]))).isNull();
+        assertThat(decoder.value("orders", null)).isNull();
+        assertThat(decoder.value("orders", "plain text".getBytes(UTF_8))).isNull();
+        assertThat(decoder.key("orders", ByteBuffer.allocate(8).putLong(42).array()))
+                .isNull();
+        assertThat(RecordDecoder.NONE.value("orders", framed(1, new byte[1]))).isNull();
         assertThat(registry.requests).isEmpty();
     }
 
@@ -220,7 +222,7 @@ class RecordDecoderTest {
             byte[] bytes = samples.get(i % 2).clone();
             bytes[5 + random.nextInt(bytes.length - 5)] = (byte) random.nextInt();
 
-            Decoding decoding = requireNonNull(decoder.value(bytes));
+            Decoding decoding = requireNonNull(decoder.value("orders", bytes));
             assertThat(decoding.json() == null).isEqualTo(decoding.problem() != null);
         }
     }
@@ -277,7 +279,7 @@ class RecordDecoderTest {
     void aResponseThatNeverEndsTimesOut() {
         registry.status = StubRegistry.STALLS;
 
-        assertThat(requireNonNull(decoder(Duration.ofMillis(200)).value(framed(1, hex("02"))))
+        assertThat(requireNonNull(decoder(Duration.ofMillis(200)).value("orders", framed(1, hex("02"))))
                         .problem())
                 .contains("did not respond");
     }
@@ -286,11 +288,12 @@ class RecordDecoderTest {
     void binaryKeysCostFewRequestsAndValuesAreStillDecoded() {
         registry.schema(1, "AVRO", "\"int\"");
         for (int id = 100; id < 300; id++) {
-            assertThat(requireNonNull(decoder.key(framed(id, new byte[3]))).problem())
+            assertThat(requireNonNull(decoder.key("orders", framed(id, new byte[3])))
+                            .problem())
                     .isNotNull();
         }
 
-        assertThat(registry.requests).hasSize(SchemaCache.FAILURES_MAX);
+        assertThat(registry.requests).hasSize(2 * SchemaCache.FAILURES_MAX);
         assertThat(json(1, hex("02"))).isEqualTo("1");
     }
 
@@ -307,8 +310,10 @@ class RecordDecoderTest {
     }
 
     private RecordDecoder decoder(Duration timeout) {
-        return new RecordDecoder(
-                new SchemaCache(new RegistryClient(registry.url(), "user:secret", timeout), clockMs::get));
+        return new RecordDecoder(new SchemaCache(
+                new RegistryClient(List.of(registry.url()), "user:secret", timeout, InetAddress::getByName),
+                clockMs::get,
+                false));
     }
 
     private static byte[] avroOrder() throws IOException {
@@ -369,12 +374,12 @@ class RecordDecoderTest {
     }
 
     private String json(int id, byte[] payload) {
-        Decoding decoding = requireNonNull(decoder.value(framed(id, payload)));
+        Decoding decoding = requireNonNull(decoder.value("orders", framed(id, payload)));
         assertThat(decoding.problem()).isNull();
         return requireNonNull(decoding.json()).replace('"', '\'');
     }
 
     private @Nullable String problem(int id, byte[] payload) {
-        return requireNonNull(decoder.value(framed(id, payload))).problem();
+        return requireNonNull(decoder.value("orders", framed(id, payload))).problem();
     }
 }

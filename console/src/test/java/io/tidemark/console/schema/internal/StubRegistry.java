@@ -10,10 +10,12 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /** The two routes of a schema registry that a reader needs, under a path. */
@@ -26,6 +28,8 @@ final class StubRegistry implements AutoCloseable {
     final List<String> requests = new CopyOnWriteArrayList<>();
     volatile String authorization = "";
     volatile int status = 200;
+    volatile boolean checksSubjects;
+    volatile Duration delay = Duration.ZERO;
 
     private final Map<String, String> bodies = new ConcurrentHashMap<>();
     private final HttpServer server;
@@ -43,6 +47,14 @@ final class StubRegistry implements AutoCloseable {
     /** Each reference names version 1 of the subject of the same name. */
     void schema(int id, String type, String text, String... references) {
         bodies.put("/schemas/ids/" + id, body(type, text, references));
+    }
+
+    /** A schema of the context {@code .linked}, which is found only through its subject. */
+    void linked(int id, String subject, String text, String... references) {
+        String named = "{\"subject\":\":.linked:" + subject + "\",";
+        bodies.put(
+                "/schemas/ids/" + id + "?subject=" + subject,
+                named + body("AVRO", text, references).substring(1));
     }
 
     void subject(String name, String type, String text, String... references) {
@@ -68,7 +80,11 @@ final class StubRegistry implements AutoCloseable {
             exchange.getResponseBody().flush();
             return;
         }
-        String body = bodies.get(exchange.getRequestURI().getPath().replace(PREFIX, ""));
+        LockSupport.parkNanos(delay.toNanos());
+        String path = exchange.getRequestURI().getPath().replace(PREFIX, "");
+        String query = String.valueOf(exchange.getRequestURI().getQuery());
+        String body = bodies.getOrDefault(
+                path + "?" + query, checksSubjects && query.startsWith("subject=") ? null : bodies.get(path));
         byte[] bytes = (body == null ? "{}" : body).getBytes(UTF_8);
         try (exchange) {
             exchange.getResponseHeaders().add("Location", url() + "elsewhere");
