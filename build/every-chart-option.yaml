@@ -18,4 +18,4 @@ backup:
   serviceAccount: backup
   drill: {enabled: true}
   prune: {enabled: true, keep: 30d}
-console: {enabled: true}
+console: {enabled: true, arguments: [--schema-registry, "http://registry:8081"], registrySecret: registry}

@@ -135,6 +135,10 @@ backup:
 # The read-only web console, for kubectl port-forward.
 console:
   enabled: false
+  # Further arguments of "console", such as [--schema-registry, "http://registry:8081"].
+  arguments: []
+  # A Secret whose key "credentials" is USER:PASSWORD for that registry.
+  registrySecret: ""
 
 # For the backup and its CronJobs, the console and the hooks.
 toolPodAnnotations: {}

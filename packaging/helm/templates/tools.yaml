@@ -5,11 +5,15 @@
   {{- $_ := set $commands "backup" (concat $run $backup.arguments) }}
 {{- end }}
 {{- if .Values.console.enabled }}
-  {{- $_ := set $commands "console" (list "console" "--port" "8080") }}
+  {{- $run := list "console" "--port" "8080" }}
+  {{- if .Values.console.registrySecret }}
+    {{- $run = append $run "--schema-registry-credentials=/etc/tidemark/registry/credentials" }}
+  {{- end }}
+  {{- $_ := set $commands "console" (concat $run (.Values.console.arguments | default list)) }}
 {{- end }}
 {{- range $name, $command := $commands }}
 {{- $labels := include "tidemark.labels" (list $ $name) | fromYaml }}
-{{- $own := eq $name "backup" | ternary $backup dict }}
+{{- $own := eq $name "backup" | ternary $backup $.Values.console }}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -34,7 +38,7 @@ spec:
       containers:
         - name: {{ $name }}
           args: {{ concat $command (list "--bootstrap-server" (include "tidemark.bootstrap" $)) | toJson }}
-          {{- if $own }}
+          {{- if eq $name "backup" }}
           ports:
             - {name: metrics, containerPort: 9400}
           {{- end }}
@@ -46,8 +50,14 @@ spec:
             {{- if $own.claim }}
             - {name: backup, mountPath: /backup}
             {{- end }}
+            {{- if $own.registrySecret }}
+            - {name: registry, mountPath: /etc/tidemark/registry, readOnly: true}
+            {{- end }}
       volumes:
         {{- include "tidemark.toolVolumes" $ | nindent 8 }}
+        {{- with $own.registrySecret }}
+        - {name: registry, secret: {secretName: {{ quote . }}, items: [{key: credentials, path: credentials}]}}
+        {{- end }}
         {{- with $own.claim }}
         - {name: backup, persistentVolumeClaim: {claimName: {{ quote . }}}}
         {{- end }}

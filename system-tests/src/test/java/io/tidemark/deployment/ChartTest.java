@@ -63,6 +63,20 @@ class ChartTest {
     }
 
     @Test
+    void theConsoleTakesArgumentsAndTheRegistrysCredentials() throws Exception {
+        String values =
+                "console.enabled=true,console.arguments={--schema-registry=http://r},console.registrySecret=login";
+
+        assertThat(render("tools", "--set", values))
+                .contains(
+                        "\"--schema-registry-credentials=/etc/tidemark/registry/credentials\",\"--schema-registry=http://r\"",
+                        "mountPath: /etc/tidemark/registry",
+                        "secretName: \"login\"")
+                .doesNotContain("containerPort");
+        assertThat(render("tools", "--set", "console.enabled=true")).doesNotContain("registry");
+    }
+
+    @Test
     void scalingChangesNeitherThePodsNorTheVoters() throws Exception {
         String three = render("statefulset", "--set", "tls.enabled=true");
         String five = render("statefulset", "--set", "tls.enabled=true,replicas=5");
