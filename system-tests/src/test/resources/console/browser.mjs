@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The browser's side of ConsoleBrowserTest. With $CONSOLE_SCREENSHOTS set, it saves screenshots in that directory.
 import assert from "node:assert/strict";
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { homedir } from "node:os";
 
@@ -198,11 +198,66 @@ async function aSearchPausesStopsAndCompletes() {
   await check("search-invalid");
 }
 
+async function aGroupWithoutACommitIsNotHealthy() {
+  await page.goto(`${origin}/#/groups`);
+  await see("Up to 1");
+  await page.getByLabel("Sort by").selectOption("lag");
+  await page.locator("tbody tr:first-child", { hasText: "billing" }).waitFor();
+  await check("groups-by-lag");
+  await page.goto(`${origin}/#/topic?name=dead`);
+  await follow("Groups");
+  await see("Up to 1");
+  assert.equal(await page.locator("tbody tr").count(), 1);
+  await check("topic-groups");
+  await follow(HOSTILE);
+  await see("has no commit yet in dead-0 at 0");
+  await see("dead [0, 1]");
+  await page.getByRole("cell", { name: "127.0.0.1", exact: true }).waitFor();
+  await check("group-without-commit");
+}
+
+async function saved(button, name) {
+  const started = page.waitForEvent("download");
+  await page.getByRole("button", { name: button }).click();
+  const download = await started;
+  assert.equal(download.suggestedFilename(), name);
+  return readFileSync(await download.path(), "utf8");
+}
+
+async function aRecordIsShownAndSavedWhole() {
+  await follow("dead-0 at 0");
+  await page.locator(".record summary").click();
+  await see("as int64: 4711");
+  await check("record-cut");
+  await follow("Show or download the whole record");
+  await see(`Caused by: ${HOSTILE}`);
+  const value = `<html>${HOSTILE.repeat(1000)}</html>`;
+  assert((await page.locator("pre").allTextContents()).includes(value));
+  assert.equal(await saved("Download the value", "dead-0-0.bin"), value);
+  assert.equal(atob(JSON.parse(await saved("Download the record", "dead-0-0.json")).keyBase64), HOSTILE);
+  await check("record-whole");
+}
+
+async function aTailShowsNewRecords() {
+  await page.goto(`${origin}/#/topic?name=dead&from=live`);
+  await see("Waiting for new records");
+  console.log("write to partition 1");
+  await page.locator('[data-key="1/0"] summary').click();
+  await see("Paused while a record is open");
+  console.log("write to partition 0");
+  await page.locator('[data-key="1/0"] summary').click();
+  await see("Live · 2 records");
+  await check("live");
+}
+
 async function records() {
   await page.setViewportSize({ width: 1280, height: 1000 });
   await page.goto(CONSOLE_LINK);
   await aStuckGroupNamesItsTransaction();
   await aSearchPausesStopsAndCompletes();
+  await aGroupWithoutACommitIsNotHealthy();
+  await aRecordIsShownAndSavedWhole();
+  await aTailShowsNewRecords();
 }
 
 try {

@@ -85,6 +85,13 @@ const CAUSES = {
     [member(each), ` has not committed for ${duration(each.ageMs)} in `, places(each), "."],
     "It may be failing on the record at that offset or a later one, or have paused the partition. Check its log.",
   ],
+  NO_FIRST_COMMIT: (each) => [
+    "warn",
+    "No commit",
+    [member(each), " has no commit yet in ", places(each), `, with up to ${offsets(each)} left to read.`],
+    "If this lasts, it may be failing on its first record; check its log. One that began at the end " +
+      "(auto.offset.reset=latest) may have had nothing to commit.",
+  ],
   BEYOND_END: (each) => [
     "warn",
     "Past the end",

@@ -5,6 +5,7 @@ import { h } from "../lib/dom.js";
 import { bytes, capitalize, count } from "../lib/format.js";
 import { href } from "../lib/location.js";
 import { panel } from "../lib/panel.js";
+import { groups } from "./groups.js";
 import { checklist } from "./protection.js";
 import { records } from "./records.js";
 import { retractionNotice, retractions } from "./retractions.js";
@@ -21,6 +22,7 @@ const TABS = {
   records: (params) => [retractionNotice(params.name), ...records(params)],
   search: (params) => [retractionNotice(params.name), ...searchRecords(params)],
   partitions: (params) => [panel({ route: "partitions", params, everyMs: 2000 }, partitionTable)],
+  groups: (params) => groups({ ...params, topic: params.name }),
   retractions,
   protection: checklist,
   configuration: (params) => [panel({ route: "configs", params, everyMs: 10_000 }, configTable)],

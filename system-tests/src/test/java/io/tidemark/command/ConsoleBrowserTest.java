@@ -30,6 +30,8 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ConsoleBrowserTest {
     static final String HOSTILE = "<img src=x onerror=alert(1)>\"'&#?/%";
     private static final Duration LIMIT = Duration.ofSeconds(90);
-    private static final String KILL = "kill ";
+    private static final Pattern REQUEST = Pattern.compile("(?:kill|write to partition) (\\d+)");
 
     @Test
     void showsHostileTextALostBrokerAndALostCluster(@TempDir Path directory) throws Exception {
@@ -134,8 +136,8 @@ class ConsoleBrowserTest {
                         .toList());
     }
 
-    /** The script requests a kill by printing a line. Each of its steps has a timeout. */
-    static void browse(String scenario, String link, IntConsumer kill) throws Exception {
+    /** The script requests a kill or a write by printing a line. Each of its steps has a timeout. */
+    static void browse(String scenario, String link, IntConsumer action) throws Exception {
         Path script = Path.of(
                 ConsoleBrowserTest.class.getResource("/console/browser.mjs").toURI());
         ProcessBuilder command = new ProcessBuilder("node", script.toString(), scenario).redirectErrorStream(true);
@@ -145,8 +147,9 @@ class ConsoleBrowserTest {
             StringBuilder output = new StringBuilder();
             for (String line = out.readLine(); line != null; line = out.readLine()) {
                 output.append(line).append('\n');
-                if (line.startsWith(KILL)) {
-                    kill.accept(Integer.parseInt(line.substring(KILL.length())));
+                Matcher request = REQUEST.matcher(line);
+                if (request.matches()) {
+                    action.accept(Integer.parseInt(request.group(1)));
                 }
             }
             System.out.print(output);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.Gson;
 import com.sun.net.httpserver.HttpServer;
+import io.tidemark.client.Header;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupAdmin;
@@ -18,9 +19,16 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -47,8 +55,22 @@ class ConsoleRecordsBrowserTest {
                         1, Map.of("offsets.topic.num.partitions", "1", "transaction.state.log.num.partitions", "1"));
                 TransactionalProducer open = TransactionalProducer.create(cluster.clientConfig()
                         .with("transactional.id", HOSTILE)
-                        .with("transaction.timeout.ms", "10m"))) {
+                        .with("transaction.timeout.ms", "10m"));
+                KafkaConsumer<byte[], byte[]> stuck = new KafkaConsumer<>(
+                        Map.of(
+                                "bootstrap.servers", cluster.bootstrapServers(),
+                                "group.id", HOSTILE,
+                                "client.id", "dead-letters",
+                                "auto.offset.reset", "earliest",
+                                "enable.auto.commit", "false"),
+                        new ByteArrayDeserializer(),
+                        new ByteArrayDeserializer());
+                Producer live = Producer.create(cluster.clientConfig())) {
             fill(cluster, open);
+            stuck.subscribe(List.of("dead"));
+            Awaitility.await().pollInSameThread().atMost(Duration.ofMinutes(1)).until(() -> !stuck.poll(
+                            Duration.ofMillis(100))
+                    .isEmpty());
             String server = "--bootstrap-server=" + cluster.bootstrapServers();
             String schemas = "--schema-registry=http://127.0.0.1:"
                     + registry.getAddress().getPort();
@@ -62,7 +84,8 @@ class ConsoleRecordsBrowserTest {
                     .redirectOutput(ProcessBuilder.Redirect.PIPE)
                     .start();
             try (BufferedReader out = console.inputReader(UTF_8)) {
-                ConsoleBrowserTest.browse("records", out.readLine(), node -> {});
+                ConsoleBrowserTest.browse("records", out.readLine(), partition -> live.send(deadLetter(partition))
+                        .join());
             } finally {
                 console.destroyForcibly().waitFor();
             }
@@ -77,6 +100,8 @@ class ConsoleRecordsBrowserTest {
                 Producer producer = Producer.create(cluster.clientConfig())) {
             admin.createTopic("orders", 1, 1, Map.of());
             admin.createTopic("clicks", 3, 1, Map.of());
+            admin.createTopic("dead", 2, 1, Map.of());
+            producer.send(deadLetter(0)).join();
             // Every byte is ASCII. Avro doubles lengths and indexes.
             String avro = "\0\0\0\0\1" + (char) (2 * HOSTILE.length()) + HOSTILE + "\2";
             for (String value : List.of(avro, "\0\0\0\0\2\0\10K", "\0\0\0\0\3lost")) {
@@ -98,6 +123,21 @@ class ConsoleRecordsBrowserTest {
             var unused = open.send(ProducerRecord.of("orders", null, "uncommitted".getBytes(UTF_8)));
         }
         open.flush();
+    }
+
+    private static ProducerRecord deadLetter(int partition) {
+        byte[] trace = ("at frame\n".repeat(40) + "Caused by: " + HOSTILE).getBytes(UTF_8);
+        return new ProducerRecord(
+                "dead",
+                OptionalInt.of(partition),
+                OptionalLong.of(System.currentTimeMillis() - 300_000),
+                HOSTILE.getBytes(UTF_8),
+                ("<html>" + HOSTILE.repeat(1_000) + "</html>").getBytes(UTF_8),
+                List.of(
+                        new Header(
+                                "original-offset",
+                                ByteBuffer.allocate(Long.BYTES).putLong(4_711).array()),
+                        new Header(HOSTILE, trace)));
     }
 
     private static HttpServer startRegistry() throws IOException {

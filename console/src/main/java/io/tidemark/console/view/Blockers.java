@@ -49,6 +49,7 @@ final class Blockers {
         AWAY,
         UNASSIGNED,
         NO_COMMITS,
+        NO_FIRST_COMMIT,
         BEYOND_END,
         DELETED,
         UNDER_MIN_ISR
@@ -59,7 +60,7 @@ final class Blockers {
      *
      * @param commit null if the group has committed nothing
      * @param stable from the log start to the last stable offset; null if it is unknown, like the others
-     * @param lag the unread records up to the high watermark
+     * @param lag the unread records up to the high watermark; without a commit, all that are retained
      * @param lagMs the age of the oldest of them
      */
     record Standing(
@@ -147,6 +148,7 @@ final class Blockers {
             List<TransactionInfo> open = writers.getOrDefault(standing.partition, List.of());
             checkTransactions(standing, open);
             checkCommit(standing, open);
+            checkFirstCommit(standing, open);
         }
         if (group.getHasPendingOffsets()) {
             Predicate<TransactionInfo> sent =
@@ -224,6 +226,21 @@ final class Blockers {
                 && !mayWaitOnlyFor(writers, standing)) {
             Draft idle = of(Cause.NO_COMMITS, owner).at(standing.partition, committed, standing.lag);
             idle.ageMs = idle.ageMs == null ? sinceCommitMs : Math.min(idle.ageMs, sinceCommitMs);
+        }
+    }
+
+    /** Nothing says when the member got the partition, so the age of the records decides. An unknown age excuses nobody. */
+    private void checkFirstCommit(Standing standing, List<TransactionInfo> writers) {
+        GroupMember owner = owners.get(standing.partition);
+        if (standing.commit == null
+                && standing.stable != null
+                && standing.lag != null
+                && standing.lag > 0
+                && owner != null
+                && owner.getMemberEpoch() != AWAY_EPOCH
+                && (standing.lagMs == null || standing.lagMs >= IDLE_MS)
+                && !mayWaitOnlyFor(writers, standing)) {
+            of(Cause.NO_FIRST_COMMIT, owner).at(standing.partition, standing.stable.start(), standing.lag);
         }
     }
 

@@ -5,6 +5,7 @@ import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.admin.GroupLag;
+import io.tidemark.client.metadata.MonotonicClock;
 import io.tidemark.console.http.Query;
 import io.tidemark.console.source.ClusterSource;
 import io.tidemark.console.source.OffsetRange;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,6 +41,23 @@ final class GroupViews {
     /** Each costs a read of one batch, so only the smallest lags are checked for records. */
     private static final int PROBES_MAX = 500;
 
+    /** A selection by topic or an order by lag describes every group, up to these limits. */
+    private static final int EXAMINED_MAX = 1_000;
+
+    private static final long EXAMINE_MS = 10_000;
+    private static final int MEMBER_PARTITIONS_MAX = 100;
+
+    private enum Sort {
+        NAME,
+        LAG
+    }
+
+    /**
+     * A group in a list, or at the head of its page.
+     *
+     * @param withoutCommit the assigned partitions that have records and no commit. Only their reader knows where it began, so
+     *     {@code lag} counts all their records, and is then an upper bound.
+     */
     record Group(
             String id,
             String state,
@@ -48,14 +67,32 @@ final class GroupViews {
             @Nullable Long lag,
             @Nullable String type,
             @Nullable Integer inFlight,
-            @Nullable Long held) {}
+            @Nullable Long held,
+            int withoutCommit) {}
 
-    record Member(String id, String clientId, String instanceId, int partitions) {}
+    /**
+     * A page of groups.
+     *
+     * @param unexamined the groups that are left out because they were not described
+     */
+    record Listing(List<Group> items, int page, int size, int total, int unexamined) {
+        static Listing of(Page<Group> page, int unexamined) {
+            return new Listing(page.items(), page.page(), page.size(), page.total(), unexamined);
+        }
+    }
+
+    record Member(
+            String id,
+            String clientId,
+            String instanceId,
+            String host,
+            int partitions,
+            List<TopicPartition> assignment) {}
 
     record Offset(
             String topic,
             int partition,
-            long committed,
+            @Nullable Long committed,
             @Nullable OffsetRange range,
             @Nullable Long lag,
             @Nullable Long lagMs,
@@ -76,31 +113,80 @@ final class GroupViews {
         this.source = source;
     }
 
-    Page<Group> list(Query query) {
+    /** Takes {@code q}, {@code sort}, and a {@code topic} whose readers are listed with their lag in it. */
+    Listing list(Query query) {
         try (GroupAdmin groups = source.newGroupAdmin()) {
             return list(groups, query);
         }
     }
 
-    private Page<Group> list(GroupAdmin groups, Query query) {
+    private Listing list(GroupAdmin groups, Query query) {
         List<String> ids = groups.listGroups().stream()
                 .map(GroupListing::getGroupId)
                 .distinct()
                 .filter(query::matches)
                 .toList();
-        var page = Page.of(ids, query, GROUPS_PER_PAGE).map(id -> Map.entry(id, describeListed(groups, id)));
-        List<CommittedOffset> offsets = page.items().stream()
-                .flatMap(group -> committed(group.getValue()))
-                .toList();
-        Ends ends = ends(page.items().stream().map(Map.Entry::getValue).toList());
-        Map<TopicPartition, Long> recordEnds = recordEnds(groups, offsets, ends.written);
-        InFlight inFlight = InFlight.read(
-                groups, "", page.items().stream().map(Map.Entry::getValue).toList());
-        return page.map(group -> row(
-                group.getKey(),
-                group.getValue(),
-                standings(group.getValue(), ends, recordEnds, Map.of()).values(),
-                inFlight));
+        Sort sort = query.choice("sort", Sort.NAME);
+        String topic = query.text("topic");
+        Map<String, DescribeGroupResponse> described = new LinkedHashMap<>();
+        if (sort == Sort.NAME && topic.isEmpty()) {
+            Page<String> page = Page.of(ids, query, GROUPS_PER_PAGE);
+            page.items().forEach(id -> described.put(id, describeListed(groups, id)));
+            return Listing.of(new Page<>(rows(groups, described, ""), page.page(), page.size(), page.total()), 0);
+        }
+        long deadlineMs = MonotonicClock.nowMs() + EXAMINE_MS;
+        int examined = 0;
+        while (examined < Math.min(ids.size(), EXAMINED_MAX) && MonotonicClock.nowMs() < deadlineMs) {
+            String id = ids.get(examined++);
+            DescribeGroupResponse group = describeListed(groups, id);
+            if (topic.isEmpty()) {
+                described.put(id, group);
+            } else if (reads(group, topic)) {
+                described.put(id, within(group, topic));
+            }
+        }
+        List<Group> rows = new ArrayList<>(rows(groups, described, topic));
+        if (sort == Sort.LAG) {
+            rows.sort(Comparator.comparing(Group::lag, Comparator.nullsLast(Comparator.reverseOrder())));
+        }
+        return Listing.of(Page.of(rows, query, GROUPS_PER_PAGE), ids.size() - examined);
+    }
+
+    private static boolean reads(DescribeGroupResponse group, String topic) {
+        return partitionsOf(group).anyMatch(partition -> partition.topic().equals(topic))
+                || group.getMembersList().stream()
+                        .anyMatch(member -> member.getTopicsList().contains(topic));
+    }
+
+    /** The group without its offsets and assignments in other topics. */
+    private static DescribeGroupResponse within(DescribeGroupResponse group, String topic) {
+        DescribeGroupResponse.Builder part = group.toBuilder().clearOffsets().clearMembers();
+        committed(group).filter(offset -> offset.getTopic().equals(topic)).forEach(part::addOffsets);
+        for (GroupMember member : group.getMembersList()) {
+            GroupMember.Builder reader = part.addMembersBuilder();
+            member.getAssignmentList().stream()
+                    .filter(each -> each.getTopic().equals(topic))
+                    .forEach(reader::addAssignment);
+        }
+        return part.build();
+    }
+
+    private List<Group> rows(GroupAdmin groups, Map<String, DescribeGroupResponse> described, String topic) {
+        List<DescribeGroupResponse> all = List.copyOf(described.values());
+        Ends ends = ends(all);
+        Map<TopicPartition, Long> recordEnds =
+                recordEnds(groups, all.stream().flatMap(GroupViews::positions).toList(), ends.written);
+        InFlight inFlight = InFlight.read(groups, "", all);
+        List<Group> rows = new ArrayList<>();
+        described.forEach((id, group) -> rows.add(row(
+                id,
+                group,
+                standings(group, ends, recordEnds, Map.of()).values(),
+                inFlight.of(
+                        id,
+                        group,
+                        partition -> topic.isEmpty() || partition.topic().equals(topic)))));
+        return rows;
     }
 
     Detail detail(Query query) {
@@ -113,38 +199,37 @@ final class GroupViews {
         String id = query.required("name");
         DescribeGroupResponse group = groups.describeGroup(id);
         Ends ends = ends(List.of(group));
-        Page<CommittedOffset> page = Page.of(
-                committed(group)
-                        .sorted(Comparator.comparing(GroupViews::partitionOf))
-                        .toList(),
-                query);
+        Page<TopicPartition> page =
+                Page.of(partitionsOf(group).distinct().sorted().toList(), query);
         Map<TopicPartition, GroupLag> lags = lags(
                 groups,
-                page.items().stream()
-                        .filter(offset -> ends.written.containsKey(partitionOf(offset)))
+                positions(group)
+                        .filter(offset -> page.items().contains(partitionOf(offset))
+                                && ends.written.containsKey(partitionOf(offset)))
                         .toList());
-        List<CommittedOffset> others = committed(group)
+        List<CommittedOffset> others = positions(group)
                 .filter(offset -> !lags.containsKey(partitionOf(offset)))
                 .toList();
         Map<TopicPartition, Standing> standings =
                 standings(group, ends, recordEnds(groups, others, ends.written), lags);
         InFlight inFlight = InFlight.read(groups, id, List.of(group));
         return new Detail(
-                row(id, group, standings.values(), inFlight),
+                row(id, group, standings.values(), inFlight.of(id, group, any -> true)),
                 group.getMembersList().stream()
                         .limit(MEMBERS_MAX)
                         .map(GroupViews::member)
                         .toList(),
-                page.map(offset -> {
-                    Standing standing = Objects.requireNonNull(standings.get(partitionOf(offset)));
+                page.map(partition -> {
+                    Standing standing = Objects.requireNonNull(standings.get(partition));
+                    CommittedOffset commit = standing.commit();
                     return new Offset(
-                            offset.getTopic(),
-                            offset.getPartition(),
-                            offset.getOffset(),
+                            partition.topic(),
+                            partition.partition(),
+                            commit == null ? null : commit.getOffset(),
                             standing.stable(),
                             standing.lag(),
                             standing.lagMs(),
-                            inFlight.of(id, group, partitionOf(offset)::equals),
+                            inFlight.of(id, group, partition::equals),
                             standing.highWatermark(),
                             standing.held());
                 }),
@@ -185,6 +270,20 @@ final class GroupViews {
                 group.getMembersList().stream().flatMap(member -> Blockers.partitionsOf(member.getAssignmentList())));
     }
 
+    /** Where each lag starts: at the commit, or without one at the log start. A share group's members commit nothing. */
+    private static Stream<CommittedOffset> positions(DescribeGroupResponse group) {
+        Map<TopicPartition, CommittedOffset> positions = new TreeMap<>();
+        committed(group).forEach(offset -> positions.put(partitionOf(offset), offset));
+        if (!InFlight.isShare(group)) {
+            partitionsOf(group)
+                    .forEach(each -> positions.computeIfAbsent(each, partition -> CommittedOffset.newBuilder()
+                            .setTopic(partition.topic())
+                            .setPartition(partition.partition())
+                            .build()));
+        }
+        return positions.values().stream();
+    }
+
     private static Map<TopicPartition, Standing> standings(
             DescribeGroupResponse group,
             Ends ends,
@@ -192,16 +291,19 @@ final class GroupViews {
             Map<TopicPartition, GroupLag> lags) {
         Map<TopicPartition, CommittedOffset> commits = new HashMap<>();
         committed(group).forEach(offset -> commits.put(partitionOf(offset), offset));
+        Map<TopicPartition, CommittedOffset> positions = new HashMap<>();
+        positions(group).forEach(offset -> positions.put(partitionOf(offset), offset));
         Map<TopicPartition, Standing> standings = new TreeMap<>();
         partitionsOf(group).forEach(partition -> {
             CommittedOffset commit = commits.get(partition);
             OffsetRange stable = ends.stable.get(partition);
             OffsetRange written = ends.written.get(partition);
             GroupLag read = lags.get(partition);
-            Long lag = commit == null ? null : lag(commit, ends.written);
+            CommittedOffset position = positions.get(partition);
+            Long lag = position == null ? null : lag(position, ends.written);
             if ((read != null && read.records() == 0)
-                    || (commit != null
-                            && commit.getOffset() >= recordEnds.getOrDefault(partition, Long.MAX_VALUE)
+                    || (position != null
+                            && position.getOffset() >= recordEnds.getOrDefault(partition, Long.MAX_VALUE)
                             && lag != null)) {
                 // Only transaction markers and aborted records are left.
                 lag = 0L;
@@ -273,25 +375,28 @@ final class GroupViews {
     }
 
     private static Group row(
-            String id, DescribeGroupResponse group, Collection<Standing> standings, InFlight inFlight) {
+            String id, DescribeGroupResponse group, Collection<Standing> standings, @Nullable Integer inFlight) {
         if (group.getError() != ErrorCode.ERROR_CODE_UNSPECIFIED) {
             return new Group(
-                    id, Values.label(group.getError(), "ERROR_CODE_", ""), null, null, null, null, null, null, null);
+                    id, Values.label(group.getError(), "ERROR_CODE_", ""), null, null, null, null, null, null, null, 0);
         }
-        int partitions = (int) committed(group).count();
         return new Group(
                 id,
                 Values.label(group.getState(), "GROUP_STATE_", "unknown"),
                 group.getCoordinator().getLeaderId(),
                 group.getMembersCount(),
-                partitions,
+                standings.size(),
                 sum(standings.stream()
-                        .filter(standing -> standing.commit() != null)
+                        .filter(standing -> standing.commit() != null || !InFlight.isShare(group))
                         .map(Standing::lag)
                         .toList()),
                 InFlight.isShare(group) ? "share" : "consumer",
-                inFlight.of(id, group, any -> true),
-                sum(standings.stream().map(Standing::held).toList()));
+                inFlight,
+                sum(standings.stream().map(Standing::held).toList()),
+                (int) standings.stream()
+                        .filter(standing ->
+                                standing.commit() == null && Objects.requireNonNullElse(standing.lag(), 0L) > 0)
+                        .count());
     }
 
     /** Null if there is no part, or one is unknown. */
@@ -309,9 +414,14 @@ final class GroupViews {
                 member.getMemberId(),
                 member.getClientId(),
                 member.getInstanceId(),
+                member.getClientHost().replaceFirst("^/", ""),
                 member.getAssignmentList().stream()
                         .mapToInt(topic -> topic.getPartitionsCount())
-                        .sum());
+                        .sum(),
+                Blockers.partitionsOf(member.getAssignmentList())
+                        .sorted()
+                        .limit(MEMBER_PARTITIONS_MAX)
+                        .toList());
     }
 
     private static @Nullable Long lag(CommittedOffset offset, Map<TopicPartition, OffsetRange> ranges) {

@@ -119,6 +119,19 @@ class BlockersTest {
     }
 
     @Test
+    void aMemberThatHasNeverCommittedIsNamedOnceRecordsHaveWaitedForIt() {
+        OffsetRange log = new OffsetRange(2, 7);
+
+        assertThat(find(new Standing(PARTITION, null, log, 7L, 5L, Blockers.IDLE_MS)))
+                .containsExactly("NO_FIRST_COMMIT m1 5");
+        assertThat(find(new Standing(PARTITION, null, log, 7L, 5L, null))).containsExactly("NO_FIRST_COMMIT m1 5");
+        assertThat(find(new Standing(PARTITION, null, log, 7L, 5L, 1L))).isEmpty();
+        assertThat(find(new Standing(PARTITION, null, log, 7L, 0L, null))).isEmpty();
+        assertThat(find(new Standing(PARTITION, null, new OffsetRange(2, 2), 7L, 5L, Blockers.IDLE_MS), PAYMENTS))
+                .containsExactly("TRANSACTION payments 5");
+    }
+
+    @Test
     void unreadRecordsWithoutAReaderAreReported() {
         member.setAssignment(0, ORDERS.toBuilder().setTopic("other"));
         assertThat(find(at(5, 7, 7, 0))).containsExactly("UNASSIGNED  2");

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.tidemark.client.Header;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.GroupAdmin;
+import io.tidemark.client.consumer.GroupConsumer;
 import io.tidemark.client.consumer.OffsetAndMetadata;
+import io.tidemark.client.consumer.RebalanceListener;
 import io.tidemark.client.internal.RetractionClient;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.producer.Producer;
@@ -28,8 +31,11 @@ import java.io.UncheckedIOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -74,7 +80,8 @@ class ConsoleTest {
     @Test
     void everyRouteResponds() {
         for (String route : Routes.of(ADMIN.source).keySet()) {
-            assertThat(ADMIN.get(route + "?name=" + (route.equals("group") ? "billing" : "orders")))
+            assertThat(ADMIN.get(
+                            route + "?partition=0&offset=0&name=" + (route.equals("group") ? "billing" : "orders")))
                     .as(route)
                     .startsWith("200");
         }
@@ -228,6 +235,128 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("ci")
+    void aMemberThatIsStuckBeforeItsFirstCommitIsShownAndNamed() {
+        try (GroupConsumer stuck = GroupConsumer.create(CLUSTER.clientConfig()
+                .with("group.id", "starter")
+                .with("auto.offset.reset", "earliest")
+                .with("enable.auto.commit", "false"))) {
+            stuck.subscribe(List.of("orders"), RebalanceListener.NONE);
+            Awaitility.await().pollInSameThread().atMost(Duration.ofMinutes(1)).until(() -> !stuck.poll(
+                            Duration.ofMillis(100))
+                    .isEmpty());
+            assertThat(ADMIN.get("groups?q=starter"))
+                    .contains("\"partitions\":2,\"lag\":\"240\"", "\"withoutCommit\":2");
+
+            stuck.commitSync(Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(RECORDS)));
+            assertThat(ADMIN.get("group?name=starter"))
+                    .contains(
+                            "\"withoutCommit\":1",
+                            "\"partition\":1,\"range\":{\"start\":\"0\",\"end\":\"120\"},\"lag\":\"120\"",
+                            "\"assignment\":[{\"topic\":\"orders\",\"partition\":0},",
+                            "NO_FIRST_COMMIT");
+        }
+    }
+
+    @Test
+    @Tag("ci")
+    void groupsAreSortedByLagAcrossPagesAndSelectedByTopic() {
+        TopicPartition salaries = new TopicPartition("salaries", 0);
+        try (GroupAdmin groups = ADMIN.source.newGroupAdmin()) {
+            for (int i = 10; i <= 31; i++) {
+                groups.alterGroupOffsets(
+                        "team-" + i, Map.of(new TopicPartition("orders", 1), new OffsetAndMetadata(RECORDS - i)));
+            }
+            groups.alterGroupOffsets("team-17", Map.of(salaries, new OffsetAndMetadata(0)));
+        }
+
+        assertThat(ADMIN.get("groups?q=team&sort=lag"))
+                .startsWith("200 {\"items\":[{\"id\":\"team-31\"")
+                .doesNotContain("team-11");
+        assertThat(ADMIN.get("groups?topic=salaries"))
+                .contains("team-17", "\"partitions\":1,\"lag\":\"0\"", "\"total\":1,\"unexamined\":0");
+    }
+
+    @Test
+    @Tag("ci")
+    void oneRecordIsShownAndDownloadedWhole() {
+        ADMIN.source.admin().createTopic("dead", 1, 1, Map.of());
+        byte[] trace = ("at frame\n".repeat(5_000) + "Caused by").getBytes(StandardCharsets.UTF_8);
+        try (Producer producer = Producer.create(CLUSTER.clientConfig())) {
+            List<Header> headers = Collections.nCopies(21, new Header("trace", trace));
+            producer.send(new ProducerRecord("dead", OptionalInt.of(0), OptionalLong.empty(), null, trace, headers))
+                    .join();
+        }
+
+        assertThat(ADMIN.get("records?name=dead")).doesNotContain("Caused by");
+        assertThat(ADMIN.get("record?name=dead&offset=0").split("Caused by", -1))
+                .hasSize(23);
+        assertThat(ADMIN.get("download?name=dead&offset=0"))
+                .contains(Base64.getEncoder().encodeToString(trace))
+                .doesNotContain("keyBase64");
+        assertThat(ADMIN.get("record?name=dead&offset=1")).startsWith("404");
+        assertThat(ADMIN.get("record?name=orders&offset=1")).startsWith("400");
+    }
+
+    @Test
+    @Tag("ci")
+    void theNewestAndOldestRecordsOfAWideTopicAreFoundInAnyPartition() {
+        int partitions = 54;
+        ADMIN.source.admin().createTopic("wide", partitions, 1, Map.of());
+        try (TransactionalProducer producer = TransactionalProducer.create(
+                CLUSTER.clientConfig().with("transactional.id", "wide").with("transaction.timeout.ms", "10m"))) {
+            producer.begin();
+            for (int i = 0; i < partitions; i++) {
+                // The last two partitions have the newest and the oldest record.
+                long timeMs = START_MS + (i + 1) % partitions;
+                var unused = producer.send(new ProducerRecord(
+                        "wide", OptionalInt.of(i), OptionalLong.of(timeMs), null, new byte[1], List.of()));
+            }
+            producer.commit();
+            producer.begin();
+            producer.send(new ProducerRecord(
+                            "wide", OptionalInt.of(52), OptionalLong.empty(), null, new byte[1], List.of()))
+                    .join();
+            producer.abort();
+        }
+
+        Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+            String newest = ADMIN.get("records?name=wide");
+            assertThat(newest).contains("\"gaps\":[],\"held\":\"0\"");
+            assertThat(numbers(newest, "\"partition\":(\\d+)"))
+                    .hasSize(50)
+                    .startsWith(52, 51)
+                    .endsWith(3);
+            assertThat(numbers(ADMIN.get("records?name=wide&from=oldest"), "\"partition\":(\\d+)"))
+                    .hasSize(50)
+                    .startsWith(53, 0, 1);
+        });
+    }
+
+    @Test
+    @Tag("ci")
+    void aTailReturnsEachNewRecordOnceAndCountsWhatItSkips() {
+        ADMIN.source.admin().createTopic("live", 2, 1, Map.of());
+        try (Producer producer = Producer.create(CLUSTER.clientConfig())) {
+            ProducerRecord record =
+                    new ProducerRecord("live", OptionalInt.of(1), OptionalLong.empty(), null, new byte[1], List.of());
+            producer.send(record).join();
+            assertThat(ADMIN.get("tail?name=live")).contains("\"items\":[],\"cursor\":\"0-0.1-1\"");
+
+            producer.send(record).join();
+            assertThat(ADMIN.get("tail?name=live&cursor=0-0.1-1"))
+                    .containsOnlyOnce("\"offset\"")
+                    .contains("\"cursor\":\"0-0.1-2\",\"skipped\":\"0\"");
+
+            for (int i = 0; i < 60; i++) {
+                var unused = producer.send(record);
+            }
+        }
+        assertThat(ADMIN.get("tail?name=live&cursor=0-0.1-2")).contains("\"offset\":\"61\"", "\"skipped\":\"10\"");
+        assertThat(ADMIN.get("tail?name=live&cursor=x")).startsWith("400");
+    }
+
+    @Test
     void showsOnlyWhatTheCallerMaySee() {
         ADMIN.source
                 .admin()
@@ -247,6 +376,9 @@ class ConsoleTest {
             for (String route : List.of(
                     "records?name=orders",
                     "search?name=orders",
+                    "record?name=orders&partition=0&offset=0",
+                    "download?name=orders&partition=0&offset=0",
+                    "tail?name=orders&cursor=0-0",
                     "configs?name=orders",
                     "topic?name=salaries",
                     "group?name=billing",
@@ -266,7 +398,11 @@ class ConsoleTest {
     private static List<Integer> offsets(String query) {
         String response = ADMIN.get("records?name=orders&" + query);
         assertThat(response).contains("\"gaps\":[]");
-        return Pattern.compile("\"offset\":\"(\\d+)\"")
+        return numbers(response, "\"offset\":\"(\\d+)\"");
+    }
+
+    private static List<Integer> numbers(String response, String pattern) {
+        return Pattern.compile(pattern)
                 .matcher(response)
                 .results()
                 .map(match -> Integer.parseInt(match.group(1)))
