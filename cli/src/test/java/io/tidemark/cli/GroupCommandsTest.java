@@ -38,6 +38,7 @@ class GroupCommandsTest {
     private static final int PARTITIONS = 4;
 
     private String bootstrap = "";
+    private String lastErr = "";
 
     @Test
     void membersShareATopicAndCommandsSeeAndSetWhatTheyCommit() throws Exception {
@@ -93,6 +94,13 @@ class GroupCommandsTest {
                 return read.size() == 40;
             });
             assertThat(run(0, "group", "list", "--lag")).containsPattern("billing +stable +1 +consumer +- ");
+            assertThat(run(0, "group", "describe", "billing")).containsPattern("orders-3 +- +10 +- +- ");
+            assertThat(lastErr).contains("no commit in 4 of its assigned partitions, where up to 40 records");
+            assertThat(JsonParser.parseString(run(0, "group", "describe", "billing", "-o", "json"))
+                            .getAsJsonObject()
+                            .getAsJsonArray("partitionsWithoutCommit"))
+                    .hasSize(PARTITIONS)
+                    .allSatisfy(each -> assertThat(each.toString()).contains("\"end\":10,\"lagMax\":10"));
             second.subscribe(Pattern.compile("ord.*"), RebalanceListener.NONE);
             await("they share the topic", () -> {
                 take(first, read);
@@ -160,7 +168,8 @@ class GroupCommandsTest {
         int actual = TidemarkCommand.commandLine(
                         new Session(new Terminal(out, err, false, false), new NetworkClients()))
                 .execute(all.toArray(String[]::new));
-        assertThat(actual).as(err.toString(StandardCharsets.UTF_8)).isEqualTo(exitCode);
+        lastErr = err.toString(StandardCharsets.UTF_8);
+        assertThat(actual).as(lastErr).isEqualTo(exitCode);
         return out.toString(StandardCharsets.UTF_8);
     }
 

@@ -7,12 +7,14 @@ import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Printable;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Table;
+import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.admin.GroupLag;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.GroupMember;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -49,14 +51,50 @@ final class GroupDescribe implements Callable<Integer> {
             ShareActivity shares = GroupText.isShare(group.getProtocol())
                     ? ShareActivity.read(admin, groupId, session.terminal())
                     : null;
+            Map<TopicPartition, GroupLag> unstarted = shares == null ? withoutCommit(admin, group, lags) : Map.of();
             if (output.isJson()) {
-                session.terminal().json(json(group, lags, shares));
+                session.terminal().json(json(group, lags, unstarted, shares));
             } else {
                 printSummary(group);
-                (shares == null ? table(group, lags) : shares.table(group, lags)).print(session.terminal());
+                (shares == null ? table(group, lags, unstarted) : shares.table(group, lags)).print(session.terminal());
+                warnOfRecords(unstarted);
             }
         }
         return ExitCode.OK;
+    }
+
+    /** The lag from the log start of the assigned partitions that have no commit. Their reader may have begun later. */
+    private Map<TopicPartition, GroupLag> withoutCommit(
+            GroupAdmin admin, DescribeGroupResponse group, Map<TopicPartition, GroupLag> committed) {
+        DescribeGroupResponse.Builder starts = DescribeGroupResponse.newBuilder();
+        group.getMembersList().stream()
+                .flatMap(member -> member.getAssignmentList().stream())
+                .flatMap(topic ->
+                        topic.getPartitionsList().stream().map(number -> new TopicPartition(topic.getTopic(), number)))
+                .filter(partition -> !committed.containsKey(partition))
+                .sorted()
+                .forEach(partition ->
+                        starts.addOffsetsBuilder().setTopic(partition.topic()).setPartition(partition.partition()));
+        try {
+            return starts.getOffsetsCount() == 0 ? Map.of() : admin.lag(starts.build());
+        } catch (TidemarkException e) {
+            session.terminal().warn("the ends of the partitions without a commit are unknown: " + e.getMessage());
+            return Map.of();
+        }
+    }
+
+    private void warnOfRecords(Map<TopicPartition, GroupLag> unstarted) {
+        long partitions =
+                unstarted.values().stream().filter(lag -> lag.records() > 0).count();
+        if (partitions > 0) {
+            session.terminal()
+                    .warn(
+                            "the group has no commit in " + partitions + " of its assigned partitions, where up to "
+                                    + unstarted.values().stream()
+                                            .mapToLong(GroupLag::records)
+                                            .sum()
+                                    + " records are unread; if this lasts, check whether the reader is failing on its first record");
+        }
     }
 
     private void printSummary(DescribeGroupResponse group) {
@@ -69,7 +107,8 @@ final class GroupDescribe implements Callable<Integer> {
                         + (group.getProtocol().equals("classic") ? ", classic Kafka protocol" : ""));
     }
 
-    private static Table table(DescribeGroupResponse group, Map<TopicPartition, GroupLag> lags) {
+    private static Table table(
+            DescribeGroupResponse group, Map<TopicPartition, GroupLag> lags, Map<TopicPartition, GroupLag> unstarted) {
         Map<String, GroupMember> readers = GroupText.readers(group);
         Table table = new Table("PARTITION", "COMMITTED", "END", "LAG", "LAG-SECONDS", "READER");
         lags.forEach((partition, lag) -> {
@@ -82,12 +121,18 @@ final class GroupDescribe implements Callable<Integer> {
                     GroupText.seconds(lag.lagMs()),
                     reader == null ? "-" : GroupText.name(reader));
         });
-        readers.forEach((partition, reader) -> table.row(partition, "-", "-", "-", "-", GroupText.name(reader)));
+        Map<String, String> ends = new HashMap<>();
+        unstarted.forEach((partition, lag) -> ends.put(partition.toString(), String.valueOf(lag.endOffset())));
+        readers.forEach((partition, reader) ->
+                table.row(partition, "-", ends.getOrDefault(partition, "-"), "-", "-", GroupText.name(reader)));
         return table;
     }
 
     private GroupJson json(
-            DescribeGroupResponse group, Map<TopicPartition, GroupLag> lags, @Nullable ShareActivity shares) {
+            DescribeGroupResponse group,
+            Map<TopicPartition, GroupLag> lags,
+            Map<TopicPartition, GroupLag> unstarted,
+            @Nullable ShareActivity shares) {
         List<MemberJson> members = group.getMembersList().stream()
                 .map(member -> new MemberJson(
                         member.getMemberId(), member.getInstanceId(), member.getClientId(), member.getMemberEpoch()))
@@ -106,6 +151,15 @@ final class GroupDescribe implements Callable<Integer> {
                     reader == null || shares != null ? null : reader.getMemberId(),
                     shares == null ? null : shares.inFlight(partition)));
         });
+        List<UnstartedJson> withoutCommit = new ArrayList<>();
+        unstarted.forEach((partition, lag) -> withoutCommit.add(new UnstartedJson(
+                partition.topic(),
+                partition.partition(),
+                lag.logStartOffset(),
+                lag.endOffset(),
+                lag.records(),
+                readers.getOrDefault(partition.toString(), GroupMember.getDefaultInstance())
+                        .getMemberId())));
         return new GroupJson(
                 groupId,
                 GroupText.state(group.getState()),
@@ -114,7 +168,8 @@ final class GroupDescribe implements Callable<Integer> {
                 members,
                 partitions,
                 group.getProtocol(),
-                GroupText.type(group.getProtocol()));
+                GroupText.type(group.getProtocol()),
+                withoutCommit);
     }
 
     private record GroupJson(
@@ -125,7 +180,10 @@ final class GroupDescribe implements Callable<Integer> {
             List<MemberJson> members,
             List<LagJson> partitions,
             String protocol,
-            String type) {}
+            String type,
+            List<UnstartedJson> partitionsWithoutCommit) {}
+
+    private record UnstartedJson(String topic, int partition, long start, long end, long lagMax, String reader) {}
 
     private record MemberJson(String id, String instance, String client, int epoch) {}
 
