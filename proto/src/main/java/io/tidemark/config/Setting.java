@@ -36,6 +36,9 @@ public record Setting<T>(String name, @Nullable String defaultText, ValueType<T>
             return type.parser().apply(canonical);
         } catch (IllegalArgumentException e) {
             String reason = String.valueOf(e.getMessage()).replace(", not \"" + canonical + "\"", "");
+            if (name.endsWith(".jaas.config")) {
+                throw new IllegalArgumentException(name + " is invalid: " + reason, e);
+            }
             throw new IllegalArgumentException(
                     name + "=" + shown(withoutLogin(input)) + " is invalid: " + shown(withoutLogin(reason))
                             + syntaxHint(input),

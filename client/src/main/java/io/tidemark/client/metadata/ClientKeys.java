@@ -365,7 +365,9 @@ public final class ClientKeys {
                 "use sasl.oauthbearer.token.file or ClientConfig.withTokenSupplier",
                 "sasl.login.",
                 "sasl.oauthbearer.token.endpoint.url");
-        SETTINGS.hint("Kerberos is not supported", "sasl.kerberos.");
+        SETTINGS.hint(
+                "Kerberos works only over Kafka's protocol; use a certificate, a password or a token",
+                "sasl.kerberos.");
     }
 
     private ClientKeys() {}

@@ -12,13 +12,14 @@ import java.util.SortedMap;
 
 /** Reads client settings from a {@code .properties} file, which may spell credentials as Kafka's Java clients do. */
 public final class ClientProperties {
-    private static final List<ConfigKey<String>> PATHS = List.of(
-            ClientKeys.SSL_CA,
-            ClientKeys.SSL_CERTIFICATE,
-            ClientKeys.SSL_KEY,
-            ClientKeys.SSL_CRL,
-            ClientKeys.SASL_PASSWORD_FILE,
-            ClientKeys.SASL_TOKEN_FILE);
+    private static final List<String> PATHS = List.of(
+            ClientKeys.SSL_CA.name(),
+            ClientKeys.SSL_CERTIFICATE.name(),
+            ClientKeys.SSL_KEY.name(),
+            ClientKeys.SSL_CRL.name(),
+            ClientKeys.SASL_PASSWORD_FILE.name(),
+            ClientKeys.SASL_TOKEN_FILE.name(),
+            KafkaCredentials.KEYTAB);
 
     /** Kafka's settings that have the looks of a stray secret: no dot, or often no value. */
     private static final List<String> NO_SECRETS =
@@ -42,11 +43,11 @@ public final class ClientProperties {
             throw new IOException(
                     file + " has a line that is not a known SETTING=VALUE; keep each value on the line of its setting");
         }
-        for (ConfigKey<String> key : PATHS) {
+        for (String key : PATHS) {
             try {
-                settings.computeIfPresent(key.name(), (name, value) -> resolve(file, value));
+                settings.computeIfPresent(key, (name, value) -> resolve(file, value));
             } catch (InvalidPathException e) {
-                throw new IOException(file + ": " + key.name() + " is not a valid path", e);
+                throw new IOException(file + ": " + key + " is not a valid path", e);
             }
         }
         return settings;

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.metadata;
 
-import java.io.IOException;
-import java.io.StreamTokenizer;
-import java.io.StringReader;
-import java.util.HashMap;
+import io.tidemark.text.internal.JaasEntry;
+import io.tidemark.text.internal.KeytabEntry;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Translates the security settings of a {@code client.properties} file for Kafka's Java tools into ours. */
 final class KafkaCredentials {
+    static final String KEYTAB = "sasl.kerberos.keytab";
+
     private static final String JAAS = "sasl.jaas.config";
     private static final Set<String> PASSWORD_MODULES = Set.of(
             "org.apache.kafka.common.security.plain.PlainLoginModule",
@@ -24,59 +24,50 @@ final class KafkaCredentials {
 
     /** Throws {@link IllegalArgumentException} with a message that quotes no value. */
     static void translate(Map<String, String> settings) {
-        put(settings, ClientKeys.SSL_CA, "ssl.truststore.location", settings.remove("ssl.truststore.location"));
-        put(settings, ClientKeys.SSL_CERTIFICATE, "ssl.keystore.location", settings.remove("ssl.keystore.location"));
+        put(settings, ClientKeys.SSL_CA.name(), "ssl.truststore.location", settings.remove("ssl.truststore.location"));
+        put(
+                settings,
+                ClientKeys.SSL_CERTIFICATE.name(),
+                "ssl.keystore.location",
+                settings.remove("ssl.keystore.location"));
         IMPLIED.forEach(settings::remove);
         // A list without TLS 1.2 is a restriction that the client would not apply, so it remains and is refused.
         settings.computeIfPresent("ssl.enabled.protocols", (name, list) -> list.contains("TLSv1.2") ? null : list);
         String jaas = settings.remove(JAAS);
-        if (jaas != null && !jaas.isBlank()) {
-            Map<String, String> options = loginOptions(jaas);
+        if (jaas != null && jaas.strip().startsWith(KeytabEntry.MODULE)) {
+            translateKeytab(settings, jaas);
+        } else if (jaas != null && !jaas.isBlank()) {
+            Map<String, String> options = JaasEntry.parse(jaas)
+                    .filter(entry -> PASSWORD_MODULES.contains(entry.module()))
+                    .map(JaasEntry::options)
+                    .orElse(Map.of());
             require(options.keySet().equals(Set.of("username", "password")));
-            put(settings, ClientKeys.SASL_USERNAME, JAAS, options.get("username"));
-            put(settings, ClientKeys.SASL_PASSWORD, JAAS, options.get("password"));
+            put(settings, ClientKeys.SASL_USERNAME.name(), JAAS, options.get("username"));
+            put(settings, ClientKeys.SASL_PASSWORD.name(), JAAS, options.get("password"));
         }
     }
 
-    private static void put(
-            Map<String, String> settings, ConfigKey<String> key, String origin, @Nullable String value) {
+    private static void put(Map<String, String> settings, String key, String origin, @Nullable String value) {
         if (value == null || value.isEmpty()) {
             return;
         }
-        String previous = settings.put(key.name(), value);
+        String previous = settings.put(key, value);
         if (previous != null && !previous.equals(value)) {
-            throw new IllegalArgumentException(origin + " and " + key.name() + " contradict each other; keep one");
+            throw new IllegalArgumentException(origin + " and " + key + " contradict each other; keep one");
         }
     }
 
-    /** Quotes and escapes follow {@link StreamTokenizer}, as in every JAAS configuration. */
-    private static Map<String, String> loginOptions(String jaas) {
-        StreamTokenizer tokens = new StreamTokenizer(new StringReader(jaas));
-        tokens.wordChars('_', '_');
-        tokens.wordChars('$', '$');
-        require(PASSWORD_MODULES.contains(word(tokens, next(tokens))));
-        word(tokens, next(tokens));
-        Map<String, String> options = new HashMap<>();
-        for (int type = next(tokens); type != ';'; type = next(tokens)) {
-            String name = word(tokens, type);
-            require(next(tokens) == '=');
-            options.put(name, word(tokens, next(tokens)));
-        }
-        require(next(tokens) == StreamTokenizer.TT_EOF);
-        return options;
-    }
-
-    private static int next(StreamTokenizer tokens) {
+    /** Only a mirror's Kafka source accepts the result. The names are librdkafka's. */
+    private static void translateKeytab(Map<String, String> settings, String jaas) {
+        KeytabEntry entry;
         try {
-            return tokens.nextToken();
-        } catch (IOException e) {
-            throw new IllegalStateException("reading a string cannot fail", e);
+            entry = KeytabEntry.parse(jaas);
+        } catch (IllegalArgumentException invalid) {
+            throw new IllegalArgumentException(JAAS + " " + invalid.getMessage(), invalid);
         }
-    }
-
-    private static String word(StreamTokenizer tokens, int type) {
-        require(type == StreamTokenizer.TT_WORD || type == '"' || type == '\'');
-        return tokens.sval;
+        put(settings, "sasl.kerberos.principal", JAAS, entry.principal());
+        put(settings, KEYTAB, JAAS, entry.keytab());
+        put(settings, "sasl.kerberos.service.name", JAAS, entry.serviceName());
     }
 
     private static void require(boolean condition) {

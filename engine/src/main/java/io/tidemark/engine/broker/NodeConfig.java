@@ -154,6 +154,7 @@ public final class NodeConfig {
             ListenerOverrides.check(values.explicit(), listener);
         }
         ConfigKey.LISTENER_ROLES.check(values);
+        ConfigKey.LOGIN.kerberos.check(values);
         require(
                 2 * heartbeatIntervalMs() <= sessionTimeoutMs(),
                 "broker.heartbeat.interval.ms must be at most half of broker.session.timeout.ms");

@@ -4,6 +4,7 @@ package io.tidemark.engine.broker;
 import io.tidemark.engine.broker.internal.config.ConfigKey;
 import io.tidemark.engine.broker.internal.config.ListenerConfig;
 import io.tidemark.engine.broker.internal.config.SecurityProtocol;
+import io.tidemark.engine.security.internal.kerberos.KerberosService;
 import io.tidemark.engine.security.login.Authenticator;
 import io.tidemark.engine.security.login.LoginSettings;
 import io.tidemark.engine.transport.connection.ClientListener;
@@ -27,12 +28,15 @@ final class NodeListeners {
     private final Map<String, Secured> secured = new HashMap<>();
 
     private final @Nullable SecurityProtocol nodeProtocol;
+    private final @Nullable KerberosService nodeKerberos;
 
     private record Secured(ListenerConfig config, NodeTls tls) {}
 
     /** Loads the listeners' certificates. */
     NodeListeners(NodeConfig config, @Nullable NodeTls tls) throws StartupException {
         nodeProtocol = ConfigKey.LISTENER_ROLES.nodeProtocol(config.values());
+        nodeKerberos =
+                ConfigKey.LISTENER_ROLES.ofNodes(config.values()).logins().kerberos();
         for (ListenerConfig listener : ConfigKey.LISTENER_ROLES.named(config.values())) {
             named.add(new ClientListener(
                     listener.name(),
@@ -92,11 +96,10 @@ final class NodeListeners {
 
     /** A protocol that is stated for the nodes' listener limits the credentials of users, as on any other. */
     private Authenticator onNodePort(Authenticator node) {
-        if (nodeProtocol == SecurityProtocol.SSL) {
-            LoginSettings all = node.settings();
-            return node.with(
-                    new LoginSettings(all.required(), all.plaintextAllowed(), List.of(), all.rules(), all.tokens()));
-        }
-        return nodeProtocol != null && nodeProtocol.usesSasl() ? node.withoutUserCertificates() : node;
+        LoginSettings all = node.settings();
+        List<String> mechanisms = nodeProtocol == SecurityProtocol.SSL ? List.of() : all.mechanisms();
+        Authenticator own = node.with(new LoginSettings(
+                all.required(), all.plaintextAllowed(), mechanisms, all.rules(), all.tokens(), nodeKerberos));
+        return nodeProtocol != null && nodeProtocol.usesSasl() ? own.withoutUserCertificates() : own;
     }
 }

@@ -7,6 +7,7 @@ import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.observe.Metric;
 import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.runtime.Clock;
+import io.tidemark.engine.security.internal.kerberos.KerberosService;
 import io.tidemark.engine.security.login.Authenticator;
 import io.tidemark.engine.security.login.RecordedLogins;
 import io.tidemark.engine.security.login.StoredUsers;
@@ -31,6 +32,7 @@ final class NodeLogins {
             MeterRegistry registry,
             MemoryLimits memory)
             throws StartupException {
+        verifyKeytabs(config);
         WaitingConnections unauthenticated = new WaitingConnections(
                 Math.max(1, memory.connections() / CONNECTIONS_PER_UNAUTHENTICATED),
                 Metric.AUTHENTICATION_EVICTIONS.counter(registry)::increment);
@@ -45,6 +47,20 @@ final class NodeLogins {
             throw new StartupException(
                     "cannot load the token signing keys (" + unusable + "); correct sasl.oauthbearer.jwks.endpoint.url",
                     unusable);
+        }
+    }
+
+    private static void verifyKeytabs(NodeConfig config) throws StartupException {
+        if (!config.hasBrokerRole()) {
+            return;
+        }
+        try {
+            for (KerberosService service : ConfigKey.LOGIN.kerberos.inUse(config.values())) {
+                service.verify();
+            }
+        } catch (IOException unusable) {
+            throw new StartupException(
+                    "cannot enable Kerberos with gssapi.sasl.jaas.config: " + unusable.getMessage(), unusable);
         }
     }
 }

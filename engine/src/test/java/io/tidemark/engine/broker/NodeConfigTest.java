@@ -144,7 +144,7 @@ class NodeConfigTest {
             authorizer.mode          | audit                  | needs ssl.certificate.location
             authentication.required  | true                   | needs ssl.certificate.location
             sasl.enabled.mechanisms  | PLAIN                  | no effect without TLS
-            sasl.enabled.mechanisms  | GSSAPI                 | must list only
+            sasl.enabled.mechanisms  | DIGEST-MD5             | must list only
             sasl.oauthbearer.expected.issuer   | idp                | all or none
             sasl.oauthbearer.jwks.endpoint.url | http://idp.invalid | only for localhost
             sasl.oauthbearer.jwks.endpoint.url | https://u:secret@idp.invalid | =https://[hidden]@idp.invalid is

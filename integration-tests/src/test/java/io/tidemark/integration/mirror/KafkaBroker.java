@@ -90,6 +90,10 @@ public final class KafkaBroker implements AutoCloseable {
                 "-Dlog4j2.configurationFile=" + HOME.resolve("log4j2.yaml"),
                 "-cp",
                 HOME.resolve("lib") + "/*"));
+        String kerberos = System.getProperty("java.security.krb5.conf");
+        if (kerberos != null) {
+            command.add("-Djava.security.krb5.conf=" + kerberos);
+        }
         command.addAll(List.of(arguments));
         command.add(config.toString());
         return new ProcessBuilder(command)

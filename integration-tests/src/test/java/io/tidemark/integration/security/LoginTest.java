@@ -102,7 +102,7 @@ class LoginTest {
         }
     }
 
-    private static Errors handshake(KafkaSocket socket, int version, String mechanism) throws IOException {
+    static Errors handshake(KafkaSocket socket, int version, String mechanism) throws IOException {
         return Errors.forCode(socket.call(
                         version,
                         new SaslHandshakeRequestData().setMechanism(mechanism),
@@ -123,7 +123,7 @@ class LoginTest {
         return login(socket, "OAUTHBEARER", "n,,\1host=h\1auth=Bearer " + token + "\1\1");
     }
 
-    private static boolean isServed(KafkaSocket socket) {
+    static boolean isServed(KafkaSocket socket) {
         try {
             return !socket.call(12, new MetadataRequestData(), new MetadataResponseData())
                     .brokers()

@@ -86,7 +86,17 @@ final class FrameReader {
 
     /** Whether the size, API key and version of the next frame are known. */
     boolean readPrefix() {
-        return fill(prefix);
+        return fill(prefix.limit(prefix.capacity()));
+    }
+
+    /** Whether the size of the next frame is known. A bare SASL token has no header, and may be empty. */
+    boolean readSize() {
+        return fill(prefix.limit(Math.max(Integer.BYTES, prefix.position())));
+    }
+
+    /** How much of the next frame's content has been read with its size. */
+    int prefixedBytes() {
+        return prefix.position() - Integer.BYTES;
     }
 
     int sizeBytes() {
@@ -108,7 +118,7 @@ final class FrameReader {
             if (!reserve()) {
                 return null;
             }
-            frame = ByteBuffer.allocate(sizeBytes()).putShort(apiKey()).putShort(version());
+            frame = ByteBuffer.allocate(sizeBytes()).put(prefix.slice(Integer.BYTES, prefixedBytes()));
         }
         return fill(frame) ? frame.duplicate().flip() : null;
     }

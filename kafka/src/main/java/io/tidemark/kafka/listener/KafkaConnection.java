@@ -286,17 +286,20 @@ final class KafkaConnection extends ChannelInboundHandlerAdapter {
     }
 
     private boolean startNext() {
-        if (!frames.readPrefix() || (login != null && login.hasFailed())) {
+        boolean bareToken = login != null && login.expectsBareToken();
+        // GSSAPI has no response to its last token, so the frame behind a token may be a request.
+        boolean ready =
+                bareToken ? responses.hasRoomFor(ApiKeys.SASL_AUTHENTICATE) && frames.readSize() : frames.readPrefix();
+        if (!ready || (login != null && login.hasFailed())) {
             return false;
         }
         boolean anonymous = login != null && !login.isIdentified();
         frames.setBudgeted(!anonymous);
-        boolean bareToken = login != null && login.expectsBareToken();
         KafkaApi api = bareToken
                 ? apis.find(ApiKeys.SASL_AUTHENTICATE.id, (short) 0)
                 : apis.find(frames.apiKey(), frames.version());
         long limitBytes = limitBytes(api.key());
-        int minBytes = bareToken ? Integer.BYTES : HEADER_MIN_BYTES;
+        int minBytes = bareToken ? frames.prefixedBytes() : HEADER_MIN_BYTES;
         if (frames.sizeBytes() < minBytes || frames.sizeBytes() > limitBytes) {
             String remedy = remedy(api.key());
             throw new BadConnectionException(

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.kafka.listener;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import com.google.protobuf.ByteString;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.tidemark.engine.request.Principal;
@@ -40,7 +39,7 @@ final class KafkaLogin implements KafkaCall.ConnectionState {
     /** The parsed size of a request that may precede the login. */
     static final int OBJECTS_MAX_BYTES = 3 * FRAME_MAX_BYTES;
 
-    /** A login takes five requests at most. */
+    /** A login takes six requests at most. */
     private static final int EARLY_REQUESTS_MAX = 16;
 
     private final Authenticator authenticator;
@@ -212,7 +211,8 @@ final class KafkaLogin implements KafkaCall.ConnectionState {
     }
 
     private SaslAuthenticateResponseData onStep(KafkaCall call, SaslStep step) {
-        byte[] token = step.response().getBytes(UTF_8);
+        byte[] token =
+                Objects.requireNonNullElse(step.token(), ByteString.EMPTY).toByteArray();
         SaslAuthenticateResponseData response = new SaslAuthenticateResponseData().setAuthBytes(token);
         Session next = step.session();
         if (next != null) {
@@ -233,7 +233,7 @@ final class KafkaLogin implements KafkaCall.ConnectionState {
                         Math.max(1, Math.min(Integer.MAX_VALUE, next.expiresAtMs() - clock.wallMs())));
             }
         }
-        if (bareTokens) {
+        if (bareTokens && step.token() != null) {
             channel.writeAndFlush(Unpooled.buffer().writeInt(token.length).writeBytes(token));
         }
         return response;

@@ -172,8 +172,18 @@ final class KafkaSource implements MirrorSource, InspectedSource {
         return new KafkaInventory(this).read(groups);
     }
 
+    Admin admin() {
+        SourceTickets tickets = SourceTickets.in(config);
+        String noTicket = tickets == null ? null : tickets.renew();
+        if (noTicket != null) {
+            // The client would only report a timeout.
+            throw new SourceException(noTicket, null);
+        }
+        return client();
+    }
+
     /** Created on first use, because the client fails if no host name resolves. */
-    synchronized Admin admin() {
+    private synchronized Admin client() {
         if (closed) {
             throw new SourceException("the connection to Kafka is closed", null);
         }

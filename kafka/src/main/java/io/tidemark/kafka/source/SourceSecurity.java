@@ -26,10 +26,11 @@ record SourceSecurity(ClientConfig config, SSLContext tls) {
         Map<String, String> values = new TreeMap<>(address.settings());
         values.keySet().removeIf(name -> !ClientSecurity.isSecuritySetting(name));
         values.put(ClientKeys.BOOTSTRAP_SERVERS.name(), address.servers());
+        Map<String, Object> kerberos = SourceKerberos.extract(values);
         ClientConfig config = new ClientConfig(values);
         ClientSecurity security = new ClientSecurity(config);
         if (!security.usesTls()) {
-            return Map.of();
+            return kerberos;
         }
         try {
             Map<String, Object> settings = new TreeMap<>(Map.of(
@@ -45,6 +46,7 @@ record SourceSecurity(ClientConfig config, SSLContext tls) {
                 settings.putAll(
                         loginSettings(security.hasToken() ? "OAUTHBEARER" : config.get(ClientKeys.SASL_MECHANISM)));
             }
+            settings.putAll(kerberos);
             return settings;
         } catch (IOException e) {
             throw new IllegalArgumentException("invalid security settings: " + e.getMessage(), e);

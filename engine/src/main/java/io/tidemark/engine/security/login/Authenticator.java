@@ -3,16 +3,20 @@ package io.tidemark.engine.security.login;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.ByteString;
 import io.tidemark.engine.memory.MemoryLimits;
 import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.NamedThreads;
+import io.tidemark.engine.security.internal.kerberos.KerberosExchange;
+import io.tidemark.engine.security.internal.kerberos.TicketRate;
 import io.tidemark.security.ScramVerifiers;
 import io.tidemark.v1.ScramMechanism;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -20,13 +24,15 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import javax.security.sasl.AuthenticationException;
+import javax.security.sasl.SaslException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * A node's one source of principals. A password or token takes precedence over a certificate, and a bad one never falls back to
- * it. Only a node certificate yields a {@code Node}. Thread-safe and never blocks: one thread checks passwords and signatures.
+ * it. Only a node certificate yields a {@code Node}. Thread-safe and never blocks: one thread checks passwords, signatures and tickets.
  */
 public final class Authenticator implements AutoCloseable {
     /** The longest credential. */
@@ -43,6 +49,7 @@ public final class Authenticator implements AutoCloseable {
     private final @Nullable TokenVerifier tokens;
     private final ScheduledExecutorService worker;
     private final LoginQueue queue;
+    private final TicketRate tickets;
     private final boolean userCertificates;
 
     /** Throws if the settings name a JWKS file that is unusable. A URL is fetched in the background. */
@@ -57,6 +64,7 @@ public final class Authenticator implements AutoCloseable {
         this.worker = new ScheduledThreadPoolExecutor(
                 1, new NamedThreads("tidemark-login"), new ThreadPoolExecutor.DiscardPolicy());
         this.queue = new LoginQueue(worker, MemoryLimits.ofJvm().connections() / 2);
+        this.tickets = new TicketRate(clock::monotonicMs);
         this.tokens = settings.tokens() == null ? null : new TokenVerifier(settings.tokens(), clock, worker);
     }
 
@@ -68,6 +76,7 @@ public final class Authenticator implements AutoCloseable {
         this.clock = node.clock;
         this.worker = node.worker;
         this.queue = node.queue;
+        this.tickets = node.tickets;
         this.tokens = node.tokens;
     }
 
@@ -95,11 +104,14 @@ public final class Authenticator implements AutoCloseable {
         return users;
     }
 
-    /** The SASL mechanisms that a connection may use. Without TLS, only SCRAM keeps the credential secret. */
+    /** The SASL mechanisms that a connection may use. Without TLS, only SCRAM and Kerberos keep the credential secret. */
     public List<String> mechanisms(Peer peer) {
         return settings.mechanisms().stream()
                 .filter(name -> tokens != null || !name.equals(LoginSettings.OAUTHBEARER))
-                .filter(name -> peer.encrypted() || (settings.plaintextAllowed() && name.startsWith("SCRAM-")))
+                .filter(name -> settings.kerberos() != null || !name.equals(LoginSettings.GSSAPI))
+                .filter(name -> peer.encrypted()
+                        || (settings.plaintextAllowed()
+                                && (name.startsWith("SCRAM-") || name.equals(LoginSettings.GSSAPI))))
                 .toList();
     }
 
@@ -195,6 +207,37 @@ public final class Authenticator implements AutoCloseable {
                     return session;
                 })
                 .exceptionallyCompose(failure -> fail(peer, "", failure)));
+    }
+
+    KerberosExchange startKerberos() {
+        return new KerberosExchange(Objects.requireNonNull(settings.kerberos()), tickets);
+    }
+
+    CompletableFuture<SaslStep> ticket(Peer peer, KerberosExchange exchange, byte[] message) {
+        if (message.length > CREDENTIAL_MAX_CHARS) {
+            throw LoginException.refused("the Kerberos token is longer than " + CREDENTIAL_MAX_CHARS + " bytes");
+        }
+        // The user is unknown until the last message, so each connection takes its own turn.
+        return queue.submit(peer, peer.address(), () -> CompletableFuture.completedFuture(message)
+                .thenApply(token -> kerberosStep(exchange, token))
+                .exceptionallyCompose(failure -> fail(peer, "", failure)));
+    }
+
+    private SaslStep kerberosStep(KerberosExchange exchange, byte[] message) {
+        try {
+            byte[] response = exchange.respond(message);
+            String user = exchange.user();
+            long sessionMs = Objects.requireNonNull(settings.kerberos()).sessionMs();
+            long expiresAtMs = sessionMs == 0 ? Session.NEVER : clock.wallMs() + sessionMs;
+            return new SaslStep(
+                    "",
+                    user == null ? null : Session.until(user, expiresAtMs, clock),
+                    response == null ? null : ByteString.copyFrom(response));
+        } catch (AuthenticationException refused) {
+            throw LoginException.refused(String.valueOf(refused.getMessage()));
+        } catch (SaslException retriable) {
+            throw LoginException.busy(String.valueOf(retriable.getMessage()));
+        }
     }
 
     private void checkUsable(Peer peer, String mechanism, int credentialChars) {

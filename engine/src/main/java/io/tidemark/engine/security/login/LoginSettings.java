@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.security.login;
 
+import io.tidemark.engine.security.internal.kerberos.KerberosService;
 import java.net.URI;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,19 +13,33 @@ import org.jspecify.annotations.Nullable;
  * @param plaintextAllowed whether clients may connect without TLS
  * @param mechanisms the enabled SASL mechanisms; PLAIN also stands for Basic, and OAUTHBEARER for Bearer
  * @param tokens null if no identity provider is configured
+ * @param kerberos null if no keytab is configured
  */
 public record LoginSettings(
         boolean required,
         boolean plaintextAllowed,
         List<String> mechanisms,
         PrincipalRules rules,
-        @Nullable Tokens tokens) {
+        @Nullable Tokens tokens,
+        @Nullable KerberosService kerberos) {
+    static final String GSSAPI = "GSSAPI";
+
     /** A password sent over TLS. */
     public static final String PLAIN = "PLAIN";
     /** A token sent over TLS. */
     public static final String OAUTHBEARER = "OAUTHBEARER";
     /** Every supported mechanism. */
-    public static final List<String> MECHANISMS = List.of("SCRAM-SHA-256", "SCRAM-SHA-512", PLAIN, OAUTHBEARER);
+    public static final List<String> MECHANISMS = List.of("SCRAM-SHA-256", "SCRAM-SHA-512", PLAIN, OAUTHBEARER, GSSAPI);
+
+    /** Settings without Kerberos. */
+    public LoginSettings(
+            boolean required,
+            boolean plaintextAllowed,
+            List<String> mechanisms,
+            PrincipalRules rules,
+            @Nullable Tokens tokens) {
+        this(required, plaintextAllowed, mechanisms, rules, tokens, null);
+    }
 
     /**
      * Which tokens are accepted.

@@ -3,6 +3,7 @@ package io.tidemark.engine.security.login;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.tidemark.engine.security.internal.kerberos.KerberosExchange;
 import io.tidemark.v1.ScramMechanism;
 import java.security.SecureRandom;
 import java.util.HexFormat;
@@ -25,6 +26,7 @@ public final class SaslExchange {
     private final Peer peer;
     private final String mechanism;
     private @Nullable ScramServer scram;
+    private @Nullable KerberosExchange kerberos;
 
     /** The mechanism must be one of {@link Authenticator#mechanisms}. */
     public SaslExchange(Authenticator authenticator, Peer peer, String mechanism) {
@@ -40,6 +42,7 @@ public final class SaslExchange {
             return switch (mechanism) {
                 case LoginSettings.PLAIN -> plain(text).thenApply(session -> new SaslStep("", session));
                 case LoginSettings.OAUTHBEARER -> bearer(text).thenApply(session -> new SaslStep("", session));
+                case LoginSettings.GSSAPI -> gssapi(message);
                 case "SCRAM-SHA-256" ->
                     CompletableFuture.completedFuture(scram(ScramMechanism.SCRAM_MECHANISM_SHA_256, text));
                 default -> CompletableFuture.completedFuture(scram(ScramMechanism.SCRAM_MECHANISM_SHA_512, text));
@@ -67,6 +70,13 @@ public final class SaslExchange {
                 peer,
                 parts.group("token"),
                 SaslMessages.unescape(Objects.requireNonNullElse(parts.group("authzid"), "")));
+    }
+
+    private CompletableFuture<SaslStep> gssapi(byte[] message) {
+        if (kerberos == null) {
+            kerberos = authenticator.startKerberos();
+        }
+        return authenticator.ticket(peer, kerberos, message);
     }
 
     /** The client does the expensive hashing, so this runs on the caller's thread. */

@@ -36,11 +36,11 @@ public record ListenerConfig(
         return usesSasl() || settings.get(ConfigKey.LOGIN.required);
     }
 
-    private boolean usesSasl() {
+    boolean usesSasl() {
         return protocol != null && protocol.usesSasl();
     }
 
-    private boolean hasOwn(String setting) {
+    boolean hasOwn(String setting) {
         return settings.isSet(ListenerOverrides.key(name, setting));
     }
 
@@ -49,7 +49,12 @@ public record ListenerConfig(
         LoginSettings all = ConfigKey.LOGIN.settings(settings, allowsPlaintext());
         boolean sasl = protocol == null || usesSasl() || hasOwn(ListenerOverrides.MECHANISMS);
         return new LoginSettings(
-                requiresLogin(), allowsPlaintext(), sasl ? all.mechanisms() : List.of(), all.rules(), all.tokens());
+                requiresLogin(),
+                allowsPlaintext(),
+                sasl ? all.mechanisms() : List.of(),
+                all.rules(),
+                all.tokens(),
+                all.kerberos());
     }
 
     /** {@code kafka.listener} accepts nodes, and may advertise a host that the node's certificate lacks, as in release 0.2.0. */
@@ -86,11 +91,13 @@ public record ListenerConfig(
         }
         if (usesSasl()
                 && logins().mechanisms().stream()
-                        .noneMatch(mechanism -> allowsTls() || mechanism.startsWith("SCRAM-"))) {
+                        .noneMatch(mechanism -> allowsTls()
+                                || mechanism.startsWith("SCRAM-")
+                                || mechanism.equals(KerberosKeys.GSSAPI))) {
             throw new InvalidConfig(
                     "the listener " + name + " is " + protocol + " and has no usable mechanism; list one in "
                             + ListenerOverrides.key(name, ListenerOverrides.MECHANISMS)
-                            + " (without TLS, only SCRAM is offered)");
+                            + " (without TLS, only SCRAM and GSSAPI are offered)");
         }
         checkSettingsApply();
     }

@@ -119,6 +119,17 @@ public final class ListenerKeys {
                 .toList();
     }
 
+    /** The entry of {@link #node} as Kafka's clients see it. */
+    public ListenerConfig ofNodes(NodeValues config) {
+        ListenerAddress node = node(config).orElseThrow();
+        return new ListenerConfig(
+                node.name(),
+                node.address(),
+                advertised(config, node),
+                nodeProtocol(config),
+                config.forListener(node.name()));
+    }
+
     /** {@code kafka.listener}, if it is set. */
     public Optional<ListenerConfig> kafka(NodeValues config) {
         return config.get(ConfigKey.KAFKA_LISTENER)
@@ -187,7 +198,8 @@ public final class ListenerKeys {
         }
         for (String name : withSettings) {
             require(
-                    names.contains(name),
+                    names.contains(name)
+                            || (name.equals(node.name()) && ListenerOverrides.hasOnlyKerberos(config.explicit(), name)),
                     ListenerOverrides.key(name, "*")
                             + (name.equals(node.name())
                                     ? " is set for the listener of nodes, which uses the node's settings; remove the prefix"

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The settings that a listener may have for itself, as {@code listener.name.NAME.SETTING}. The prefix is Kafka's. */
@@ -21,15 +22,18 @@ public final class ListenerOverrides {
 
     private static final String VARIABLE_PREFIX = "TIDEMARK_LISTENER_NAME_";
     private static final List<String> KEY_SETTINGS = List.of("ssl.key.location", "ssl.key.password.file");
-    private static final List<String> SETTINGS = List.of(
-            CERTIFICATE,
-            KEY_SETTINGS.get(0),
-            KEY_SETTINGS.get(1),
-            CLIENT_CA,
-            RULES,
-            "ssl.provider",
-            MECHANISMS,
-            "authentication.required");
+    private static final List<String> SETTINGS = Stream.concat(
+                    Stream.of(
+                            CERTIFICATE,
+                            KEY_SETTINGS.get(0),
+                            KEY_SETTINGS.get(1),
+                            CLIENT_CA,
+                            RULES,
+                            "ssl.provider",
+                            MECHANISMS,
+                            "authentication.required"),
+                    KerberosKeys.NAMES.stream())
+            .toList();
 
     private ListenerOverrides() {}
 
@@ -81,6 +85,13 @@ public final class ListenerOverrides {
                 .forEach(key -> names.add(key.substring(PREFIX.length(), key.indexOf('.', PREFIX.length()))
                         .toUpperCase(Locale.ROOT)));
         return names;
+    }
+
+    /** Whether a listener's own settings concern only Kerberos. */
+    static boolean hasOnlyKerberos(Map<String, String> values, String listener) {
+        return SETTINGS.stream()
+                .filter(setting -> values.containsKey(key(listener, setting)))
+                .allMatch(KerberosKeys.NAMES::contains);
     }
 
     /** The node's values with those of one listener on top. A certificate never gets the key of another. */

@@ -26,6 +26,7 @@ public final class LoginKeys {
 
     public final Setting<Boolean> required;
     public final Setting<Boolean> anonymousMetrics;
+    public final KerberosKeys kerberos;
     private final Setting<PrincipalRules> rules;
     private final Setting<List<String>> mechanisms;
     private final Setting<Optional<URI>> keys;
@@ -77,10 +78,14 @@ public final class LoginKeys {
                 "30",
                 ValueType.number(0, 3_600),
                 "Tolerance for a token's exp and nbf claims, in seconds.");
-        all.hint("sessions end when their credential expires or changes; remove it", "connections.max.reauth.ms");
+        kerberos = new KerberosKeys(all);
+        all.hint(
+                "sessions end when their credential expires or changes; remove it, or for Kerberos use gssapi.connections.max.reauth.ms",
+                "connections.max.reauth.ms");
         all.hint("nodes authenticate with their certificates: see ssl.node.mode", "security.", "sasl.mechanism.");
-        all.hint("Kerberos is not supported", "sasl.kerberos.");
-        all.hint("passwords are stored in the cluster: see `tidemark user`", "sasl.jaas.config");
+        all.hint(
+                "passwords are stored in the cluster: see `tidemark user`; for Kerberos, use " + KerberosKeys.JAAS,
+                "sasl.jaas.config");
     }
 
     private static List<String> knownMechanisms(List<String> given) {
@@ -143,6 +148,11 @@ public final class LoginKeys {
                         TimeUnit.SECONDS.toMillis(config.get(clockSkewSeconds))))
                 .orElse(null);
         return new LoginSettings(
-                config.get(required), plaintextAllowed, config.get(mechanisms), config.get(rules), tokens);
+                config.get(required),
+                plaintextAllowed,
+                config.get(mechanisms),
+                config.get(rules),
+                tokens,
+                kerberos.service(config));
     }
 }
