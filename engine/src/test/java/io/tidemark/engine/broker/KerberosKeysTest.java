@@ -44,7 +44,7 @@ class KerberosKeysTest {
 
     @Test
     void readsKafkasSettingsOfAListener() throws ConfigException {
-        assertThat(load(Map.of("listener.name.out.gssapi.connections.max.reauth.ms", "1h")))
+        assertThat(load(Map.of("listener.name.out.connections.max.reauth.ms", "1h")))
                 .extracting(KerberosService::principal, KerberosService::keytab, KerberosService::sessionMs)
                 .containsExactly(tuple("kafka/b@EXAMPLE.TEST", Path.of("/etc/kafka.keytab"), 3_600_000L));
     }

@@ -95,7 +95,7 @@ class KerberosTest {
                                 "RULE:[2:$1@$0](App-.*@PARTNER.TEST)s/App-(.*)@.*/$1/L,DEFAULT",
                         "listener.name.kafka.gssapi.sasl.jaas.config", kdc.jaas(SERVICE),
                         "listener.name.plaintext.gssapi.sasl.jaas.config", kdc.jaas(SERVICE),
-                        "listener.name.plaintext.gssapi.connections.max.reauth.ms", "3s"));
+                        "listener.name.plaintext.connections.max.reauth.ms", "3s"));
         try (Admin admin = Admin.create(cluster.clientConfig())) {
             admin.createTopic(TOPIC, 1, 1, Map.of());
             admin.security()

@@ -22,7 +22,7 @@ public final class KerberosKeys {
 
     private static final String SERVICE = "sasl.kerberos.service.name";
     private static final String RULES = "sasl.kerberos.principal.to.local.rules";
-    private static final String SESSION = "gssapi.connections.max.reauth.ms";
+    private static final String SESSION = "connections.max.reauth.ms";
 
     static final List<String> NAMES = List.of(JAAS, SERVICE, RULES, SESSION);
 
@@ -50,7 +50,8 @@ public final class KerberosKeys {
                 SESSION,
                 "0",
                 ValueType.millis(0, Integer.MAX_VALUE),
-                "Time after which a Kerberos client must log in again. With 0, a session outlasts its ticket.");
+                "Time after which a Kerberos client must log in again. With 0, a session outlasts its ticket."
+                        + " Other sessions end when their credential expires or changes.");
         all.hint(
                 "a node accepts tickets with its keytab and renews none of its own; remove it",
                 "sasl.kerberos.kinit.cmd",

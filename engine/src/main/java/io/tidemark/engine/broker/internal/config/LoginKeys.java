@@ -79,9 +79,6 @@ public final class LoginKeys {
                 ValueType.number(0, 3_600),
                 "Tolerance for a token's exp and nbf claims, in seconds.");
         kerberos = new KerberosKeys(all);
-        all.hint(
-                "sessions end when their credential expires or changes; remove it, or for Kerberos use gssapi.connections.max.reauth.ms",
-                "connections.max.reauth.ms");
         all.hint("nodes authenticate with their certificates: see ssl.node.mode", "security.", "sasl.mechanism.");
         all.hint(
                 "passwords are stored in the cluster: see `tidemark user`; for Kerberos, use " + KerberosKeys.JAAS,
