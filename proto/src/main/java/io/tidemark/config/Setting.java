@@ -36,7 +36,7 @@ public record Setting<T>(String name, @Nullable String defaultText, ValueType<T>
             return type.parser().apply(canonical);
         } catch (IllegalArgumentException e) {
             String reason = String.valueOf(e.getMessage()).replace(", not \"" + canonical + "\"", "");
-            if (name.endsWith(".jaas.config")) {
+            if (mayHoldPassword()) {
                 throw new IllegalArgumentException(name + " is invalid: " + reason, e);
             }
             throw new IllegalArgumentException(
@@ -44,6 +44,10 @@ public record Setting<T>(String name, @Nullable String defaultText, ValueType<T>
                             + syntaxHint(input),
                     e);
         }
+    }
+
+    private boolean mayHoldPassword() {
+        return name.endsWith(".jaas.config");
     }
 
     /** A URL may hold a password. */

@@ -4,7 +4,6 @@ package io.tidemark.engine.broker;
 import io.tidemark.engine.broker.internal.config.ConfigKey;
 import io.tidemark.engine.broker.internal.config.ListenerConfig;
 import io.tidemark.engine.broker.internal.config.SecurityProtocol;
-import io.tidemark.engine.security.internal.kerberos.KerberosService;
 import io.tidemark.engine.security.login.Authenticator;
 import io.tidemark.engine.security.login.LoginSettings;
 import io.tidemark.engine.transport.connection.ClientListener;
@@ -28,7 +27,7 @@ final class NodeListeners {
     private final Map<String, Secured> secured = new HashMap<>();
 
     private final @Nullable SecurityProtocol nodeProtocol;
-    private final @Nullable KerberosService nodeKerberos;
+    private final Map<String, String> nodeKerberos;
 
     private record Secured(ListenerConfig config, NodeTls tls) {}
 

@@ -9,6 +9,7 @@ import io.tidemark.engine.request.Principal;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.NamedThreads;
 import io.tidemark.engine.security.internal.kerberos.KerberosExchange;
+import io.tidemark.engine.security.internal.kerberos.KerberosService;
 import io.tidemark.engine.security.internal.kerberos.TicketRate;
 import io.tidemark.security.ScramVerifiers;
 import io.tidemark.v1.ScramMechanism;
@@ -49,6 +50,7 @@ public final class Authenticator implements AutoCloseable {
     private final @Nullable TokenVerifier tokens;
     private final ScheduledExecutorService worker;
     private final LoginQueue queue;
+    private final @Nullable KerberosService kerberos;
     private final TicketRate tickets;
     private final boolean userCertificates;
 
@@ -57,6 +59,7 @@ public final class Authenticator implements AutoCloseable {
         // The JVM reads its cryptography policy for the first HMAC. If it has no descriptor then, no later one works.
         ScramVerifiers.hmac(ScramMechanism.SCRAM_MECHANISM_SHA_256, new byte[32], new byte[0]);
         this.settings = settings;
+        this.kerberos = KerberosService.of(settings.kerberos());
         this.users = users;
         this.events = events;
         this.clock = clock;
@@ -71,6 +74,7 @@ public final class Authenticator implements AutoCloseable {
     private Authenticator(Authenticator node, LoginSettings settings, boolean userCertificates) {
         this.userCertificates = userCertificates;
         this.settings = settings;
+        this.kerberos = KerberosService.of(settings.kerberos());
         this.users = node.users;
         this.events = node.events;
         this.clock = node.clock;
@@ -108,7 +112,7 @@ public final class Authenticator implements AutoCloseable {
     public List<String> mechanisms(Peer peer) {
         return settings.mechanisms().stream()
                 .filter(name -> tokens != null || !name.equals(LoginSettings.OAUTHBEARER))
-                .filter(name -> settings.kerberos() != null || !name.equals(LoginSettings.GSSAPI))
+                .filter(name -> kerberos != null || !name.equals(LoginSettings.GSSAPI))
                 .filter(name -> peer.encrypted()
                         || (settings.plaintextAllowed()
                                 && (name.startsWith("SCRAM-") || name.equals(LoginSettings.GSSAPI))))
@@ -210,7 +214,7 @@ public final class Authenticator implements AutoCloseable {
     }
 
     KerberosExchange startKerberos() {
-        return new KerberosExchange(Objects.requireNonNull(settings.kerberos()), tickets);
+        return new KerberosExchange(Objects.requireNonNull(kerberos), tickets);
     }
 
     CompletableFuture<SaslStep> ticket(Peer peer, KerberosExchange exchange, byte[] message) {
@@ -227,7 +231,7 @@ public final class Authenticator implements AutoCloseable {
         try {
             byte[] response = exchange.respond(message);
             String user = exchange.user();
-            long sessionMs = Objects.requireNonNull(settings.kerberos()).sessionMs();
+            long sessionMs = Objects.requireNonNull(kerberos).sessionMs();
             long expiresAtMs = sessionMs == 0 ? Session.NEVER : clock.wallMs() + sessionMs;
             return new SaslStep(
                     "",

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.security.login;
 
-import io.tidemark.engine.security.internal.kerberos.KerberosService;
 import java.net.URI;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param plaintextAllowed whether clients may connect without TLS
  * @param mechanisms the enabled SASL mechanisms; PLAIN also stands for Basic, and OAUTHBEARER for Bearer
  * @param tokens null if no identity provider is configured
- * @param kerberos null if no keytab is configured
+ * @param kerberos opaque options; empty if no keytab is configured
  */
 public record LoginSettings(
         boolean required,
@@ -21,7 +21,7 @@ public record LoginSettings(
         List<String> mechanisms,
         PrincipalRules rules,
         @Nullable Tokens tokens,
-        @Nullable KerberosService kerberos) {
+        Map<String, String> kerberos) {
     static final String GSSAPI = "GSSAPI";
 
     /** A password sent over TLS. */
@@ -38,7 +38,7 @@ public record LoginSettings(
             List<String> mechanisms,
             PrincipalRules rules,
             @Nullable Tokens tokens) {
-        this(required, plaintextAllowed, mechanisms, rules, tokens, null);
+        this(required, plaintextAllowed, mechanisms, rules, tokens, Map.of());
     }
 
     /**

@@ -6,14 +6,13 @@ import io.tidemark.config.Settings;
 import io.tidemark.config.ValueType;
 import io.tidemark.engine.security.internal.kerberos.KerberosService;
 import io.tidemark.engine.security.internal.kerberos.NameRules;
-import io.tidemark.engine.security.login.LoginSettings;
 import io.tidemark.text.internal.KeytabEntry;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /** The node settings for Kerberos. Every listener, including that of the nodes, may have them under its own prefix. */
 public final class KerberosKeys {
@@ -43,8 +42,7 @@ public final class KerberosKeys {
         rules = all.define(
                 RULES,
                 "DEFAULT",
-                ValueType.of(
-                        "a comma-separated list of RULE:[n:format](pattern)s/from/to/ and DEFAULT", NameRules::parse),
+                ValueType.of("a comma-separated list of DEFAULT and rules that start with RULE:", NameRules::parse),
                 "Maps a Kerberos principal to a user name. DEFAULT takes the first component, in the default realm only.");
         sessionMs = all.define(
                 SESSION,
@@ -68,12 +66,11 @@ public final class KerberosKeys {
         return parsed;
     }
 
-    @Nullable
-    KerberosService service(NodeValues config) {
+    Map<String, String> options(NodeValues config) {
         return config.get(entry)
-                .map(given -> new KerberosService(
-                        given.principal(), Path.of(given.keytab()), config.get(rules), config.get(sessionMs)))
-                .orElse(null);
+                .map(given -> KerberosService.options(
+                        given.principal(), given.keytab(), config.text(rules), config.get(sessionMs)))
+                .orElse(Map.of());
     }
 
     /** The identities of the listeners that offer Kerberos. */
@@ -81,9 +78,7 @@ public final class KerberosKeys {
         return listeners(config).stream()
                 .map(ListenerConfig::logins)
                 .filter(logins -> logins.mechanisms().contains(GSSAPI))
-                .map(LoginSettings::kerberos)
-                .filter(Objects::nonNull)
-                .distinct()
+                .flatMap(logins -> Stream.ofNullable(KerberosService.of(logins.kerberos())))
                 .toList();
     }
 

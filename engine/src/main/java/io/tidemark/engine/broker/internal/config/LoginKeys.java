@@ -150,6 +150,6 @@ public final class LoginKeys {
                 config.get(mechanisms),
                 config.get(rules),
                 tokens,
-                kerberos.service(config));
+                kerberos.options(config));
     }
 }

@@ -15,6 +15,7 @@ import javax.security.sasl.AuthorizeCallback;
 import javax.security.sasl.Sasl;
 import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
+import org.ietf.jgss.GSSException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,18 +102,26 @@ public final class KerberosExchange {
         try {
             return started.evaluateResponse(message);
         } catch (SaslException failed) {
-            String cause = String.valueOf(
-                    Objects.requireNonNullElse(failed.getCause(), failed).getMessage());
-            if (REMEMBERED.matcher(cause).find()) {
+            String status = minorStatus(failed);
+            if (REMEMBERED.matcher(status).find()) {
                 rate.count();
             }
-            String reason = "Kerberos refused the login: " + shown(cause);
-            throw RETRIABLE.matcher(cause).find()
-                    ? new SaslException(reason, failed)
-                    : new AuthenticationException(reason, failed);
+            throw RETRIABLE.matcher(status).find()
+                    ? new SaslException(reason(failed), failed)
+                    : new AuthenticationException(reason(failed), failed);
         } catch (RuntimeException | StackOverflowError malformed) {
             throw new AuthenticationException("the GSSAPI message is not a well-formed Kerberos token", malformed);
         }
+    }
+
+    /** The only public place where the JDK gives the Kerberos error code. It does not depend on the locale. */
+    private static String minorStatus(SaslException failed) {
+        return failed.getCause() instanceof GSSException gss ? String.valueOf(gss.getMinorString()) : "";
+    }
+
+    private static String reason(SaslException failed) {
+        Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
+        return "Kerberos refused the login: " + shown(String.valueOf(cause.getMessage()));
     }
 
     private static String shown(String text) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.kafka.source;
+package io.tidemark.kafka.source.internal;
 
 import io.tidemark.text.internal.KeytabEntry;
 import java.util.List;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes Kafka's client use {@link SourceTickets}. Its own Kerberos login blocks the creation of a client, and stops renewing after
- * some failures. Public because Kafka's client instantiates it.
+ * some failures.
  */
 public final class SourceKerberos implements Login {
     private static final String PROTOCOL = "security.protocol";
@@ -33,7 +33,7 @@ public final class SourceKerberos implements Login {
      * Takes the Kerberos settings out of a source's, leaving those of its transport. Returns Kafka's settings for them; none if there
      * are none. Throws {@link IllegalArgumentException}.
      */
-    static Map<String, Object> extract(Map<String, String> values) {
+    public static Map<String, Object> extract(Map<String, String> values) {
         String mechanism = values.getOrDefault(MECHANISM, "").strip().toUpperCase(Locale.ROOT);
         if (!mechanism.equals("GSSAPI") && !values.containsKey(PREFIX + "keytab")) {
             return Map.of();
