@@ -50,11 +50,6 @@ public final class KerberosKeys {
                 ValueType.millis(0, Integer.MAX_VALUE),
                 "Time after which a Kerberos client must log in again. With 0, a session outlasts its ticket."
                         + " Other sessions end when their credential expires or changes.");
-        all.hint(
-                "a node accepts tickets with its keytab and renews none of its own; remove it",
-                "sasl.kerberos.kinit.cmd",
-                "sasl.kerberos.min.time.before.relogin",
-                "sasl.kerberos.ticket.");
     }
 
     private static KeytabEntry parseEntry(String text) {

@@ -72,7 +72,9 @@ final class UnusedKeys {
                 metric.reporters kafka.metrics. metrics.num.samples metrics.recording.level metrics.sample.window.ms
                 auto.include.jmx.reporter""");
         unused("quotas have a fixed window", "quota.window. replication.quota.window. controller.quota.window.");
-        unused("sessions end when their credential expires or changes", "connections.max.reauth.ms");
+        unused(
+                "a node accepts Kerberos tickets with its keytab, and has none to renew",
+                "sasl.kerberos.kinit.cmd sasl.kerberos.min.time.before.relogin sasl.kerberos.ticket.");
         unused("nodes always verify host names", "ssl.endpoint.identification.algorithm");
         unused("the content of a store decides its type", "ssl.keystore.type ssl.truststore.type");
     }
