@@ -9,8 +9,10 @@ import io.tidemark.backup.catalog.Timeline;
 import io.tidemark.backup.repository.Repository;
 import io.tidemark.client.transfer.TransferPartition;
 import io.tidemark.metadata.image.Uuids;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** A partition's copy in a backup repository, as it stood before the bad writes. */
 final class BackedUpLog {
@@ -29,11 +31,45 @@ final class BackedUpLog {
         Catalog catalog = repository.catalogAround(timeMs);
         return catalog.topic(Uuids.of(partition.topicId()))
                 .filter(topic -> topic.prunedBeforeMs() <= timeMs)
-                .flatMap(topic -> catalog.timelines(topic).stream()
-                        .filter(timeline ->
-                                timeline.partition() == partition.partition() && timeline.fromMs() <= timeMs)
-                        .reduce((older, newer) -> newer.completeUntilMs() >= older.completeUntilMs() ? newer : older))
+                .flatMap(topic -> best(
+                        catalog.timelines(topic).stream()
+                                .filter(timeline -> timeline.partition() == partition.partition())
+                                .toList(),
+                        timeMs))
                 .map(timeline -> new BackedUpLog(repository, timeline, timeMs));
+    }
+
+    /**
+     * Takes a partition's timelines by age. A backup begins again when compaction has overtaken it, and the new copy then lacks values
+     * that its predecessor has. A copy from before a loss of records is of another history.
+     */
+    static Optional<Timeline> best(List<Timeline> timelines, long timeMs) {
+        List<Timeline> begun =
+                timelines.stream().filter(each -> each.fromMs() <= timeMs).toList();
+        Timeline best = null;
+        boolean isSameHistory = false;
+        for (int i = 0; i < begun.size(); i++) {
+            Timeline next = begun.get(i);
+            long startOffset = next.resume().logStartOffset();
+            isSameHistory = isSameHistory && continues(begun.get(i - 1), next);
+            if (best == null
+                    || (next.completeUntilMs() >= best.completeUntilMs()
+                            && (!isSameHistory
+                                    || trustedEndOffset(next, timeMs, startOffset)
+                                            >= trustedEndOffset(best, timeMs, startOffset)))) {
+                best = next;
+                isSameHistory = true;
+            }
+        }
+        return Optional.ofNullable(best);
+    }
+
+    private static boolean continues(Timeline older, Timeline newer) {
+        return newer.fromMs() == Math.max(older.fromMs(), older.completeUntilMs() + 1)
+                && Stream.of(older, newer)
+                        .flatMap(timeline -> Stream.ofNullable(timeline.resume().unread()))
+                        .flatMap(unread -> Stream.concat(unread.elected().stream(), unread.rolledBack().stream()))
+                        .noneMatch(times -> times.lastMs() >= older.completeUntilMs());
     }
 
     long trustedEndOffset(long logStartOffset) {

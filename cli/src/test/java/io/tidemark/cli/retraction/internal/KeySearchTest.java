@@ -336,4 +336,27 @@ class KeySearchTest {
         assertThat(BackedUpLog.trustedEndOffset(timeline, 99, 0)).isEqualTo(20);
         assertThat(BackedUpLog.trustedEndOffset(timeline, 151, 0)).isEqualTo(40);
     }
+
+    @Test
+    void aCopyThatBeganAgainReplacesItsPredecessorOnlyIfItHasMoreOrIsOfAnotherHistory() {
+        Timeline first = copy(0, 10, 50, List.of(), List.of());
+        List<Gap> compacted = List.of(new Gap(Gap.Cause.COMPACTED, 0, 30, new Window(51, 150)));
+        Timeline again = copy(51, 40, 200, compacted, List.of());
+        Timeline third =
+                copy(201, 50, 300, List.of(new Gap(Gap.Cause.COMPACTED, 0, 50, new Window(201, 290))), List.of());
+        Timeline truncated = copy(60, 40, 200, compacted, List.of());
+        Timeline elected = copy(51, 40, 200, compacted, List.of(new Window(51, 70)));
+
+        assertThat(BackedUpLog.best(List.of(first, again, third), 99)).contains(first);
+        assertThat(BackedUpLog.best(List.of(first, again, third), 151)).contains(again);
+        assertThat(BackedUpLog.best(List.of(first, again, third), 250)).contains(again);
+        assertThat(BackedUpLog.best(List.of(first, truncated), 99)).contains(truncated);
+        assertThat(BackedUpLog.best(List.of(first, elected), 99)).contains(elected);
+    }
+
+    private static Timeline copy(long fromMs, long endOffset, long untilMs, List<Gap> gaps, List<Window> elected) {
+        Timeline.Unread unread = new Timeline.Unread(null, -1, List.of(), elected);
+        Timeline.Resume resume = new Timeline.Resume(0, 0, 0, fromMs, 1, 1, null, null, null, unread);
+        return new Timeline((int) fromMs, new UUID(1, 1), 0, fromMs, 0, 0, endOffset, 0, untilMs, gaps, resume);
+    }
 }

@@ -56,9 +56,13 @@ class RevertCommandTest {
         cluster.close();
     }
 
-    private static String run(int exitCode, String line) {
-        CommandRun run = CommandRun.of(
+    private static CommandRun attempt(String line) {
+        return CommandRun.of(
                 new NetworkClients(), (line + " --bootstrap-server " + cluster.bootstrapServers()).split(" "));
+    }
+
+    private static String run(int exitCode, String line) {
+        CommandRun run = attempt(line);
         assertThat(run.exitCode()).as("%s%n%s%s", line, run.out(), run.err()).isEqualTo(exitCode);
         return run.out() + run.err();
     }
@@ -305,5 +309,37 @@ class RevertCommandTest {
         assertThat(run(3, revert + " --lost-values skip")).contains("Reverted 0 keys.");
         assertThat(run(0, revert + " --repo " + repository)).contains("Reverted 1 key.");
         assertThat(run(0, "consume stock --partition 1 --last 1")).isEqualTo("precious\n");
+    }
+
+    @Test
+    void takesAValueFromTheCopyThatALaterBackupHasBegunAgain(@TempDir Path repository) {
+        run(
+                0,
+                "topic create rates --partitions 2 --config cleanup.policy=compact --config segment.bytes=65536"
+                        + " --config min.cleanable.dirty.ratio=0.01 --config delete.retention.ms=1");
+        String backup = "backup run --topic rates --repo " + repository;
+        String revert;
+        try (Producer good = Producer.create(cluster.clientConfig());
+                Producer bad = faulty()) {
+            send(good, "rates", "a", "precious");
+            run(0, backup);
+            long fromMs = System.currentTimeMillis() + 2;
+            revert =
+                    "topic revert rates --to now --allow-partial-transactions --producer none --lost-values skip --from "
+                            + fromMs;
+            await().until(() -> System.currentTimeMillis() > fromMs);
+            send(bad, "rates", "a", "bad");
+            bad.send(new ProducerRecord(
+                            "rates", OptionalInt.of(1), OptionalLong.empty(), FakeLog.bytes("b"), null, List.of()))
+                    .join();
+            await().atMost(Duration.ofSeconds(60)).until(() -> {
+                send(good, "rates", "filler", "x".repeat(40_000));
+                return attempt(revert).err().contains("tombstones have expired");
+            });
+        }
+        assertThat(attempt(backup).err()).contains("Copying it again");
+
+        assertThat(run(3, revert + " --yes --repo " + repository)).contains("Reverted 1 key.");
+        assertThat(run(0, "consume rates --partition 1 --last 1")).isEqualTo("precious\n");
     }
 }
