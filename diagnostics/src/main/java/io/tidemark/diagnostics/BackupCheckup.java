@@ -9,6 +9,7 @@ import io.tidemark.v1.RestoreDrillResult;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicState;
 import io.tidemark.wire.ReservedNames;
+import io.tidemark.wire.internal.CopyReports;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -52,6 +53,7 @@ final class BackupCheckup {
         }
         BackupStatus status = status(topic);
         List<Finding> findings = new ArrayList<>(List.of(backup(resource, status)));
+        findings.addAll(retractions(resource, status));
         if (status.hasDrill()) {
             findings.add(drill(resource, status.getDrill()));
         }
@@ -124,6 +126,27 @@ final class BackupCheckup {
 
     BackupStatus status(TopicDescription topic) {
         return byTopicId.getOrDefault(topic.getTopicId(), BackupStatus.getDefaultInstance());
+    }
+
+    private List<Finding> retractions(Resource topic, BackupStatus status) {
+        List<Finding> findings = new ArrayList<>();
+        if (CopyReports.oldestBackupMs(status) < status.getRetractedMs()) {
+            findings.add(new Finding(
+                    FindingCode.TOPIC_COPY_LACKS_RETRACTION,
+                    topic,
+                    "has a backup that lacks the retraction of " + Instant.ofEpochMilli(status.getRetractedMs())
+                            + ", so a restore can show the retracted records",
+                    "run 'tidemark backup run' for each repository, with a tool newer than release 0.4.0"));
+        }
+        CopyReports.showingMirror(status, backups.getWallTimeMs())
+                .filter(unused -> status.getRetractedMs() > 0)
+                .ifPresent(receipt -> findings.add(new Finding(
+                        FindingCode.TOPIC_COPY_LACKS_RETRACTION,
+                        topic,
+                        "has retracted records that mirror " + receipt.getLink() + " of cluster "
+                                + receipt.getClusterId() + " shows",
+                        "upgrade that cluster, and run 'tidemark features upgrade' there")));
+        return findings;
     }
 
     private static Optional<Finding> failed(Resource topic, String kind, RestoreDrillResult drill) {

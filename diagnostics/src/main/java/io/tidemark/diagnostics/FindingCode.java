@@ -144,7 +144,9 @@ public enum FindingCode {
     /** A topic has too few replicas in one of the two sites to accept writes with acks=all without the other. */
     TOPIC_NEEDS_SITE(Severity.WARNING),
     /** The broker to stop has its site's last in-sync replica of a partition. */
-    STOP_LEAVES_ONE_SITE(Severity.ERROR);
+    STOP_LEAVES_ONE_SITE(Severity.ERROR),
+    /** A backup or mirror of a topic lacks one of its retractions, so it would show the retracted records. */
+    TOPIC_COPY_LACKS_RETRACTION(Severity.WARNING);
 
     private final Severity severity;
 

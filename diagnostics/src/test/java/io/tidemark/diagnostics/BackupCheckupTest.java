@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.tidemark.v1.BackupLocation;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.DescribeBackupsResponse;
+import io.tidemark.v1.MirrorReceipt;
 import io.tidemark.v1.RestoreDrillResult;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicState;
@@ -44,6 +45,22 @@ class BackupCheckupTest {
     void aBackupThatEndsInTheFutureIsNotKnownToBeRecent() {
         assertThat(codes(until(15_000))).containsExactly(FindingCode.TOPIC_BACKED_UP);
         assertThat(codes(until(15_001))).containsExactly(FindingCode.TOPIC_NO_RECENT_BACKUP);
+    }
+
+    @Test
+    void everyCopyThatLacksARetractionIsReported() {
+        FindingCode lacks = FindingCode.TOPIC_COPY_LACKS_RETRACTION;
+        BackupLocation.Builder older = BackupLocation.newBuilder().setRestorableUntilMs(9_100);
+        MirrorReceipt.Builder mirror = MirrorReceipt.newBuilder().setTimeMs(9_900);
+
+        assertThat(codes(until(9_499).setRetractedMs(9_500))).contains(lacks);
+        assertThat(codes(until(9_500).setRetractedMs(9_500))).doesNotContain(lacks);
+        assertThat(codes(until(9_900).setRetractedMs(9_500).addOtherLocations(older)))
+                .contains(lacks);
+        assertThat(codes(until(0).setRetractedMs(9_500))).doesNotContain(lacks);
+        assertThat(codes(until(9_900).setRetractedMs(9_500).setShowingMirror(mirror)))
+                .contains(lacks);
+        assertThat(codes(until(9_900).setShowingMirror(mirror))).doesNotContain(lacks);
     }
 
     @Test

@@ -7,27 +7,23 @@ import io.tidemark.client.admin.Admin;
 import io.tidemark.text.Times;
 import io.tidemark.text.internal.Names;
 import io.tidemark.text.internal.WarningCode;
-import io.tidemark.v1.BackupLocation;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.DescribeBackupsResponse;
 import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.MirrorReceipt;
 import io.tidemark.v1.PlanWarning;
 import io.tidemark.v1.Retraction;
+import io.tidemark.wire.internal.CopyReports;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** Warns of the mirrors, backups and brokers that would show retracted records. A mirror of release 0.4.0 cannot tell that itself. */
 final class LaggingCopies {
-    /** A link reports every minute while it copies, and never that it was deleted. */
-    private static final long SILENCE_MAX_MS = 7 * 86_400_000L;
-
     private LaggingCopies() {}
 
     /** The mirrors and backups that lack any of these listed rows. */
@@ -74,12 +70,7 @@ final class LaggingCopies {
         long oldestMs = Long.MAX_VALUE;
         for (BackupStatus status : recorded.getStatusesList()) {
             long timeMs = retractedMs.getOrDefault(status.getTopicId(), 0L);
-            long untilMs = LongStream.concat(
-                            LongStream.of(status.getRestorableUntilMs()),
-                            status.getOtherLocationsList().stream().mapToLong(BackupLocation::getRestorableUntilMs))
-                    .filter(ms -> ms > 0)
-                    .min()
-                    .orElse(Long.MAX_VALUE);
+            long untilMs = CopyReports.oldestBackupMs(status);
             if (untilMs < timeMs) {
                 behind.add(topics.get(status.getTopicId()));
                 oldestMs = Math.min(oldestMs, untilMs);
@@ -101,8 +92,8 @@ final class LaggingCopies {
             MirrorReceipt receipt = status.getShowingMirror();
             String topic = topics.get(status.getTopicId());
             if (topic != null
-                    && status.hasShowingMirror()
-                    && recorded.getWallTimeMs() - receipt.getTimeMs() < SILENCE_MAX_MS) {
+                    && CopyReports.showingMirror(status, recorded.getWallTimeMs())
+                            .isPresent()) {
                 byLink.computeIfAbsent(
                                 receipt.getLink() + " of cluster " + receipt.getClusterId(), link -> new TreeSet<>())
                         .add(topic);

@@ -18,6 +18,8 @@ import io.tidemark.client.transfer.ImportChunk;
 import io.tidemark.client.transfer.RawBatches;
 import io.tidemark.client.transfer.TransferClient;
 import io.tidemark.client.transfer.TransferPartition;
+import io.tidemark.diagnostics.Diagnostics;
+import io.tidemark.diagnostics.FindingCode;
 import io.tidemark.record.RecordBatch;
 import io.tidemark.testkit.EmbeddedCluster;
 import io.tidemark.v1.BackupStatus;
@@ -347,7 +349,7 @@ class RetractCommandsTest {
     }
 
     @Test
-    void aBackupThatStoresNoRetractionsDoesNotCount() {
+    void aBackupThatStoresNoRetractionsIsReportedEvenIfItIsTheFirst() {
         try (Admin admin = Admin.create(cluster.clientConfig());
                 Producer producer = Producer.create(cluster.clientConfig())) {
             List<ByteString> ids = Stream.of("revealed", "untouched")
@@ -368,12 +370,21 @@ class RetractCommandsTest {
                     .hasMessageContaining("too old to store the retractions of revealed,");
             assertThat(admin.describeBackups().getStatusesList())
                     .extracting(BackupStatus::getTopicId)
-                    .contains(ids.get(1))
-                    .doesNotContain(ids.get(0));
+                    .containsAll(ids);
+            assertThat(run(0, "topic retractions revealed")).contains("A backup of revealed");
+            assertThat(lacksRetraction(admin, "revealed")).isTrue();
+            assertThat(lacksRetraction(admin, "untouched")).isFalse();
 
             run(0, "topic reinstate " + id);
+            assertThat(lacksRetraction(admin, "revealed")).isFalse();
             admin.recordBackups(report);
         }
+    }
+
+    private static boolean lacksRetraction(Admin admin, String topic) {
+        return new Diagnostics(admin)
+                .doctor(List.of(topic)).stream()
+                        .anyMatch(finding -> finding.code() == FindingCode.TOPIC_COPY_LACKS_RETRACTION);
     }
 
     @Test

@@ -21,12 +21,12 @@ import io.tidemark.v1.ErrorCode;
 import io.tidemark.v1.RecordBackupsRequest;
 import io.tidemark.v1.RecordBackupsResponse;
 import io.tidemark.v1.Retraction;
-import java.util.Collection;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.LongStream;
 
 /** Records and describes the last backup and restore drill of each topic. See {@link AdminRequests}. */
 public final class BackupRequests {
@@ -53,8 +53,15 @@ public final class BackupRequests {
         Set<String> revealed = new TreeSet<>();
         for (BackupStatus status : request.getStatusesList()) {
             TopicImage topic = image.topics().get(Uuids.of(status.getTopicId()));
-            if (topic != null && lacksRetraction(status, Retractions.of(image, topic.topicId()))) {
+            long firstMs = retractionTimes(image, status).min().orElse(0);
+            // A backup tool of release 0.4.0 copies retracted records without the retractions, and cannot tell that
+            // itself.
+            if (topic != null
+                    && !status.getKeepsRetractions()
+                    && firstMs > 0
+                    && firstMs <= status.getRestorableUntilMs()) {
                 revealed.add(topic.name());
+                accepted.addStatuses(status.toBuilder().setRestorableUntilMs(firstMs - 1));
             } else {
                 accepted.addStatuses(status);
             }
@@ -74,12 +81,10 @@ public final class BackupRequests {
                 .build());
     }
 
-    /** A backup tool of release 0.4.0 copies retracted records without the retractions, and cannot tell that itself. */
-    private static boolean lacksRetraction(BackupStatus status, Collection<Retraction> rows) {
-        return !status.getKeepsRetractions()
-                && status.getRestorableUntilMs() > 0
-                && rows.stream()
-                        .anyMatch(row -> !row.getReinstated() && row.getTimeMs() <= status.getRestorableUntilMs());
+    private static LongStream retractionTimes(ClusterImage image, BackupStatus status) {
+        return Retractions.of(image, Uuids.of(status.getTopicId())).stream()
+                .filter(row -> !row.getReinstated())
+                .mapToLong(Retraction::getTimeMs);
     }
 
     private static CompletionStage<CommandAnswer> refuseRevealing(Set<String> topics) {
@@ -95,7 +100,12 @@ public final class BackupRequests {
         ClusterImage image = backend.metadata().image();
         return DescribeBackupsResponse.newBuilder()
                 .setSupported(image.featureLevel() >= FeatureLevel.TOPIC_STATES)
-                .addAllStatuses(image.rows(BackupCommands.TABLE).values())
+                .addAllStatuses(image.rows(BackupCommands.TABLE).values().stream()
+                        .map(status -> status.toBuilder()
+                                .setRetractedMs(
+                                        retractionTimes(image, status).max().orElse(0))
+                                .build())
+                        .toList())
                 .setWallTimeMs(backend.snapshot().get().wallMs())
                 .build();
     }
