@@ -2,6 +2,7 @@
 package io.tidemark.diagnostics;
 
 import com.google.protobuf.ByteString;
+import io.tidemark.client.internal.CopyReports;
 import io.tidemark.record.internal.StoredTimes;
 import io.tidemark.v1.BackupStatus;
 import io.tidemark.v1.DescribeBackupsResponse;
@@ -9,7 +10,6 @@ import io.tidemark.v1.RestoreDrillResult;
 import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicState;
 import io.tidemark.wire.ReservedNames;
-import io.tidemark.wire.internal.CopyReports;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

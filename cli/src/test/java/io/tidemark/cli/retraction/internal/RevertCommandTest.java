@@ -189,10 +189,8 @@ class RevertCommandTest {
         run(0, "backup run --topic fees --repo " + repository);
         run(0, "backup restore --topic fees --rename fees=copy --skip-groups --yes --repo " + repository);
 
-        assertThat(run(1, "topic revert copy --from -1h --to now --producer none"))
-                .contains("were restored");
-        assertThat(run(0, "topic revert copy --from -1h --to now --producer none --allow-partial-transactions --yes"))
-                .contains("Reverted 1 key.");
+        assertThat(run(0, "topic revert copy --from -1h --to now --producer none --yes"))
+                .contains("Reverted 1 key.", "restored below feature level 12");
         assertThat(run(0, "consume copy --partition 1 --last 1")).isEqualTo("newer\n");
     }
 
@@ -315,31 +313,31 @@ class RevertCommandTest {
     void takesAValueFromTheCopyThatALaterBackupHasBegunAgain(@TempDir Path repository) {
         run(
                 0,
-                "topic create rates --partitions 2 --config cleanup.policy=compact --config segment.bytes=65536"
+                "topic create fares --partitions 2 --config cleanup.policy=compact --config segment.bytes=65536"
                         + " --config min.cleanable.dirty.ratio=0.01 --config delete.retention.ms=1");
-        String backup = "backup run --topic rates --repo " + repository;
+        String backup = "backup run --topic fares --repo " + repository;
         String revert;
         try (Producer good = Producer.create(cluster.clientConfig());
                 Producer bad = faulty()) {
-            send(good, "rates", "a", "precious");
+            send(good, "fares", "a", "precious");
             run(0, backup);
             long fromMs = System.currentTimeMillis() + 2;
             revert =
-                    "topic revert rates --to now --allow-partial-transactions --producer none --lost-values skip --from "
+                    "topic revert fares --to now --allow-partial-transactions --producer none --lost-values skip --from "
                             + fromMs;
             await().until(() -> System.currentTimeMillis() > fromMs);
-            send(bad, "rates", "a", "bad");
+            send(bad, "fares", "a", "bad");
             bad.send(new ProducerRecord(
-                            "rates", OptionalInt.of(1), OptionalLong.empty(), FakeLog.bytes("b"), null, List.of()))
+                            "fares", OptionalInt.of(1), OptionalLong.empty(), FakeLog.bytes("b"), null, List.of()))
                     .join();
             await().atMost(Duration.ofSeconds(60)).until(() -> {
-                send(good, "rates", "filler", "x".repeat(40_000));
+                send(good, "fares", "filler", "x".repeat(40_000));
                 return attempt(revert).err().contains("tombstones have expired");
             });
         }
         assertThat(attempt(backup).err()).contains("Copying it again");
 
         assertThat(run(3, revert + " --yes --repo " + repository)).contains("Reverted 1 key.");
-        assertThat(run(0, "consume rates --partition 1 --last 1")).isEqualTo("precious\n");
+        assertThat(run(0, "consume fares --partition 1 --last 1")).isEqualTo("precious\n");
     }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.tidemark.wire.internal;
+package io.tidemark.client.internal;
 
 import io.tidemark.v1.BackupLocation;
 import io.tidemark.v1.BackupStatus;
