@@ -104,6 +104,8 @@
     <!-- Left out of Javadoc. A wildcard after the first matches exactly one level. -->
     <internal.packages>*.internal:*.internal.*:*.internal.*.*</internal.packages>
     <archive.skip>true</archive.skip>
+    <notice.files>NOTICE*,LICENSE*,META-INF/*NOTICE*,META-INF/*LICENSE*,META-INF/license/*</notice.files>
+    <maven.deploy.skip>false</maven.deploy.skip>
 
     <!-- What Chronicle Queue and Netty need of the JVM; the launcher and the jar manifests say the same. -->
     <jvm.opens>--add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-opens=java.base/sun.nio.ch=ALL-UNNAMED --add-opens=java.base/java.nio=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED</jvm.opens>
@@ -188,7 +190,23 @@
         <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version></plugin>
-        <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version></plugin>
+        <plugin>
+          <artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version>
+          <executions>
+            <!-- For the archive. A module that fills a library directory gives this a phase. -->
+            <execution>
+              <id>notices</id><phase>none</phase><goals><goal>unpack-dependencies</goal></goals>
+              <configuration>
+                <includeScope>runtime</includeScope>
+                <excludeGroupIds>io.tidemark</excludeGroupIds>
+                <includes>${notice.files}</includes>
+                <outputDirectory>${project.build.directory}/licenses/notices</outputDirectory>
+                <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
+                <skip>${archive.skip}</skip>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
         <plugin><artifactId>maven-assembly-plugin</artifactId><version>3.7.1</version></plugin>
         <plugin><artifactId>maven-shade-plugin</artifactId><version>3.6.0</version></plugin>
         <plugin>
@@ -373,6 +391,41 @@
         <archive.skip>true</archive.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
       </properties>
+    </profile>
+    <profile>
+      <!-- For build/publish: each library gets the licence, a jar of sources and one of Javadoc. -->
+      <id>publish</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>licence</id><phase>prepare-package</phase><goals><goal>copy-resources</goal></goals>
+                <configuration>
+                  <outputDirectory>${project.build.outputDirectory}/META-INF</outputDirectory>
+                  <resources><resource><directory>${maven.multiModuleProjectDirectory}</directory><includes><include>LICENSE</include></includes></resource></resources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId><version>3.3.1</version>
+            <configuration><skipSource>${maven.deploy.skip}</skipSource></configuration>
+            <executions><execution><goals><goal>jar-no-fork</goal></goals></execution></executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>jar</id><goals><goal>jar</goal></goals>
+                <!-- The lint belongs to -Pfull. -->
+                <configuration><skip>${maven.deploy.skip}</skip><doclint>none</doclint><failOnWarnings>false</failOnWarnings></configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- For build/qualify: runs the phase "test" on the classes of an earlier build. -->

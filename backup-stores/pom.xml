@@ -110,6 +110,7 @@
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
+          <execution><id>notices</id><phase>prepare-package</phase></execution>
           <!-- The cli module copies these to lib/stores. The excluded groups are already in lib. -->
           <execution>
             <id>stores</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>

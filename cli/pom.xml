@@ -10,6 +10,8 @@
     <!-- What runs: the launcher, lib/, conf/, data/, docs/. The root launcher starts it from here. -->
     <tidemark.home>${project.build.directory}/tidemark</tidemark.home>
     <assembly.skipAssembly>${archive.skip}</assembly.skipAssembly>
+    <!-- It is published as the archive. -->
+    <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
   <dependencies>
@@ -103,6 +105,28 @@
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
+          <execution><id>notices</id><phase>prepare-package</phase></execution>
+          <execution>
+            <id>texts</id><phase>prepare-package</phase><goals><goal>unpack</goal></goals>
+            <configuration>
+              <skip>${archive.skip}</skip>
+              <artifactItems>
+                <!-- Of Netty's jars, only this one has the NOTICE and the licence files of the whole project. -->
+                <artifactItem>
+                  <groupId>io.netty</groupId><artifactId>netty-codec-native-quic</artifactId><version>${netty.version}</version><classifier>linux-x86_64</classifier>
+                  <includes>${notice.files}</includes>
+                  <outputDirectory>${project.build.directory}/licenses/notices/netty</outputDirectory>
+                </artifactItem>
+                <!-- It carries the standard texts of SPDX. -->
+                <artifactItem>
+                  <groupId>org.cyclonedx</groupId><artifactId>cyclonedx-core-java</artifactId><version>9.0.5</version>
+                  <includes>*/Apache-2.0.txt,*/BSD-2-Clause.txt,*/BSD-3-Clause.txt,*/CC-BY-2.5.txt,*/CC0-1.0.txt,*/EPL-2.0.txt,*/MIT.txt,*/MIT-0.txt,*/MPL-2.0.txt</includes>
+                  <fileMappers><org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/></fileMappers>
+                  <outputDirectory>${project.build.directory}/licenses/texts</outputDirectory>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
           <execution>
             <id>libraries</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
             <configuration>

@@ -49,6 +49,7 @@
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
+          <execution><id>notices</id><phase>prepare-package</phase></execution>
           <!-- The cli module copies these to lib/schemas. -->
           <execution>
             <id>schemas</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>

@@ -7,6 +7,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,15 +17,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The archive accounts for every third-party library that it ships. */
 class LicensesTest {
     private static final Pattern COORDINATES = Pattern.compile(":([^: ]+):([^: ]+) ");
     private static final Pattern NEEDS_NO_NOTICE = Pattern.compile("\\((The )?Apache|\\(MIT-0\\)");
+    private static final Pattern NAMED_NOTICE = Pattern.compile("`(notices/[^`]+)`");
+    private static final Pattern NAMED_LICENCE = Pattern.compile("\\| ([A-Z][\\w.-]+) \\| .*(Copyright|source)");
 
     private final Path home = Distribution.built().home();
 
@@ -98,6 +104,48 @@ class LicensesTest {
         }
 
         assertEveryLibraryIsAmong(directory, covered);
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @ValueSource(strings = {"lib", "lib/stores", "lib/schemas"})
+    void everyNoticeInAJarIsAlsoAFile(String directory) throws IOException {
+        int notices = 0;
+        try (DirectoryStream<Path> jars = Files.newDirectoryStream(home.resolve(directory), "*.jar")) {
+            for (Path jar : jars) {
+                Path copies = home.resolve(
+                        "licenses/notices/" + jar.getFileName().toString().replaceFirst("\\.jar$", "-jar"));
+                try (ZipFile entries = new ZipFile(jar.toFile())) {
+                    for (ZipEntry entry : entries.stream()
+                            .filter(file -> file.getName().contains("NOTICE"))
+                            .toList()) {
+                        assertThat(copies.resolve(entry.getName()))
+                                .hasBinaryContent(entries.getInputStream(entry).readAllBytes());
+                        notices++;
+                    }
+                }
+            }
+        }
+        assertThat(notices).isPositive();
+    }
+
+    @Tag("full")
+    @Test
+    void everyNoticeAndLicenceThatTheReadmeNamesIsAFile() throws IOException {
+        Path licences = home.resolve("licenses");
+        String readme = Files.readString(licences.resolve("README.md"));
+
+        assertThat(NAMED_NOTICE.matcher(readme).results().map(found -> licences.resolve(found.group(1))))
+                .isNotEmpty()
+                .allSatisfy(notice -> assertThat(notice).isNotEmptyFile());
+        assertThat(NAMED_LICENCE.matcher(readme).results().map(found -> found.group(1)))
+                .contains("MPL-2.0", "CC-BY-2.5")
+                .allSatisfy(id ->
+                        assertThat(licences.resolve("texts/" + id + ".txt")).isNotEmptyFile());
+        // Not the shorter NOTICE of one of Netty's subprojects.
+        assertThat(licences.resolve("notices/netty/META-INF/NOTICE.txt"))
+                .content()
+                .contains("jbzip2", "Webbit");
     }
 
     private List<JsonObject> components(String module) throws IOException {
