@@ -3,7 +3,6 @@ package io.tidemark.programs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tidemark.metadata.ratis.FreePorts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +15,6 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -39,17 +37,6 @@ class MirrorMakerTest {
 
     /** Kafka would refuse to create a topic with these. */
     private static final Map<String, String> TIDEMARK_ONLY = Map.of("durability", "flushed", "delete.grace.ms", "0");
-
-    private static final String KAFKA = """
-            process.roles=broker,controller
-            node.id=1
-            controller.quorum.voters=1@%2$s
-            listeners=PLAINTEXT://%1$s,CONTROLLER://%2$s
-            controller.listener.names=CONTROLLER
-            log.dirs=kafka-data
-            offsets.topic.replication.factor=1
-            offsets.topic.num.partitions=1
-            """;
 
     /** Kafka's sample for single brokers, with group offsets that follow exactly and soon. */
     private static final String MIRROR_MAKER = """
@@ -79,24 +66,12 @@ class MirrorMakerTest {
 
     @Test
     void recordsConfigsAndGroupOffsetsAreCopiedInBothDirections() throws Exception {
-        Installation installed = Installation.kafka();
         Installation connect = Installation.connect();
-        List<String> addresses =
-                FreePorts.take(2).stream().map(port -> "127.0.0.1:" + port).toList();
-        Files.writeString(directory.resolve("server.properties"), KAFKA.formatted(addresses.get(0), addresses.get(1)));
-        installed
-                .start(
-                        directory,
-                        "kafka.tools.StorageTool",
-                        "format",
-                        "--cluster-id=" + Uuid.randomUuid(),
-                        "-c",
-                        "server.properties")
-                .finish();
-        try (Program broker = installed.start(directory, "kafka.Kafka", "server.properties");
+        try (KafkaBroker server = KafkaBroker.start(directory);
                 NewCluster cluster = new NewCluster(directory, 1);
-                Clients kafka = new Clients(addresses.get(0));
+                Clients kafka = new Clients(server.bootstrap());
                 Clients tidemark = new Clients(cluster.bootstrap())) {
+            Program broker = server.process();
             broker.await(() ->
                     assertThat(kafka.admin.describeCluster().nodes().get()).isNotEmpty());
             Map<String, List<String>> inKafka = fill(kafka, "kafka", Map.of());
@@ -104,7 +79,8 @@ class MirrorMakerTest {
             broker.await(() -> commit(kafka, "kafka"));
             broker.await(() -> commit(tidemark, "tidemark"));
             Files.writeString(
-                    directory.resolve("mm2.properties"), MIRROR_MAKER.formatted(addresses.get(0), cluster.bootstrap()));
+                    directory.resolve("mm2.properties"),
+                    MIRROR_MAKER.formatted(server.bootstrap(), cluster.bootstrap()));
 
             try (Program mirror =
                     connect.start(directory, "org.apache.kafka.connect.mirror.MirrorMaker", "mm2.properties")) {
