@@ -67,13 +67,16 @@ function live(params) {
     const gaps = new Set();
     /** @type {unknown} */
     let added;
-    /** @param {{items: LogRecord[], cursor: string, skipped: Long, gaps: string[], held: Long}} step */
+    /**
+     * @param {{items: LogRecord[], cursor: string, skipped: Long, gaps: string[], held: Long,
+     *   isNewTopic: boolean}} step
+     */
     const add = (step) => {
       // After a failure, the panel renders the last step again.
       if (step !== added) {
         added = step;
         params.cursor = step.cursor;
-        items = [...step.items, ...items].slice(0, LIVE_RECORDS_MAX);
+        items = [...step.items, ...(step.isNewTopic ? [] : items)].slice(0, LIVE_RECORDS_MAX);
         skipped += BigInt(step.skipped);
         step.gaps.forEach((gap) => gaps.add(gap));
       }

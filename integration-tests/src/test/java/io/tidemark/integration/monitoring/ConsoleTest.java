@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.tidemark.client.Header;
 import io.tidemark.client.TopicPartition;
+import io.tidemark.client.admin.Admin;
 import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.consumer.GroupConsumer;
 import io.tidemark.client.consumer.OffsetAndMetadata;
@@ -337,23 +338,62 @@ class ConsoleTest {
     @Tag("ci")
     void aTailReturnsEachNewRecordOnceAndCountsWhatItSkips() {
         ADMIN.source.admin().createTopic("live", 2, 1, Map.of());
+        String step;
         try (Producer producer = Producer.create(CLUSTER.clientConfig())) {
             ProducerRecord record =
                     new ProducerRecord("live", OptionalInt.of(1), OptionalLong.empty(), null, new byte[1], List.of());
             producer.send(record).join();
-            assertThat(ADMIN.get("tail?name=live")).contains("\"items\":[],\"cursor\":\"0-0.1-1\"");
+            step = ADMIN.get("tail?name=live");
+            assertThat(step).contains("\"items\":[]");
 
             producer.send(record).join();
-            assertThat(ADMIN.get("tail?name=live&cursor=0-0.1-1"))
-                    .containsOnlyOnce("\"offset\"")
-                    .contains("\"cursor\":\"0-0.1-2\",\"skipped\":\"0\"");
+            step = stepAfter("live", step);
+            assertThat(step).containsOnlyOnce("\"offset\"").contains("\"skipped\":\"0\"");
 
             for (int i = 0; i < 60; i++) {
                 var unused = producer.send(record);
             }
         }
-        assertThat(ADMIN.get("tail?name=live&cursor=0-0.1-2")).contains("\"offset\":\"61\"", "\"skipped\":\"10\"");
+        assertThat(stepAfter("live", step)).contains("\"offset\":\"61\"", "\"skipped\":\"10\"");
         assertThat(ADMIN.get("tail?name=live&cursor=x")).startsWith("400");
+    }
+
+    @Test
+    void aTailMissesNothingSilentlyWhenItsTopicChanges() {
+        Admin admin = ADMIN.source.admin();
+        admin.createTopic("changing", 1, 1, Map.of());
+        write("changing", 0, "old");
+        String step = ADMIN.get("tail?name=changing");
+
+        admin.addPartitions("changing", 2);
+        write("changing", 1, "added");
+        step = stepAfter("changing", step);
+        assertThat(step).containsOnlyOnce("\"offset\"").contains("added", "\"gaps\":[]");
+
+        write("changing", 0, "trimmed");
+        admin.deleteRecords(Map.of(new TopicPartition("changing", 0), 2L));
+        step = stepAfter("changing", step);
+        assertThat(step).contains("\"items\":[]", "deleted before they were shown");
+
+        admin.deleteTopic("changing");
+        admin.createTopic("changing", 1, 1, Map.of());
+        write("changing", 0, "reborn");
+        assertThat(stepAfter("changing", step)).contains("reborn", "created again", "\"isNewTopic\":true");
+        admin.deleteTopic("changing");
+    }
+
+    private static String stepAfter(String topic, String step) {
+        return ADMIN.get(
+                "tail?name=" + topic + "&cursor=" + step.replaceFirst("(?s).*\"cursor\":\"([^\"]*)\".*", "$1"));
+    }
+
+    private static void write(String topic, int partition, String value) {
+        try (Producer producer = Producer.create(CLUSTER.clientConfig())) {
+            byte[] bytes = value.getBytes(StandardCharsets.UTF_8);
+            producer.send(new ProducerRecord(
+                            topic, OptionalInt.of(partition), OptionalLong.empty(), null, bytes, List.of()))
+                    .join();
+        }
     }
 
     @Test
@@ -378,7 +418,7 @@ class ConsoleTest {
                     "search?name=orders",
                     "record?name=orders&partition=0&offset=0",
                     "download?name=orders&partition=0&offset=0",
-                    "tail?name=orders&cursor=0-0",
+                    "tail?name=orders&cursor=other_0_",
                     "configs?name=orders",
                     "topic?name=salaries",
                     "group?name=billing",

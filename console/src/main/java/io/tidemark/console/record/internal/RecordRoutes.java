@@ -75,7 +75,7 @@ public final class RecordRoutes {
                             written.getOrDefault(log.getKey(), log.getValue()).end()
                                     - log.getValue().end()))
                     .sum();
-            return reader.apply(new Selection(consumer, decoder, logs, wanted.size(), held), query);
+            return reader.apply(new Selection(consumer, decoder, topic, logs, wanted.size(), held), query);
         } finally {
             reads.release();
         }

@@ -5,6 +5,7 @@ import io.tidemark.client.TopicPartition;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.console.schema.internal.RecordDecoder;
 import io.tidemark.console.source.OffsetRange;
+import io.tidemark.v1.TopicDescription;
 import java.util.List;
 import java.util.Map;
 
@@ -16,7 +17,12 @@ import java.util.Map;
  * @param held the offsets after the readable ones, which open transactions hold back
  */
 record Selection(
-        Consumer consumer, RecordDecoder decoder, Map<TopicPartition, OffsetRange> logs, int wantedCount, long held) {
+        Consumer consumer,
+        RecordDecoder decoder,
+        TopicDescription topic,
+        Map<TopicPartition, OffsetRange> logs,
+        int wantedCount,
+        long held) {
     /** Why records may be missing. */
     List<String> gaps() {
         return logs.size() < wantedCount
