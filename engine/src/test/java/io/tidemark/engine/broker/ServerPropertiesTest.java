@@ -96,6 +96,10 @@ class ServerPropertiesTest {
             compression.type=lz4                   | tidemark config set compression.type=VALUE
             unclean.leader.election.enable=false   | tidemark config set unclean
             log.cleanup.policy=delete              | default
+            metadata.log.dir=/metadata             | in log.dirs
+            log.message.timestamp.after.max.ms=3600000                  | nothing beyond the default
+            log.message.timestamp.after.max.ms=9223372036854775807      | config set message.timestamp.after.max.ms
+            log.message.timestamp.difference.max.ms=9223372036854775807 | config set message.timestamp.after.max.ms
             transaction.state.log.min.isr=2        | min.insync.replicas
             zookeeper.ssl.keystore.password=hidden | controller.quorum.voters
             """)

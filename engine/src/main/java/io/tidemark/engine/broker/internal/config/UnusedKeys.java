@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker.internal.config;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
@@ -18,8 +20,8 @@ final class UnusedKeys {
     /** A value that has swallowed the next line, which may be a setting that matters. */
     private static final Pattern HOLDS_SETTING = Pattern.compile("[a-z]\\.[a-z]+\\s*=");
 
-    /** By name, or by a prefix that ends in a dot. */
-    private static final Map<String, Rule> RULES = new LinkedHashMap<>();
+    /** By name, or by a prefix that ends in a dot. The first rule that finds the value harmless gives the reason. */
+    private static final Map<String, List<Rule>> RULES = new LinkedHashMap<>();
 
     /** @param isHarmless given the key's value and all settings */
     private record Rule(String reason, BiPredicate<String, Map<String, String>> isHarmless) {}
@@ -52,6 +54,7 @@ final class UnusedKeys {
                 controller.quorum.election. controller.quorum.fetch. controller.quorum.append.linger.ms
                 controller.quorum.request.timeout.ms controller.quorum.retry.backoff.ms metadata.log. metadata.max.
                 initial.broker.registration.timeout.ms""");
+        unused("the metadata is stored in log.dirs", "metadata.log.dir");
         unused("`tidemark features` manages versions", """
                 inter.broker.protocol.version log.message.format.version log.message.downconversion.enable""");
         unused("it tunes Kafka's log files", """
@@ -84,8 +87,8 @@ final class UnusedKeys {
                 "internal topics follow min.insync.replicas, up to 2",
                 (value, all) -> value.equals("1")
                         || (value.equals("2") && !"1".equals(all.get(ConfigKey.MIN_INSYNC_REPLICAS.name()))));
-        RULES.put("transaction.state.log.min.isr", minimum);
-        RULES.put("share.coordinator.state.topic.min.isr", minimum);
+        add("transaction.state.log.min.isr", minimum);
+        add("share.coordinator.state.topic.min.isr", minimum);
         unused("the group coordinator stores the state of share groups", "share.coordinator.");
 
         topicDefault("compression.type", "compression.type");
@@ -97,9 +100,7 @@ final class UnusedKeys {
         unusedAt("log.cleaner.min.compaction.lag.ms", "0");
         unusedAt("log.cleaner.max.compaction.lag.ms", NEVER);
         unusedAt("log.message.timestamp.type", "CreateTime");
-        unusedAt("log.message.timestamp.after.max.ms", "3600000", NEVER);
         unusedAt("log.message.timestamp.before.max.ms", NEVER);
-        unusedAt("log.message.timestamp.difference.max.ms", NEVER);
         unusedAt("log.flush.interval.messages", NEVER);
         unusedAt("log.flush.interval.ms", NEVER);
         unusedAt("log.local.retention.ms", "-2");
@@ -112,30 +113,45 @@ final class UnusedKeys {
         unusedAt("ssl.enabled.protocols", "TLSv1.2,TLSv1.3", "TLSv1.3,TLSv1.2");
     }
 
+    static {
+        String ahead = "timestamps may be at most one hour ahead; lift that with `tidemark config set"
+                + " message.timestamp.after.max.ms=" + NEVER + "`";
+        unusedAt("log.message.timestamp.after.max.ms", "3600000");
+        for (String name : List.of("log.message.timestamp.after.max.ms", "log.message.timestamp.difference.max.ms")) {
+            add(name, new Rule(ahead, (value, all) -> value.equals(NEVER)));
+        }
+    }
+
     private UnusedKeys() {}
 
     /** Why a node can ignore this entry of the settings; null if it is a setting, or must be refused. */
     static @Nullable String reason(String name, Map<String, String> all) {
-        Rule rule = RULES.get(name);
-        if (rule == null) {
-            rule = RULES.entrySet().stream()
+        List<Rule> rules = RULES.get(name);
+        if (rules == null) {
+            rules = RULES.entrySet().stream()
                     .filter(each -> each.getKey().endsWith(".") && name.startsWith(each.getKey()))
                     .map(Map.Entry::getValue)
                     .findFirst()
-                    .orElse(null);
+                    .orElse(List.of());
         }
         String value = all.getOrDefault(name, "");
-        return rule != null
-                        && ConfigKey.ALL.named(name) == null
-                        && rule.isHarmless.test(value, all)
-                        && !HOLDS_SETTING.matcher(value).find()
-                ? rule.reason
-                : null;
+        if (ConfigKey.ALL.named(name) != null || HOLDS_SETTING.matcher(value).find()) {
+            return null;
+        }
+        return rules.stream()
+                .filter(rule -> rule.isHarmless.test(value, all))
+                .map(Rule::reason)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static void add(String name, Rule rule) {
+        RULES.computeIfAbsent(name, unused -> new ArrayList<>()).add(rule);
     }
 
     private static void unused(String reason, String names) {
         for (String name : names.split("\\s+", -1)) {
-            RULES.put(name, new Rule(reason, (value, all) -> true));
+            add(name, new Rule(reason, (value, all) -> true));
         }
     }
 
@@ -145,7 +161,7 @@ final class UnusedKeys {
 
     private static void unusedAt(String name, String... values) {
         Set<String> harmless = Set.of(values);
-        RULES.put(name, new Rule("the value asks for nothing beyond the default", (value, all) -> harmless.stream()
+        add(name, new Rule("the value asks for nothing beyond the default", (value, all) -> harmless.stream()
                 .anyMatch(value.replace(" ", "")::equalsIgnoreCase)));
     }
 }
