@@ -111,6 +111,7 @@ public final class NameRules {
                 }
             }
         }
-        throw new AuthenticationException("no rule of sasl.kerberos.principal.to.local.rules applies to " + principal);
+        throw new AuthenticationException("no rule of sasl.kerberos.principal.to.local.rules applies to " + principal
+                + "; the node's default realm is " + defaultRealm);
     }
 }
