@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 import { topicLink } from "../lib/cluster.js";
-import { card, stats, table } from "../lib/components.js";
+import { card, notice, stats, table } from "../lib/components.js";
 import { h } from "../lib/dom.js";
 import { UNKNOWN, count, duration } from "../lib/format.js";
 import { href } from "../lib/location.js";
@@ -56,6 +56,8 @@ function render({ group: summary, members, offsets, blockers }) {
       ["Lag in records", lagText(summary.lag, summary.withoutCommit > 0), summary.withoutCommit > 0 && "warn"],
       ["Blocked by transactions", count(summary.held)],
     ]),
+    summary.hidesTopics &&
+      notice("warn", "Some topics are hidden", "The group also reads topics that you may not describe."),
     blockerCard(blockers),
     card("Offsets", offsetRows),
     card(members.length === summary.members ? "Members" : `First ${members.length} members`, memberRows),

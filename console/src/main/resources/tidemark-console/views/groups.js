@@ -10,7 +10,7 @@ import { panel } from "../lib/panel.js";
 
 /**
  * @typedef {{id: string, state: string, coordinator?: number, members?: number, partitions?: number, lag?: Long,
- *   type?: string, inFlight?: number, held?: Long, withoutCommit: number}} Group
+ *   type?: string, inFlight?: number, held?: Long, withoutCommit: number, hidesTopics: boolean}} Group
  */
 
 /** With a `topic`, only its readers and their lag in it. @type {View} */
@@ -52,7 +52,7 @@ function render(page, topic) {
       ["State", groupBadge],
       ["Coordinator", ({ coordinator }) => (coordinator === undefined ? UNKNOWN : `Broker ${coordinator}`)],
       ["Members", ({ members }) => count(members), "number"],
-      ["Partitions", ({ partitions }) => count(partitions), "number"],
+      ["Partitions", ({ partitions, hidesTopics }) => [count(partitions), hidesTopics && " + hidden"], "number"],
       ["In flight", ({ inFlight }) => count(inFlight), "number"],
       ["Blocked", ({ held }) => (Number(held) > 0 ? badge("warn", count(held)) : count(held)), "number"],
       ["Lag in records", lagBar(page.items, (row) => row.withoutCommit > 0), "number"],

@@ -57,6 +57,8 @@ final class GroupViews {
      *
      * @param withoutCommit the assigned partitions that have records and no commit. Only their reader knows where it began, so
      *     {@code lag} counts all their records, and is then an upper bound.
+     * @param hidesTopics whether the group also reads topics that the caller may not describe. {@code lag} leaves them out, and is
+     *     then unknown instead of 0.
      */
     record Group(
             String id,
@@ -68,7 +70,8 @@ final class GroupViews {
             @Nullable String type,
             @Nullable Integer inFlight,
             @Nullable Long held,
-            int withoutCommit) {}
+            int withoutCommit,
+            boolean hidesTopics) {}
 
     /**
      * A page of groups.
@@ -160,7 +163,8 @@ final class GroupViews {
 
     /** The group without its offsets and assignments in other topics. */
     private static DescribeGroupResponse within(DescribeGroupResponse group, String topic) {
-        DescribeGroupResponse.Builder part = group.toBuilder().clearOffsets().clearMembers();
+        DescribeGroupResponse.Builder part =
+                group.toBuilder().clearOffsets().clearMembers().clearHidesTopics();
         committed(group).filter(offset -> offset.getTopic().equals(topic)).forEach(part::addOffsets);
         for (GroupMember member : group.getMembersList()) {
             GroupMember.Builder reader = part.addMembersBuilder();
@@ -378,25 +382,37 @@ final class GroupViews {
             String id, DescribeGroupResponse group, Collection<Standing> standings, @Nullable Integer inFlight) {
         if (group.getError() != ErrorCode.ERROR_CODE_UNSPECIFIED) {
             return new Group(
-                    id, Values.label(group.getError(), "ERROR_CODE_", ""), null, null, null, null, null, null, null, 0);
+                    id,
+                    Values.label(group.getError(), "ERROR_CODE_", ""),
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    0,
+                    false);
         }
+        Long lag = sum(standings.stream()
+                .filter(standing -> standing.commit() != null || !InFlight.isShare(group))
+                .map(Standing::lag)
+                .toList());
         return new Group(
                 id,
                 Values.label(group.getState(), "GROUP_STATE_", "unknown"),
                 group.getCoordinator().getLeaderId(),
                 group.getMembersCount(),
                 standings.size(),
-                sum(standings.stream()
-                        .filter(standing -> standing.commit() != null || !InFlight.isShare(group))
-                        .map(Standing::lag)
-                        .toList()),
+                group.getHidesTopics() && Objects.equals(lag, 0L) ? null : lag,
                 InFlight.isShare(group) ? "share" : "consumer",
                 inFlight,
                 sum(standings.stream().map(Standing::held).toList()),
                 (int) standings.stream()
                         .filter(standing ->
                                 standing.commit() == null && Objects.requireNonNullElse(standing.lag(), 0L) > 0)
-                        .count());
+                        .count(),
+                group.getHidesTopics());
     }
 
     /** Null if there is no part, or one is unknown. */

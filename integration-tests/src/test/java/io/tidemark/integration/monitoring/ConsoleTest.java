@@ -397,6 +397,39 @@ class ConsoleTest {
     }
 
     @Test
+    void aLagThatLeavesOutAHiddenTopicIsNotZero() {
+        Admin admin = ADMIN.source.admin();
+        admin.security()
+                .createAcls(List.of(
+                        Acls.allow(
+                                "User:oncall",
+                                AclOperation.ACL_OPERATION_DESCRIBE,
+                                AclResourceType.ACL_RESOURCE_TYPE_TOPIC,
+                                "salaries"),
+                        Acls.allow(
+                                "User:oncall",
+                                AclOperation.ACL_OPERATION_DESCRIBE,
+                                AclResourceType.ACL_RESOURCE_TYPE_GROUP,
+                                "mixed")));
+        try (GroupAdmin groups = ADMIN.source.newGroupAdmin();
+                Console oncall = new Console(CLUSTER.security().certificateConfig("oncall"))) {
+            OffsetAndMetadata start = new OffsetAndMetadata(0);
+            groups.alterGroupOffsets(
+                    "mixed", Map.of(new TopicPartition("orders", 0), start, new TopicPartition("salaries", 0), start));
+            try {
+                for (String route : List.of("groups?sort=lag", "group?name=mixed")) {
+                    assertThat(oncall.get(route))
+                            .containsPattern("\"id\":\"mixed\"[^}]*\"hidesTopics\":true")
+                            .doesNotContainPattern("\"id\":\"mixed\"[^}]*\"lag\"");
+                }
+                assertThat(oncall.get("groups?topic=salaries")).contains("\"lag\":\"0\"", "\"hidesTopics\":false");
+            } finally {
+                groups.deleteGroup("mixed");
+            }
+        }
+    }
+
+    @Test
     void showsOnlyWhatTheCallerMaySee() {
         ADMIN.source
                 .admin()
