@@ -13,12 +13,9 @@ import io.tidemark.client.consumer.GroupConsumer;
 import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.consumer.RebalanceListener;
 import io.tidemark.client.internal.RetractionClient;
-import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.client.producer.TransactionalProducer;
-import io.tidemark.console.http.ConsoleServer;
-import io.tidemark.console.source.ClusterSource;
 import io.tidemark.console.view.Routes;
 import io.tidemark.security.Acls;
 import io.tidemark.testkit.EmbeddedCluster;
@@ -27,11 +24,6 @@ import io.tidemark.v1.AclResourceType;
 import io.tidemark.v1.RetractedSpan;
 import io.tidemark.v1.Retraction;
 import io.tidemark.v1.RetractionChange;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,7 +44,6 @@ import org.junit.jupiter.api.Test;
 class ConsoleTest {
     private static final int RECORDS = 120;
     private static final long START_MS = System.currentTimeMillis() - 60_000;
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final EmbeddedCluster CLUSTER =
             EmbeddedCluster.secure(1, Map.of("transaction.state.log.num.partitions", "1"));
     private static final Console ADMIN = new Console(CLUSTER.clientConfig());
@@ -480,35 +471,5 @@ class ConsoleTest {
                 .results()
                 .map(match -> Integer.parseInt(match.group(1)))
                 .toList();
-    }
-
-    private static final class Console implements AutoCloseable {
-        private final ClusterSource source;
-        private final ConsoleServer server;
-
-        Console(ClientConfig config) {
-            source = new ClusterSource(config);
-            try {
-                server = new ConsoleServer(0, Routes.of(source));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-
-        /** The status, then the body. */
-        String get(String route) {
-            HttpRequest request = HttpRequest.newBuilder(server.link().resolve("/api/" + route))
-                    .header("Authorization", server.link().getFragment().replace("token=", "Bearer "))
-                    .build();
-            var response = HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString())
-                    .join();
-            return response.statusCode() + " " + response.body();
-        }
-
-        @Override
-        public void close() {
-            server.close();
-            source.close();
-        }
     }
 }
