@@ -20,19 +20,23 @@ public final class Hooks {
 
     private static final Map<String, Hook> BY_CLASS = new ConcurrentHashMap<>();
 
-    /** @param target null for a static method */
     @FunctionalInterface
     interface Handler {
+        /** The target is null for a static method. */
         Object handle(Object target, String method, Object[] arguments) throws Exception;
     }
 
-    private record Hook(String[] methods, Handler handler) {}
+    private record Hook(String methods, Handler handler) {
+        String[] names() {
+            return methods.split("\\s+");
+        }
+    }
 
     private Hooks() {}
 
     /** @param methods names, separated by white space */
     static void replace(String className, String methods, Handler handler) {
-        BY_CLASS.put(className, new Hook(methods.split("\\s+"), handler));
+        BY_CLASS.put(className, new Hook(methods, handler));
     }
 
     /** Applies all replacements, also to the classes that are already loaded. */
@@ -45,7 +49,7 @@ public final class Hooks {
                 .transform((builder, type, loader, module, domain) -> builder.visit(Advice.to(Detour.class)
                         .on(isMethod()
                                 .and(not(isBridge()))
-                                .and(namedOneOf(BY_CLASS.get(type.getName()).methods())))))
+                                .and(namedOneOf(BY_CLASS.get(type.getName()).names())))))
                 .installOn(ByteBuddyAgent.install());
     }
 
