@@ -5,12 +5,16 @@ import io.tidemark.suite.host.Clusters;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.Map;
+import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Lists every change to Kafka's classes. docs/testing/kafka-suite.md gives the same list to readers of the results. */
 public final class Adapter {
     private static final String DISABLE_ELR = "disableEligibleLeaderReplicas";
+
+    /** The function by whose lowest value testAbortTransaction finds its transactional producer. */
+    private static final String PRODUCER_ORDER = "$anonfun$testAbortTransaction$6";
 
     private Adapter() {}
 
@@ -31,7 +35,12 @@ public final class Adapter {
                 "latestVersion",
                 (api, method, arguments) -> lowered.getOrDefault(api, Hooks.PROCEED));
 
-        Hooks.replace("kafka.api.PlaintextAdminIntegrationTest", DISABLE_ELR, Adapter::election);
+        Hooks.replace(
+                "kafka.api.PlaintextAdminIntegrationTest",
+                DISABLE_ELR + " " + PRODUCER_ORDER,
+                (test, method, arguments) -> method.equals(PRODUCER_ORDER)
+                        ? transactionalFirst((ProducerState) arguments[0])
+                        : election(test, method, arguments));
         Hooks.replace(
                 "org.apache.kafka.server.UncleanLeaderElectionTest",
                 DISABLE_ELR + " getLeaderElectionCount",
@@ -52,6 +61,11 @@ public final class Adapter {
         Trial.note("ran with eligible leader replicas");
         Trial.onlyCluster().hideElr();
         return null;
+    }
+
+    /** The test takes the lowest id for the first producer's, but each broker hands out ids from a block of its own. */
+    private static long transactionalFirst(ProducerState producer) {
+        return producer.currentTransactionStartOffset().isPresent() ? 0 : 1;
     }
 
     /** The newest advertised version of each API for which Kafka has a later one. */

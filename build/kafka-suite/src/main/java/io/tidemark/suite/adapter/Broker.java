@@ -43,6 +43,7 @@ final class Broker {
     private final int id;
     private volatile int port;
     private volatile boolean isRunning;
+    private volatile MetadataResponseData lastMetadata = new MetadataResponseData();
 
     Broker(int id) {
         this.id = id;
@@ -79,6 +80,14 @@ final class Broker {
                 ? (MetadataResponseData)
                         call(MetadataRequest.Builder.allTopics().build((short) 12))
                 : new MetadataResponseData();
+    }
+
+    /** While the broker is stopped, its last response. Kafka's tests still read the cache of a stopped broker. */
+    MetadataResponseData cachedMetadata() throws IOException {
+        if (isRunning) {
+            lastMetadata = metadata();
+        }
+        return lastMetadata;
     }
 
     /** The partition, if this broker has a replica of it. */

@@ -55,7 +55,7 @@ final class MetadataCaches {
         delta.replay(new FeatureLevelRecord()
                 .setName(MetadataVersion.FEATURE_NAME)
                 .setFeatureLevel(MetadataVersion.latestProduction().featureLevel()));
-        MetadataResponseData metadata = broker.metadata();
+        MetadataResponseData metadata = broker.cachedMetadata();
         metadata.brokers().forEach(peer -> delta.replay(registration(peer)));
         for (MetadataResponseTopic topic : metadata.topics()) {
             delta.replay(new TopicRecord().setName(topic.name()).setTopicId(topic.topicId()));
