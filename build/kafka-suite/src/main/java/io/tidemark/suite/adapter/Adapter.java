@@ -65,6 +65,7 @@ public final class Adapter {
 
     /** The test takes the lowest id for the first producer's, but each broker hands out ids from a block of its own. */
     private static long transactionalFirst(ProducerState producer) {
+        Trial.note("found the producer by its transaction");
         return producer.currentTransactionStartOffset().isPresent() ? 0 : 1;
     }
 
