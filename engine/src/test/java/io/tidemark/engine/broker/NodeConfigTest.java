@@ -204,6 +204,9 @@ class NodeConfigTest {
         assertThat(NodeConfig.load(file, Map.of(), Map.of("log.retention.hours", "-1"))
                         .effective())
                 .containsEntry("log.retention.ms", "-1");
+        assertThat(NodeConfig.load(file, Map.of(), Map.of("log.retention.hours", "0", "log.retention.minutes", "30"))
+                        .effective())
+                .containsEntry("log.retention.ms", "1800000");
     }
 
     @Test

@@ -49,14 +49,16 @@ final class KafkaProperties {
         }
     }
 
-    /** As in Kafka, the finest unit wins when several are set. */
+    /** As in Kafka, the finest unit wins when several are set, and the others may then be 0. */
     private void toMillis(String alias, TimeUnit unit, String name) {
         String value = values.remove(alias);
         if (value == null) {
             return;
         }
         try {
-            long amount = new Setting<>(alias, null, ValueType.unlimitedOr(ValueType.number(1, Integer.MAX_VALUE)), "")
+            int least = values.containsKey(name) ? 0 : 1;
+            long amount = new Setting<>(
+                            alias, null, ValueType.unlimitedOr(ValueType.number(least, Integer.MAX_VALUE)), "")
                     .parse(value);
             values.putIfAbsent(name, Long.toString(amount < 0 ? -1 : unit.toMillis(amount)));
         } catch (IllegalArgumentException e) {
