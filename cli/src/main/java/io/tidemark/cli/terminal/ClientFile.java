@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -23,6 +24,10 @@ final class ClientFile {
     /** Without one of these, a command might reach another cluster, or with less protection than the file asks for. */
     private static final Pattern ESSENTIAL = Pattern.compile(
             "(^|\\.)(security|ssl|sasl|tls|bootstrap(?!\\.resolve)|broker\\.list|config\\.providers)|(key|trust)store|jaas");
+
+    /** A command chooses where it starts to read, and must not fence the application's producer. */
+    private static final Set<String> OF_APPLICATION =
+            Set.of(ClientKeys.AUTO_OFFSET_RESET.name(), ClientKeys.TRANSACTIONAL_ID.name());
 
     private static final Settings KNOWN = new Settings("");
 
@@ -42,6 +47,10 @@ final class ClientFile {
 
     /** Whether commands skip this setting of a file. One that may be a misspelled setting is left for the client to refuse. */
     static boolean isUnused(String name) {
+        return OF_APPLICATION.contains(name) || isOfOtherProgram(name);
+    }
+
+    private static boolean isOfOtherProgram(String name) {
         return WELL_FORMED.matcher(name).matches()
                 && KNOWN.closest(name).isEmpty()
                 && (OF_REGISTRY.matcher(name).matches()

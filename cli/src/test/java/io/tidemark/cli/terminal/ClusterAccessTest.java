@@ -65,6 +65,12 @@ class ClusterAccessTest {
         assertThatThrownBy(() -> settings(null, Map.of("no.such", "1"))).hasMessageContaining("no.such");
     }
 
+    @Test
+    void aCommandTakesNeitherAnApplicationsTransactionalIdNorItsStart() throws IOException {
+        assertThat(fromFile("transactional.id=billing-1\nauto.offset.reset=by_duration:PT1H"))
+                .doesNotContainKeys("transactional.id", "auto.offset.reset");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
