@@ -9,9 +9,11 @@ import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.consumer.ConsumerGroupMetadata;
 import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.client.consumer.GroupConsumer;
+import io.tidemark.client.consumer.OffsetAndMetadata;
 import io.tidemark.client.consumer.RebalanceListener;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.producer.Producer;
@@ -148,6 +150,12 @@ class GroupCommandsTest {
                         .lines())
                 .hasSize(16);
         assertThat(run(0, "consume", "orders", "--from", "-1h").lines()).hasSize(44);
+        try (GroupAdmin groups = GroupAdmin.create(ClientConfig.of(bootstrap))) {
+            groups.alterGroupOffsets("billing", Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(1000)));
+        }
+        assertThat(run(0, "group", "list", "--lag", "-o", "json"))
+                .containsPattern("\"lag\": ?null")
+                .containsPattern("\"lagComplete\": ?false");
         run(0, "group", "delete", "billing", "--yes");
         assertThat(run(0, "group", "list")).doesNotContain("billing");
     }

@@ -82,8 +82,8 @@ final class GroupList implements Callable<Integer> {
                 .count();
         if (partial > 0 && !output.isJson()) {
             session.terminal()
-                    .warn("the lag of " + partial + " group(s) leaves out partitions that have no commit, or that"
-                            + " you may not describe; -o json shows which groups");
+                    .warn("the lag of " + partial + " group(s) leaves out partitions that have no commit or one beyond"
+                            + " their end, or that you may not describe; -o json shows which groups");
         }
         return ExitCode.OK;
     }

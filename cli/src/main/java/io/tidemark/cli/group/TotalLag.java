@@ -67,6 +67,7 @@ record TotalLag(@Nullable Long records, boolean isComplete) {
                 isComplete &= lag.getValue().records() == 0;
             } else {
                 records += lag.getValue().records();
+                isComplete &= lag.getValue().committedOffset() <= lag.getValue().endOffset();
             }
         }
         return isComplete || records > 0 ? new TotalLag(records, isComplete) : UNKNOWN;

@@ -70,6 +70,11 @@ final class Blockers {
             @Nullable Long highWatermark,
             @Nullable Long lag,
             @Nullable Long lagMs) {
+        /** Such a commit will skip the next records, or be reset. */
+        boolean isBeyondEnd() {
+            return commit != null && highWatermark != null && commit.getOffset() > highWatermark;
+        }
+
         /** The offsets behind an open transaction. A group that has committed beyond it reads uncommitted records. */
         @Nullable
         Long held() {
@@ -204,7 +209,7 @@ final class Blockers {
             return;
         }
         long committed = standing.commit.getOffset();
-        if (committed > standing.highWatermark) {
+        if (standing.isBeyondEnd()) {
             of(Cause.BEYOND_END).at(standing.partition, committed, 0);
         } else if (committed < standing.stable.start()) {
             of(Cause.DELETED).at(standing.partition, committed, standing.stable.start() - committed);

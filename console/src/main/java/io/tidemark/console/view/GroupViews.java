@@ -398,13 +398,14 @@ final class GroupViews {
                 .filter(standing -> standing.commit() != null || !InFlight.isShare(group))
                 .map(Standing::lag)
                 .toList());
+        boolean isPartial = group.getHidesTopics() || standings.stream().anyMatch(Standing::isBeyondEnd);
         return new Group(
                 id,
                 Values.label(group.getState(), "GROUP_STATE_", "unknown"),
                 group.getCoordinator().getLeaderId(),
                 group.getMembersCount(),
                 standings.size(),
-                group.getHidesTopics() && Objects.equals(lag, 0L) ? null : lag,
+                isPartial && Objects.equals(lag, 0L) ? null : lag,
                 InFlight.isShare(group) ? "share" : "consumer",
                 inFlight,
                 sum(standings.stream().map(Standing::held).toList()),

@@ -421,6 +421,22 @@ class ConsoleTest {
     }
 
     @Test
+    void aCommitBeyondTheEndIsNoLagOfZero() {
+        try (GroupAdmin groups = ADMIN.source.newGroupAdmin()) {
+            groups.alterGroupOffsets("ahead", Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(1 << 20)));
+            try {
+                for (String route : List.of("groups?sort=lag", "group?name=ahead")) {
+                    assertThat(ADMIN.get(route))
+                            .contains("\"id\":\"ahead\"")
+                            .doesNotContainPattern("\"id\":\"ahead\"[^}]*\"lag\"");
+                }
+            } finally {
+                groups.deleteGroup("ahead");
+            }
+        }
+    }
+
+    @Test
     void showsOnlyWhatTheCallerMaySee() {
         ADMIN.source
                 .admin()
