@@ -58,6 +58,9 @@ final class GroupDescribe implements Callable<Integer> {
                 printSummary(group);
                 (shares == null ? table(group, lags, unstarted) : shares.table(group, lags)).print(session.terminal());
                 warnOfRecords(unstarted);
+                if (group.getHidesTopics()) {
+                    session.terminal().warn("the group also reads topics that you may not describe; they are left out");
+                }
             }
         }
         return ExitCode.OK;
@@ -169,7 +172,8 @@ final class GroupDescribe implements Callable<Integer> {
                 partitions,
                 group.getProtocol(),
                 GroupText.type(group.getProtocol()),
-                withoutCommit);
+                withoutCommit,
+                group.getHidesTopics());
     }
 
     private record GroupJson(
@@ -181,7 +185,8 @@ final class GroupDescribe implements Callable<Integer> {
             List<LagJson> partitions,
             String protocol,
             String type,
-            List<UnstartedJson> partitionsWithoutCommit) {}
+            List<UnstartedJson> partitionsWithoutCommit,
+            boolean hidesTopics) {}
 
     private record UnstartedJson(String topic, int partition, long start, long end, long lagMax, String reader) {}
 

@@ -70,7 +70,12 @@ class SecuredCommandsTest {
         site.run("admin", 2, "acl remove --user bob --operation read --topic events");
         assertThat(site.admin("acl remove --user bob --operation read --topic events --yes"))
                 .contains("removed 1 ACL");
-        assertThat(site.run("bob", 0, "group describe g")).contains("events");
+        assertThat(site.run("bob", 0, "group describe g")).contains("events").doesNotContain("left out");
+
+        site.admin("topic create salaries");
+        site.admin("group reset g --topic salaries --to earliest --yes");
+        assertThat(site.run("bob", 0, "group describe g")).contains("left out").doesNotContain("salaries");
+        assertThat(site.run("bob", 0, "group describe g -o json")).containsPattern("\"hidesTopics\": ?true");
     }
 
     @Test
