@@ -85,7 +85,10 @@ class ReleasedDataTest {
         release.unpack("sites", directory);
 
         try (SampleSites sites = new SampleSites(CURRENT, directory)) {
-            assertThat(release.surface("outputs").breaksIn(SiteOutputs.of(CURRENT, sites, release)))
+            // Release 0.4.0 has a number there only with --lag.
+            Surface released = release.surface("outputs").withValue("group list", "$.groups[].lag", "number");
+
+            assertThat(released.breaksIn(SiteOutputs.of(CURRENT, sites, release)))
                     .isEmpty();
         }
     }

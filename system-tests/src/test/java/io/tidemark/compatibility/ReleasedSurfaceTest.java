@@ -99,4 +99,13 @@ class ReleasedSurfaceTest {
 
         assertThat(released.breaksIn(current)).containsExactly("A lost removed", "A now requires new", "B is gone");
     }
+
+    @Test
+    void aKeyThatWasNullMustStayAndHaveTheExpectedType() {
+        Surface released = Surface.parse("A\n $.lag").withValue("A", "$.lag", "number");
+
+        assertThat(released.breaksIn(Surface.parse("A\n $.lag number"))).isEmpty();
+        assertThat(released.breaksIn(Surface.parse("A\n $.lag string"))).containsExactly("A lost $.lag number");
+        assertThat(released.breaksIn(Surface.parse("A\n $.other"))).containsExactly("A lost $.lag number");
+    }
 }
