@@ -65,6 +65,7 @@ final class ScratchMirror implements AutoCloseable {
                             .setSkipGroups(false)
                             .clearSyncAcls()
                             .clearAccess()
+                            .clearRedirectClients()
                             .build());
         }
     }

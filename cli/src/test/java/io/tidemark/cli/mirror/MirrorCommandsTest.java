@@ -96,6 +96,18 @@ class MirrorCommandsTest {
 
     @Test
     @Tag("full")
+    void aLinkThatRedirectsClientsCanBeDrilled() {
+        link("followed", "followed");
+        run(west, 0, "mirror alter followed --redirect-clients");
+
+        JsonObject report = json(run(west, 0, "drill failover followed --partitions 1 --records 10 -o json"));
+
+        assertThat(report.get("passed").getAsBoolean()).isTrue();
+        assertThat(run(west, 0, "mirror describe followed")).contains("Clients");
+    }
+
+    @Test
+    @Tag("full")
     void aLinkCanBeAlteredResyncedAndDeleted() {
         link("logs", "logs");
         assertThat(json(run(west, 0, "mirror alter logs --throttle 1MiB/s -o json"))
