@@ -111,17 +111,29 @@ public final class Restore {
         if (refusals.isEmpty()) {
             missing.find(backup, target);
         }
-        this.nextSteps = refusals.isEmpty() ? Standbys.steps(planned.pending(), state, target) : List.of();
+        List<String> deleted = options.scratchPrefix().isEmpty()
+                ? DeletedOriginals.find(planned, contents.catalog(), state, isBackedUpCluster())
+                : List.of();
+        this.nextSteps = refusals.isEmpty() ? Standbys.steps(planned.pending(), deleted, state, target) : List.of();
         this.plan = new RestorePlan(
                 planned.timeMs(),
                 planned.topics(),
                 planned.groups(),
                 refusals,
-                Stream.of(planned.findings(), missing.warnings(), nextSteps)
+                Stream.of(
+                                planned.findings(),
+                                DeletedOriginals.warnings(deleted, planned.timeMs()),
+                                missing.warnings(),
+                                nextSteps)
                         .flatMap(List::stream)
                         .toList(),
                 planned.shareStates(),
                 planned.groupConfigs());
+    }
+
+    private boolean isBackedUpCluster() {
+        return target instanceof ClusterTarget cluster
+                && cluster.describeCluster().getClusterId().equals(sourceClusterId);
     }
 
     private RestorePlan withGroupConfigs(Repository repository, TargetState state, RestorePlan planned) {

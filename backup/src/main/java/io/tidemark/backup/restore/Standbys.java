@@ -36,11 +36,9 @@ final class Standbys {
     }
 
     /** One step for each link that is known to copy a replaced topic, and one for deleted topics if the cluster has a standby. */
-    static List<PlanWarning> steps(List<TopicPlan> pending, TargetState state, RestoreTarget target) {
-        List<Destination> inPlace = pending.stream()
-                .filter(Standbys::isInPlace)
-                .map(TopicPlan::destination)
-                .toList();
+    static List<PlanWarning> steps(
+            List<TopicPlan> pending, List<String> deleted, TargetState state, RestoreTarget target) {
+        List<TopicPlan> inPlace = pending.stream().filter(Standbys::isInPlace).toList();
         if (inPlace.isEmpty()) {
             return List.of();
         }
@@ -53,7 +51,8 @@ final class Standbys {
         }
         Map<Link, List<String>> mirrored = new LinkedHashMap<>();
         List<String> unknown = new ArrayList<>();
-        for (Destination topic : inPlace) {
+        for (TopicPlan plan : inPlace) {
+            Destination topic = plan.destination();
             Destination.Replaced replaced = topic.replaced();
             // After an earlier restore without a resync, the receipt is that of the topic which it replaced.
             Link link = state.topics().stream()
@@ -65,7 +64,7 @@ final class Standbys {
                     .orElse(null);
             if (link != null) {
                 mirrored.computeIfAbsent(link, key -> new ArrayList<>()).add(topic.name());
-            } else if (replaced == null && !links.isEmpty()) {
+            } else if ((replaced == null || deleted.contains(plan.sourceName())) && !links.isEmpty()) {
                 unknown.add(topic.name());
             }
         }

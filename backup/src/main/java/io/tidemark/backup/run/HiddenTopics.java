@@ -6,6 +6,7 @@ import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.restore.plan.TopicNames;
 import io.tidemark.backup.source.BackupSource;
+import io.tidemark.text.Times;
 import io.tidemark.text.internal.WarningCode;
 import io.tidemark.text.internal.Warnings;
 import java.util.HashSet;
@@ -13,11 +14,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Reports what ACLs keep out of one run's listings, and records it for restores. */
+/** Reports what ACLs and deletions keep out of one run's listings, and records for restores what is hidden. */
 final class HiddenTopics {
     /** Only a user who sees every name sees this arbitrary one. */
     private static final String ANY_NAME = new UUID(0, 0).toString();
@@ -88,18 +90,37 @@ final class HiddenTopics {
         }
         Optional<Set<UUID>> existing = source.backedUpTopics();
         for (TopicHistory topic : missing) {
+            boolean mayBeHidden = false;
             if (existing.map(ids -> ids.contains(topic.id())).orElse(true)) {
                 String replaced = TopicNames.replaced(topic.name(), topic.id());
                 boolean hidesReplaced = source.isHidden(replaced);
-                if (hidesReplaced || othersHidden) {
+                mayBeHidden = hidesReplaced || othersHidden;
+                if (mayBeHidden) {
                     report(
                             topic,
                             replaced,
                             existing.isPresent() || (hidesReplaced && lostName(topic, catalog, listed)));
                 }
             }
+            if (!mayBeHidden
+                    && topic.isActive()
+                    && !Boolean.TRUE.equals(topic.latest().settings().readOnly())) {
+                reportDeleted(topic, catalog);
+            }
             examined.add(topic.id());
         }
+    }
+
+    /** It is no error, because the cluster does not record where the logs of a deleted topic ended. */
+    private void reportDeleted(TopicHistory topic, Catalog catalog) {
+        OptionalLong lastMs = catalog.lastRestorableMs(topic);
+        options.listener.onFinding(WarningCode.TOPIC_DELETED.of(
+                topic.name(),
+                "Topic " + topic.name() + " was deleted. "
+                        + (lastMs.isPresent()
+                                ? "The backup may lack the records that it got after "
+                                        + Times.format(lastMs.getAsLong()) + "."
+                                : "The backup has no complete copy of it.")));
     }
 
     private void report(TopicHistory topic, String replaced, boolean isOmission) {

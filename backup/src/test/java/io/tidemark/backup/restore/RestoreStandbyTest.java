@@ -58,6 +58,20 @@ class RestoreStandbyTest {
     }
 
     @Test
+    void soDoesADeletedTopicThatAProducerHasCreatedAgain() {
+        var jobs = source.create("jobs", 1);
+        jobs.write(0, 1);
+        long lastMs = source.backUp();
+        jobs.delete();
+        source.backUp();
+        target.add("jobs", TopicState.TOPIC_STATE_WRITABLE);
+        addMirrored("orders");
+
+        assertThat(plan(REPLACE.withTime(lastMs)).warnings())
+                .anySatisfy(warning -> assertThat(warning).contains("If another", "jobs", "mirror resync"));
+    }
+
+    @Test
     void aFencedTopicIsNotReplacedByAWritableOne() {
         addFenced("orders");
 

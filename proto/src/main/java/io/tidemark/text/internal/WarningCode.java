@@ -199,6 +199,8 @@ public enum WarningCode {
     // ## Records and topics in a restore
     /** With {@code --replace}, these topics lose what they got after the restored time. It stays readable in the renamed topics. */
     RECORDS_DISCARDED(WARNING_SEVERITY_LOSS),
+    /** The original topics were deleted, so what they got after the restored time is in no renamed topic. A standby may have it. Within {@code delete.grace.ms}, {@code topic undelete} loses nothing. */
+    RECORDS_DELETED_WITH_TOPIC(WARNING_SEVERITY_LOSS),
     /** The restored topic hides the records of this retraction, even if it was made after the restored time. */
     RETRACTION_RESTORED(WARNING_SEVERITY_INFO),
     /** A tool of release 0.4.0 or earlier had stopped copying these topics, as it does after a retraction. Repeat any retraction that the plan does not list. */
@@ -372,6 +374,8 @@ public enum WarningCode {
     RECORDS_DELETED_UNREAD(WARNING_SEVERITY_ERROR),
     /** These topics were deleted before a backup had read them. */
     TOPICS_DELETED_UNREAD(WARNING_SEVERITY_ERROR),
+    /** The backup of this topic ends before its deletion. Nothing shows whether it got records in between. */
+    TOPIC_DELETED(WARNING_SEVERITY_WARNING),
     /** The partition no longer continues the copied log, as after a start from older data. It is copied again. */
     CLUSTER_LOST_RECORDS(WARNING_SEVERITY_ERROR),
     /** The cluster [may have lost records](backup-results.md#records-that-the-cluster-lost) before the backup read them. */

@@ -122,13 +122,15 @@ public final class RestorePlanner {
                 .map(Destination::name)
                 .toList();
         if (!replaced.isEmpty()) {
-            String what = options.endOffsets().isEmpty() && options.renames().isEmpty()
-                    ? "from after " + Times.format(timeMs)
-                    : "that this restore lacks";
+            boolean areOriginals = topics.stream().allMatch(topic -> {
+                Destination.Replaced present = topic.destination().replaced();
+                return present == null || present.topicId().equals(topic.sourceId());
+            });
+            String what = areOriginals && options.endOffsets().isEmpty()
+                    ? Names.brief(replaced) + " from after " + Times.format(timeMs)
+                    : "the present " + Names.brief(replaced) + " that this restore lacks";
             findings.caveat(WarningCode.RECORDS_DISCARDED.of(
-                    replaced,
-                    "The records of " + Names.brief(replaced) + " " + what
-                            + " are discarded. They stay readable in NAME.replaced-ID."));
+                    replaced, "The records of " + what + " are discarded. They stay readable in NAME.replaced-ID."));
         }
     }
 
