@@ -65,7 +65,9 @@ public final class UnseenTopics {
         return names.isEmpty()
                 ? Optional.empty()
                 : Optional.of(Omissions.entry(
-                        SUBJECT, "the source deleted them before they were copied: " + Names.brief(names)));
+                        SUBJECT,
+                        "the source deleted them before they were copied (a later topic of the same name is not affected): "
+                                + Names.brief(names)));
     }
 
     /** A link never copies a copy of this cluster's topic back. */
