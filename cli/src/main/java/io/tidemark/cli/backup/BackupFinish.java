@@ -11,6 +11,7 @@ import io.tidemark.cli.terminal.Table;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.cli.terminal.Units;
 import io.tidemark.client.metadata.ClientConfig;
+import io.tidemark.text.internal.Names;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -81,7 +82,15 @@ final class BackupFinish implements Callable<Integer> {
         List<FinishSite> sites = new ArrayList<>();
         try (FinishSite home = new FinishSite(session, common.clientConfig())) {
             configs.forEach(config -> sites.add(new FinishSite(session, config)));
-            return finish(home, new FinishPlanner(home, sites, deletesDiscarded).plan(topics.patterns()));
+            FinishPlanner planner = new FinishPlanner(home, sites, deletesDiscarded);
+            List<FinishStep> plan = planner.plan(topics.patterns());
+            List<String> others = planner.heldBeside(plan);
+            if (!others.isEmpty()) {
+                session.terminal()
+                        .warn("--topic leaves the restore of " + Names.brief(others)
+                                + " unfinished. Omit it to finish every restored topic.");
+            }
+            return finish(home, plan);
         } finally {
             sites.forEach(FinishSite::close);
         }
@@ -130,9 +139,15 @@ final class BackupFinish implements Callable<Integer> {
             terminal.line(
                     !finished
                             ? "The other steps are done."
-                            : hasWork ? "The restore is finished." : "Nothing is left to change.");
+                            : hasWork
+                                    ? "The restore of " + Names.brief(restoredNames(taken)) + " is finished."
+                                    : "Nothing is left to change.");
         }
         return finished ? ExitCode.OK : ExitCode.UNHEALTHY;
+    }
+
+    private static List<String> restoredNames(List<FinishStep> steps) {
+        return steps.stream().map(step -> step.restored().getName()).distinct().toList();
     }
 
     private void printLeft(List<FinishStep> steps, Action action, String label) {

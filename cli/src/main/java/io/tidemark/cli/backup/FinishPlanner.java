@@ -97,6 +97,17 @@ final class FinishPlanner {
         return steps;
     }
 
+    /** The restored topics that are still on hold, and that a plan leaves out. */
+    List<String> heldBeside(List<FinishStep> plan) {
+        return topics.stream()
+                .filter(topic ->
+                        RestoreOwner.isRestored(topic) && topic.getStatus().getCleanupHeld())
+                .filter(topic -> !ReservedNames.isDiscarded(topic.getName(), topic.getTopicId(), topic.getStatus()))
+                .filter(topic -> plan.stream().noneMatch(step -> step.restored().equals(topic)))
+                .map(TopicDescription::getName)
+                .toList();
+    }
+
     private void plan(TopicDescription restored) {
         if (restored.getStatus().getFencesList().stream().anyMatch(TopicFence::getActive)) {
             add(

@@ -125,6 +125,23 @@ class MirroredRestoreTest {
 
     @Test
     @Tag("ci")
+    void aFinishOfOneTopicNamesTheOthersThatItLeaves() {
+        run(east, 0, "topic create asks --partitions 1");
+        run(east, 0, "topic create answers --partitions 1");
+        backUp("asks|answers");
+        run(east, 0, "topic delete asks");
+        run(east, 0, "topic delete answers");
+        assertThat(run(east, 0, "backup restore --repo DIR/repo --yes").err()).contains("and the deletion");
+
+        CommandRun one = run(east, 0, "backup finish --topic asks --yes");
+
+        assertThat(one.out()).contains("The restore of asks is finished.");
+        assertThat(one.err()).contains("answers", "unfinished");
+        assertThat(run(east, 0, "backup finish --topic answers --yes").err()).doesNotContain("answers unfinished");
+    }
+
+    @Test
+    @Tag("ci")
     void aFinishKeepsAStandbysCopyWithRecordsThatThisClusterLacks() throws IOException {
         mirror("bids");
         backUp("bids");
