@@ -6,7 +6,6 @@ import io.tidemark.backup.catalog.TopicHistory;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.restore.plan.TopicNames;
 import io.tidemark.backup.source.BackupSource;
-import io.tidemark.text.Times;
 import io.tidemark.text.internal.WarningCode;
 import io.tidemark.text.internal.Warnings;
 import java.util.HashSet;
@@ -14,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -105,22 +103,18 @@ final class HiddenTopics {
             if (!mayBeHidden
                     && topic.isActive()
                     && !Boolean.TRUE.equals(topic.latest().settings().readOnly())) {
-                reportDeleted(topic, catalog);
+                reportDeleted(topic.name());
             }
             examined.add(topic.id());
         }
     }
 
     /** It is no error, because the cluster does not record where the logs of a deleted topic ended. */
-    private void reportDeleted(TopicHistory topic, Catalog catalog) {
-        OptionalLong lastMs = catalog.lastRestorableMs(topic);
+    private void reportDeleted(String name) {
         options.listener.onFinding(WarningCode.TOPIC_DELETED.of(
-                topic.name(),
-                "Topic " + topic.name() + " was deleted. "
-                        + (lastMs.isPresent()
-                                ? "The backup may lack the records that it got after "
-                                        + Times.format(lastMs.getAsLong()) + "."
-                                : "The backup has no complete copy of it.")));
+                name,
+                "Topic " + name + " was deleted, with any records that the backup had not read yet."
+                        + " 'tidemark backup list' shows where its copy ends."));
     }
 
     private void report(TopicHistory topic, String replaced, boolean isOmission) {

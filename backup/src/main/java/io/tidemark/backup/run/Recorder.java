@@ -125,10 +125,11 @@ final class Recorder implements Capture.Output, AutoCloseable {
                 .distinct()
                 .toList();
         if (!names.isEmpty()) {
-            onFinding(WarningCode.TOPICS_DELETED_UNREAD.of(
-                    names,
-                    "Topics were deleted before a backup had read them: " + Names.brief(names)
-                            + ". A restore to a time at which they existed lacks them."));
+            onFinding(
+                    WarningCode.TOPICS_DELETED_UNREAD.of(
+                            names,
+                            "Topics were deleted before a backup had read them: " + Names.brief(names)
+                                    + ". A restore to a time at which they existed lacks them. Later topics of the same names are not affected."));
         }
     }
 

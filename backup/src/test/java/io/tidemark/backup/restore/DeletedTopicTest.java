@@ -7,7 +7,6 @@ import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.restore.plan.RestorePlan;
 import io.tidemark.backup.run.BackupListener;
 import io.tidemark.backup.run.BackupOptions;
-import io.tidemark.text.Times;
 import io.tidemark.text.internal.WarningCode;
 import io.tidemark.v1.TopicState;
 import java.util.ArrayList;
@@ -31,14 +30,11 @@ class DeletedTopicTest {
     }
 
     @Test
-    void theNextBackupSaysOnceWhereItsCopyEnds() {
+    void theNextBackupWarnsOnce() {
         backUp();
         backUp();
 
-        var catalog = source.repository().catalog();
-        long endMs =
-                catalog.lastRestorableMs(catalog.topicsAt(lastMs).get("orders")).orElseThrow();
-        assertThat(warnings).singleElement().asString().contains("orders was deleted", Times.format(endMs));
+        assertThat(warnings).singleElement().asString().contains("orders was deleted", "had not read");
     }
 
     @Test

@@ -94,7 +94,9 @@ class TopicLifetimesTest {
         comeAndGo("jobs", 10, 20);
         comeAndGo("jobs", 30, 40);
 
-        assertThat(UnseenTopics.omission(unseen()).orElseThrow().getMessage()).endsWith(": x.jobs");
+        assertThat(UnseenTopics.omission(unseen()).orElseThrow().getMessage())
+                .endsWith(
+                        ": x.jobs (deleted at 1970-01-01T00:00:00.020Z), x.jobs (deleted at 1970-01-01T00:00:00.040Z)");
         assertThat(List.of(15L, 35L))
                 .allSatisfy(keptMs -> assertThat(uncopiedAt(keptMs)).containsExactly("x.jobs"));
         assertThat(List.of(9L, 25L, 40L))

@@ -78,12 +78,14 @@ final class LaggingCopies {
         }
         return behind.isEmpty()
                 ? List.of()
-                : List.of(WarningCode.RETRACTION_NOT_BACKED_UP.of(
-                        behind,
-                        "A backup of " + Names.brief(behind) + " was last reported as of " + Times.format(oldestMs)
-                                + ", before the retraction. A restore in a cluster without these topics or their mirrors can"
-                                + " show the records. Run the backup again. A tool of release 0.4.0 or earlier cannot back up"
-                                + " these topics any more, so upgrade it first."));
+                : List.of(
+                        WarningCode.RETRACTION_NOT_BACKED_UP.of(
+                                behind,
+                                "A backup of " + Names.brief(behind) + " was last reported as of "
+                                        + Times.format(oldestMs)
+                                        + ", before the retraction. A restore in a cluster without these topics or their mirrors can"
+                                        + " show the records. Run the backup again, unless it runs with --follow."
+                                        + " A tool of release 0.4.0 or earlier cannot back up these topics any more, so upgrade it first."));
     }
 
     /** {@code topics} has names by id. */

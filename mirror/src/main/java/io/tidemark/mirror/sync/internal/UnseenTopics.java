@@ -6,6 +6,7 @@ import io.tidemark.metadata.image.ClusterImage;
 import io.tidemark.metadata.image.Uuids;
 import io.tidemark.metadata.image.internal.Lifetimes;
 import io.tidemark.mirror.sync.LinkFilter;
+import io.tidemark.text.Times;
 import io.tidemark.text.internal.Names;
 import io.tidemark.v1.MirrorLink;
 import io.tidemark.v1.MirrorProblem;
@@ -59,14 +60,13 @@ public final class UnseenTopics {
     /** Their entry among the link's omissions. */
     public static Optional<MirrorProblem> omission(TopicLifetimes unseen) {
         List<String> names = unseen.getTopicsList().stream()
-                .map(topic -> topic.getNames(0))
-                .distinct()
+                .map(topic -> topic.getNames(0) + " (deleted at " + Times.format(topic.getDeletedMs()) + ")")
                 .toList();
         return names.isEmpty()
                 ? Optional.empty()
                 : Optional.of(Omissions.entry(
                         SUBJECT,
-                        "the source deleted them before they were copied (a later topic of the same name is not affected): "
+                        "the source deleted them before they were copied (another topic of the same name is not affected): "
                                 + Names.brief(names)));
     }
 
