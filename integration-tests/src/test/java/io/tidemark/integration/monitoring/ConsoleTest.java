@@ -408,7 +408,7 @@ class ConsoleTest {
             groups.alterGroupOffsets(
                     "mixed", Map.of(new TopicPartition("orders", 0), start, new TopicPartition("salaries", 0), start));
             try {
-                for (String route : List.of("groups?sort=lag", "group?name=mixed")) {
+                for (String route : List.of("groups?q=mixed&sort=lag", "group?name=mixed")) {
                     assertThat(oncall.get(route))
                             .containsPattern("\"id\":\"mixed\"[^}]*\"hidesTopics\":true")
                             .doesNotContainPattern("\"id\":\"mixed\"[^}]*\"lag\"");
@@ -425,7 +425,7 @@ class ConsoleTest {
         try (GroupAdmin groups = ADMIN.source.newGroupAdmin()) {
             groups.alterGroupOffsets("ahead", Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(1 << 20)));
             try {
-                for (String route : List.of("groups?sort=lag", "group?name=ahead")) {
+                for (String route : List.of("groups?q=ahead&sort=lag", "group?name=ahead")) {
                     assertThat(ADMIN.get(route))
                             .contains("\"id\":\"ahead\"")
                             .doesNotContainPattern("\"id\":\"ahead\"[^}]*\"lag\"");
