@@ -60,7 +60,8 @@ final class ControllerServers {
         };
     }
 
-    private static Object topicIds(RemoteCluster cluster, Function<Uuid, Object> wrap) throws IOException {
+    private static CompletableFuture<Map<String, Object>> topicIds(RemoteCluster cluster, Function<Uuid, Object> wrap)
+            throws IOException {
         Map<String, Object> ids = new HashMap<>();
         cluster.anyRunningBroker()
                 .metadata()
