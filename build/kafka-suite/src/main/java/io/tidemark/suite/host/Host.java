@@ -27,8 +27,11 @@ public final class Host implements Clusters {
         Host host = new Host(Path.of(arguments[0]));
         Registry registry = LocateRegistry.createRegistry(PORT);
         registry.rebind(NAME, UnicastRemoteObject.exportObject(host, 0));
-        System.in.transferTo(OutputStream.nullOutputStream());
-        Reference.reachabilityFence(List.of(host, registry));
+        try {
+            System.in.transferTo(OutputStream.nullOutputStream());
+        } finally {
+            Reference.reachabilityFence(List.of(host, registry));
+        }
         Runtime.getRuntime().halt(0);
     }
 
