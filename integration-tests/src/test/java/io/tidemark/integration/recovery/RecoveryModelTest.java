@@ -142,6 +142,14 @@ class RecoveryModelTest {
         assertThat(tally.seen()).contains("rolled back partition named");
     }
 
+    /** A rollback undoes a write, and a switchover makes the topic a mirror before any backup has seen it. */
+    @Test
+    @Tag("full")
+    void aRestoreNamesAStopOfATopicThatLaterBecameAMirror() {
+        assertThat(Batch.run(List.of(1330098640L), null, true, directory, tally))
+                .isEmpty();
+    }
+
     private void withKafka(Consumer<KafkaSite> run) throws IOException, InterruptedException {
         try (KafkaBroker kafka = new KafkaBroker(directory, "PLAINTEXT", KAFKA_SETTINGS)) {
             NotYet.await(() -> {

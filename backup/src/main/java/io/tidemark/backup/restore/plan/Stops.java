@@ -31,13 +31,12 @@ final class Stops {
                 .ifPresent(times -> findings.add(WarningCode.CLUSTER_NOT_RUNNING.of(topics, describe(times))));
     }
 
-    /** A link copies its records again, and a known rollback is reported with its partitions. */
+    /** A known rollback is reported with its partitions. A topic that the listings show as a mirror may have taken writes between them. */
     private static boolean isInDoubt(Source source, long timeMs) {
-        return source.settings().mirror() == null
-                && source.timelines().stream()
-                        .flatMap(timeline -> PossibleLoss.of(timeline).stream())
-                        .noneMatch(loss -> loss.cause() == PossibleLoss.Cause.ROLLBACK
-                                && loss.times().contains(timeMs));
+        return source.timelines().stream()
+                .flatMap(timeline -> PossibleLoss.of(timeline).stream())
+                .noneMatch(loss -> loss.cause() == PossibleLoss.Cause.ROLLBACK
+                        && loss.times().contains(timeMs));
     }
 
     private static String describe(Window times) {
