@@ -76,7 +76,7 @@ class MirrorSimulationTest {
     @Test
     @Tag("full")
     void aMirrorThatLacksTheStartOfItsSourceReportsAnOldRecoveryPoint() {
-        Simulation.Outcome outcome = MirrorSimulation.run(1926796347, false, true);
+        Simulation.Outcome outcome = MirrorSimulation.run(28, false, true);
 
         assertThat(outcome.violation()).isNull();
         assertThat(outcome.coverage()).containsKey("mirror SOURCE_STARTS_EARLIER");

@@ -43,7 +43,7 @@ class TierSimulationTest {
     @Tag("full")
     @Test
     void theRestOfARootThatWasTakenInPartStaysUntilTheNextUpload() {
-        Simulation.Outcome outcome = TierSimulation.run(1595709226, false, true, false);
+        Simulation.Outcome outcome = TierSimulation.run(54, false, true, false);
 
         assertThat(outcome.violation()).isNull();
         assertThat(outcome.coverage()).containsKey("tier root taken in part");
