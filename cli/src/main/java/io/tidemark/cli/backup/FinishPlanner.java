@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Derives what is left of a restore from the clusters' topics alone, so that an interrupted command can be repeated. Changes nothing. */
 final class FinishPlanner {
@@ -83,10 +84,8 @@ final class FinishPlanner {
                                 + " restore' until it completes, or delete that topic");
             }
         }
-        List<TopicDescription> restored = topics.stream()
-                .filter(topic -> RestoreOwner.isRestored(topic) && selects.test(topic.getName()))
-                .filter(topic -> !ReservedNames.isDiscarded(topic.getName(), topic.getTopicId(), topic.getStatus()))
-                .toList();
+        List<TopicDescription> restored =
+                restoredTopics().filter(topic -> selects.test(topic.getName())).toList();
         for (Pattern pattern : patterns) {
             if (restored.stream().map(TopicDescription::getName).noneMatch(pattern.asMatchPredicate())) {
                 throw CommandException.failed("no restored topic has a whole name that matches " + pattern);
@@ -99,13 +98,17 @@ final class FinishPlanner {
 
     /** The restored topics that are still on hold, and that a plan leaves out. */
     List<String> heldBeside(List<FinishStep> plan) {
-        return topics.stream()
-                .filter(topic ->
-                        RestoreOwner.isRestored(topic) && topic.getStatus().getCleanupHeld())
-                .filter(topic -> !ReservedNames.isDiscarded(topic.getName(), topic.getTopicId(), topic.getStatus()))
+        return restoredTopics()
+                .filter(topic -> topic.getStatus().getCleanupHeld())
                 .filter(topic -> plan.stream().noneMatch(step -> step.restored().equals(topic)))
                 .map(TopicDescription::getName)
                 .toList();
+    }
+
+    private Stream<TopicDescription> restoredTopics() {
+        return topics.stream()
+                .filter(RestoreOwner::isRestored)
+                .filter(topic -> !ReservedNames.isDiscarded(topic.getName(), topic.getTopicId(), topic.getStatus()));
     }
 
     private void plan(TopicDescription restored) {
