@@ -118,6 +118,15 @@ class QueueSimulationTest {
 
     @Test
     @Tag("full")
+    void aLeaderThatWithdrawsAndReturnsInTheSameEpochDeliversItsLockedRecordsAgain() {
+        Simulation.Outcome outcome = QueueSimulation.run(1060427718, false, false);
+
+        assertThat(outcome.violation()).isNull();
+        assertThat(outcome.coverage()).containsKeys(QueueJournal.ENDED_BY_WITHDRAWAL, "queue history judged");
+    }
+
+    @Test
+    @Tag("full")
     void theSameSeedGivesTheSameTrace() {
         assertThat(QueueSimulation.run(3, false, true).hash())
                 .isEqualTo(QueueSimulation.run(3, false, false).hash());

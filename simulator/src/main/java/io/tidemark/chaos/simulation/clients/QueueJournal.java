@@ -44,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  * broker, so they have one order. It reports a record that two members hold, and one that is delivered after it was accepted.
  */
 public final class QueueJournal {
+    /** Clients that are sent away drop their acknowledgements, so the locks end even if the leader returns in the same epoch. */
+    public static final String ENDED_BY_WITHDRAWAL = "share lock ends because its leader has withdrawn";
+
     private final Stage stage;
     private final Map<Delivered, Story> stories = new LinkedHashMap<>();
     private final Map<Place, Story> lastDelivered = new HashMap<>();
@@ -222,10 +225,14 @@ public final class QueueJournal {
                 && record.offset() < stage.keptEndOffset(record.key(), record.batchEpoch())) {
             stage.world().violated("Q1 an accepted record is not delivered again", what);
         } else if (earlier != null && keepsState() && isHeld(earlier, record, lock, broker)) {
-            stage.world()
-                    .violated(
-                            "Q2 a record has one holder",
-                            what + " while " + earlier.fetch().member() + " holds it");
+            if (broker.hasWithdrawnSince(record.key(), earlier.fetch().timeMs())) {
+                stage.world().reached(ENDED_BY_WITHDRAWAL);
+            } else {
+                stage.world()
+                        .violated(
+                                "Q2 a record has one holder",
+                                what + " while " + earlier.fetch().member() + " holds it");
+            }
         }
         story.lock = lock;
         story.mayBeExhausted |= lock.deliveryCount() >= SimShares.DELIVERY_LIMIT;

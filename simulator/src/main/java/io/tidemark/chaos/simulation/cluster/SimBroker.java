@@ -42,7 +42,9 @@ import io.tidemark.v1.ErrorCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +76,7 @@ public final class SimBroker extends SimProcess {
     private final CleanShutdownFile.@Nullable Content lastShutdown;
     private final boolean sameBoot;
     private final List<PartitionShard> shards = new ArrayList<>();
+    private final Map<PartitionKey, Long> lastWithdrawnMs = new HashMap<>();
     private @Nullable LifecycleThread life;
     private boolean roundPlanned;
     private boolean leaving;
@@ -200,8 +203,15 @@ public final class SimBroker extends SimProcess {
         for (PartitionHost host : engine.directory().isCutOff() ? hosts() : List.<PartitionHost>of()) {
             if (engine.directory().hasWithdrawnFrom(host.key())) {
                 world().reached(host.state().pendingProduces() == 0 ? WITHDRAWN : WITHDRAWING);
+                lastWithdrawnMs.put(host.key(), machine.clock().monotonicMs());
             }
         }
+    }
+
+    /** Whether this leader has sent the partition's clients away at or after a time on its monotonic clock. */
+    public boolean hasWithdrawnSince(PartitionKey key, long timeMs) {
+        Long lastMs = lastWithdrawnMs.get(key);
+        return lastMs != null && lastMs >= timeMs;
     }
 
     /** The simulated disk has no size, so it always has room. */
