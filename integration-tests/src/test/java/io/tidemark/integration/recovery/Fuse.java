@@ -22,6 +22,11 @@ final class Fuse {
         return new Fuse(Integer.MAX_VALUE);
     }
 
+    /** Counts the calls from now on. */
+    void blowAfter(int halfCalls) {
+        left.set(halfCalls);
+    }
+
     /** {@code location} replaces a store's, by which a cluster tells repositories apart. */
     <T> T guard(Class<T> type, T target, String location) {
         return type.cast(

@@ -99,7 +99,8 @@ final class RestoreSteps {
         }
         String scratch = "r" + random.nextInt(1_000_000) + ".";
         RestoreOptions options = (random.nextBoolean() ? anyPoint(archive, random) : LATEST).withScratchPrefix(scratch);
-        Fuse fuse = random.nextBoolean() ? new Fuse(2 + random.nextInt(CRASH_RANGE)) : Fuse.never();
+        int halfCalls = random.nextBoolean() ? random.nextInt(CRASH_RANGE) : Integer.MAX_VALUE;
+        Fuse fuse = Fuse.never();
         RestorePlan plan;
         boolean survived;
         try (RestoreTarget target = RestoreTarget.connect(world.cluster(into).config())) {
@@ -108,6 +109,8 @@ final class RestoreSteps {
             if (!new RestoreCheck(world, archive, plan).checkPlan(options)) {
                 return "refused";
             }
+            // Planning changes nothing, however many calls it makes.
+            fuse.blowAfter(halfCalls);
             survived = fuse.survives(restore::run);
             if (!survived) {
                 Restore.prepare(repository, target, options).run();
