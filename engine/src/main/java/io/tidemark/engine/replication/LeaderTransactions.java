@@ -241,8 +241,8 @@ final class LeaderTransactions {
         } else {
             grants.remove(marker.producerId());
             // In version 2 the marker's epoch is one above that of its records.
-            if (marker.isCommit()
-                    && hasLostMarker(marker.producerId(), marker.producerEpoch() - 1, input.floorOffset())) {
+            int lowestEpoch = marker.producerEpoch() - (input.keepsEpoch() ? 0 : 1);
+            if (marker.isCommit() && hasLostMarker(marker.producerId(), lowestEpoch, input.floorOffset())) {
                 abortBefore(marker.producerId(), marker.number(), nowMs, out);
             }
             ProduceInput write = writeOf(input);

@@ -11,6 +11,7 @@ import java.util.OptionalInt;
  * @param deadlineMs when waiting for replicas ends, in the shard's clock
  * @param hasRoom false if the marker would add a producer for which there is no memory, or the disk is full
  * @param floorOffset records below it belong to earlier transactions; 0 if unknown
+ * @param keepsEpoch whether the transaction's records are known to have the marker's producer epoch, and not the one before
  */
 public record MarkerInput(
         long replyToken,
@@ -18,7 +19,24 @@ public record MarkerInput(
         OptionalInt leaderEpoch,
         long deadlineMs,
         boolean hasRoom,
-        long floorOffset) {
+        long floorOffset,
+        boolean keepsEpoch) {
+
+    /**
+     * A marker that may have raised the producer epoch.
+     *
+     * @deprecated use the canonical constructor
+     */
+    @Deprecated(since = "0.5.0")
+    public MarkerInput(
+            long replyToken,
+            TransactionMarker marker,
+            OptionalInt leaderEpoch,
+            long deadlineMs,
+            boolean hasRoom,
+            long floorOffset) {
+        this(replyToken, marker, leaderEpoch, deadlineMs, hasRoom, floorOffset, false);
+    }
 
     /**
      * A marker without a floor.

@@ -11,6 +11,7 @@ import io.tidemark.engine.runtime.PartitionDirectory;
 import io.tidemark.engine.runtime.PartitionShard;
 import io.tidemark.engine.runtime.ProduceReply;
 import io.tidemark.engine.runtime.Rejection;
+import io.tidemark.engine.runtime.internal.coordinator.TransactionFloor;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.record.TransactionMarker;
 import io.tidemark.v1.ErrorCode;
@@ -64,6 +65,17 @@ public final class PartitionTransactions implements LedPartitions {
             long floorOffset,
             int timeoutMs,
             Consumer<ErrorCode> answer) {
+        writeMarker(key, marker, leaderEpoch, new TransactionFloor(floorOffset, false), timeoutMs, answer);
+    }
+
+    @Override
+    public void writeMarker(
+            PartitionKey key,
+            TransactionMarker marker,
+            OptionalInt leaderEpoch,
+            TransactionFloor floor,
+            int timeoutMs,
+            Consumer<ErrorCode> answer) {
         ProduceReply reply = new ProduceReply() {
             @Override
             public void completed(Effect.CompleteProduce result) {
@@ -80,7 +92,8 @@ public final class PartitionTransactions implements LedPartitions {
             boolean hasRoom = shard.producerQuota().admitsMarker(host, marker.producerId(), limits, nowMs);
             host.writeMarker(
                     reply,
-                    token -> new MarkerInput(token, marker, leaderEpoch, nowMs + timeoutMs, hasRoom, floorOffset),
+                    token -> new MarkerInput(
+                            token, marker, leaderEpoch, nowMs + timeoutMs, hasRoom, floor.offset(), floor.keepsEpoch()),
                     nowMs);
         });
     }

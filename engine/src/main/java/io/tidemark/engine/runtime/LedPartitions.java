@@ -2,6 +2,7 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.replication.OpenTransaction;
+import io.tidemark.engine.runtime.internal.coordinator.TransactionFloor;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.record.TransactionMarker;
 import io.tidemark.v1.ErrorCode;
@@ -30,6 +31,17 @@ public interface LedPartitions {
             int timeoutMs,
             Consumer<ErrorCode> done) {
         writeMarker(key, marker, leaderEpoch, timeoutMs, done);
+    }
+
+    /** The same, with all that the coordinator knows about earlier transactions. */
+    default void writeMarker(
+            PartitionKey key,
+            TransactionMarker marker,
+            OptionalInt leaderEpoch,
+            TransactionFloor floor,
+            int timeoutMs,
+            Consumer<ErrorCode> done) {
+        writeMarker(key, marker, leaderEpoch, floor.offset(), timeoutMs, done);
     }
 
     /** The open transactions of each partition. */

@@ -7,6 +7,7 @@ import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_REQUEST;
 import io.tidemark.engine.group.GroupReply;
 import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.group.PendingOffsets;
+import io.tidemark.engine.runtime.internal.coordinator.TransactionFloor;
 import io.tidemark.engine.transaction.Participants;
 import io.tidemark.engine.transaction.Results;
 import io.tidemark.engine.transaction.TransactionCoordinator;
@@ -67,7 +68,7 @@ record LocalParticipants(LedPartitions partitions, GroupHost groups, Supplier<Cl
                     key,
                     stored,
                     leaderEpoch,
-                    marker.getFloorOffset(),
+                    new TransactionFloor(marker.getFloorOffset(), marker.getKeepsEpoch()),
                     TransactionCoordinator.WAIT_MS,
                     error -> done.accept(Results.failed(error, "")));
         }

@@ -114,7 +114,8 @@ public final class PartitionHost extends HostEffects {
                     asked.leaderEpoch(),
                     asked.deadlineMs(),
                     asked.hasRoom() && !log.wasRefused(),
-                    asked.floorOffset());
+                    asked.floorOffset(),
+                    asked.keepsEpoch());
             accept((r, now, out) -> r.transactions().onGaps(log.mayHaveGaps()), nowMs);
             accept((r, now, out) -> r.onMarker(marker, now, out), nowMs);
         }

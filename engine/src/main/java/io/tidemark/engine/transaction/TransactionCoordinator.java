@@ -229,6 +229,7 @@ public final class TransactionCoordinator {
                 .setProducer(record.getMarker())
                 .setNumber(record.getNumber())
                 .setCommit(TransactionRules.isCommitted(record))
+                .setKeepsEpoch(TransactionRules.keepsEpoch(record))
                 .setCommitTimeMs(record.getCommitTimeMs());
         Map<TransactionParticipant, Long> known = floors.remove(id);
         for (TransactionParticipant participant : record.getParticipantsList()) {

@@ -343,6 +343,11 @@ final class TransactionRules {
         return record.hasPrevious() && record.getPrevious().equals(caller);
     }
 
+    /** Whether the producer ended the transaction without a new epoch. It holds for a record whose markers are due. */
+    static boolean keepsEpoch(TransactionRecord record) {
+        return isPrevious(record, record.getMarker());
+    }
+
     static boolean isOpen(TransactionRecord record) {
         return record.getState() == TRANSACTION_STATE_ONGOING;
     }

@@ -58,9 +58,14 @@ class LostMarkerTest {
     }
 
     private static List<String> commit(ReplicaFixture leader, int epoch, long number, long floorOffset) {
+        return commit(leader, epoch, number, floorOffset, false);
+    }
+
+    private static List<String> commit(
+            ReplicaFixture leader, int epoch, long number, long floorOffset, boolean keepsEpoch) {
         TransactionMarker marker = new TransactionMarker(PRODUCER, (short) epoch, number, true, 9_000);
-        return appended(
-                leader.marker(new MarkerInput(90, marker, OptionalInt.empty(), Long.MAX_VALUE, true, floorOffset)));
+        return appended(leader.marker(
+                new MarkerInput(90, marker, OptionalInt.empty(), Long.MAX_VALUE, true, floorOffset, keepsEpoch)));
     }
 
     private static List<String> appended(List<Effect> effects) {
@@ -250,6 +255,12 @@ class LostMarkerTest {
     @Test
     void aCommitTwoProducerEpochsLaterAbortsThemWithoutAFloor() {
         assertThat(commit(leader(CLEAN), 2, 10, 0)).containsExactly("abort from 0", "commit from -1");
+    }
+
+    @Test
+    void aCommitThatKeepsItsEpochAbortsThemOneEpochLaterButNotInTheirOwn() {
+        assertThat(commit(leader(3), 1, NUMBER, 0, true)).containsExactly("abort from 0", "commit from -1");
+        assertThat(commit(leader(3), 0, NUMBER, 0, true)).containsExactly("commit from 0");
     }
 
     @Test

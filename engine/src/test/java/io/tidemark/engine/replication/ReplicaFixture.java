@@ -116,11 +116,11 @@ final class ReplicaFixture {
 
     List<Effect> marker(long token, TransactionMarker marker) {
         return take(() -> replica.onMarker(
-                new MarkerInput(token, marker, OptionalInt.empty(), FAR, true, 0), nowMs, effects::add));
+                new MarkerInput(token, marker, OptionalInt.empty(), FAR, true, 0, false), nowMs, effects::add));
     }
 
     List<Effect> marker(long token, TransactionMarker marker, int leaderEpoch) {
-        MarkerInput input = new MarkerInput(token, marker, OptionalInt.of(leaderEpoch), FAR, true, 0);
+        MarkerInput input = new MarkerInput(token, marker, OptionalInt.of(leaderEpoch), FAR, true, 0, false);
         return take(() -> replica.onMarker(input, nowMs, effects::add));
     }
 

@@ -239,7 +239,8 @@ class LateRepairTest {
     private void end(boolean isCommit) {
         TransactionMarker marker = new TransactionMarker(PRODUCER, (short) 0, 1, isCommit, 1000);
         Replies reply = new Replies();
-        host().writeMarker(reply, token -> new MarkerInput(token, marker, OptionalInt.empty(), 500, false, 0), 0);
+        host().writeMarker(
+                        reply, token -> new MarkerInput(token, marker, OptionalInt.empty(), 500, false, 0, false), 0);
         runUntil(() -> !reply.results.isEmpty());
         assertThat(reply.results).containsExactly("written");
     }

@@ -102,6 +102,28 @@ class FloorOffsetsTest {
     }
 
     @Test
+    void aNewCoordinatorStillKnowsWhetherACommitKeptItsEpoch() {
+        assertThat(repeatedMarker(endOn(1, producer, true)).getKeepsEpoch()).isTrue();
+    }
+
+    @Test
+    void aCommitOfVersionTwoDoesNotKeepItsEpoch() {
+        assertThat(repeatedMarker(CoordinatorDriver.end(producer, true)).getKeepsEpoch())
+                .isFalse();
+    }
+
+    private TransactionMarker repeatedMarker(TransactionRequest end) {
+        add(0);
+        driver.send(end);
+        driver.commitAppends();
+        driver.sent.clear();
+        driver.failOver();
+        driver.commitAppends();
+        assertThat(driver.sent).hasSize(1);
+        return driver.sent.get(0);
+    }
+
+    @Test
     void aCoordinatorThatLoadsAgainMayHaveMissedGrants() {
         add(0);
         driver.send(addOn(1, producer, List.of(partition(1))));

@@ -127,6 +127,15 @@ class QueueSimulationTest {
 
     @Test
     @Tag("full")
+    void aRepeatedCommitDoesNotTakeOverRecordsOfTheEpochBeforeWhoseAbortWasLost() {
+        Simulation.Outcome outcome = QueueSimulation.run(1060428619, false, false);
+
+        assertThat(outcome.violation()).isNull();
+        assertThat(outcome.coverage()).containsKey("queue history judged");
+    }
+
+    @Test
+    @Tag("full")
     void theSameSeedGivesTheSameTrace() {
         assertThat(QueueSimulation.run(3, false, true).hash())
                 .isEqualTo(QueueSimulation.run(3, false, false).hash());
