@@ -11,7 +11,7 @@ import io.tidemark.engine.runtime.PartitionDirectory;
 import io.tidemark.engine.runtime.PartitionShard;
 import io.tidemark.engine.runtime.ProduceReply;
 import io.tidemark.engine.runtime.Rejection;
-import io.tidemark.engine.runtime.internal.coordinator.TransactionFloor;
+import io.tidemark.engine.runtime.internal.coordinator.SentMarkers;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.record.TransactionMarker;
 import io.tidemark.v1.ErrorCode;
@@ -65,17 +65,24 @@ public final class PartitionTransactions implements LedPartitions {
             long floorOffset,
             int timeoutMs,
             Consumer<ErrorCode> answer) {
-        writeMarker(key, marker, leaderEpoch, new TransactionFloor(floorOffset, false), timeoutMs, answer);
+        write(key, new Asked(marker, leaderEpoch, floorOffset, false), timeoutMs, answer);
     }
 
     @Override
     public void writeMarker(
-            PartitionKey key,
-            TransactionMarker marker,
-            OptionalInt leaderEpoch,
-            TransactionFloor floor,
-            int timeoutMs,
-            Consumer<ErrorCode> answer) {
+            PartitionKey key, io.tidemark.v1.TransactionMarker sent, int timeoutMs, Consumer<ErrorCode> answer) {
+        Asked asked = new Asked(
+                SentMarkers.stored(sent), SentMarkers.leaderEpoch(sent), sent.getFloorOffset(), sent.getKeepsEpoch());
+        write(key, asked, timeoutMs, answer);
+    }
+
+    private record Asked(TransactionMarker marker, OptionalInt leaderEpoch, long floorOffset, boolean keepsEpoch) {
+        MarkerInput input(long replyToken, long deadlineMs, boolean hasRoom) {
+            return new MarkerInput(replyToken, marker, leaderEpoch, deadlineMs, hasRoom, floorOffset, keepsEpoch);
+        }
+    }
+
+    private void write(PartitionKey key, Asked asked, int timeoutMs, Consumer<ErrorCode> answer) {
         ProduceReply reply = new ProduceReply() {
             @Override
             public void completed(Effect.CompleteProduce result) {
@@ -89,12 +96,9 @@ public final class PartitionTransactions implements LedPartitions {
         };
         PartitionShard shard = directory.shardFor(key);
         shard.deliver(key, reply, (host, nowMs) -> {
-            boolean hasRoom = shard.producerQuota().admitsMarker(host, marker.producerId(), limits, nowMs);
-            host.writeMarker(
-                    reply,
-                    token -> new MarkerInput(
-                            token, marker, leaderEpoch, nowMs + timeoutMs, hasRoom, floor.offset(), floor.keepsEpoch()),
-                    nowMs);
+            boolean hasRoom =
+                    shard.producerQuota().admitsMarker(host, asked.marker().producerId(), limits, nowMs);
+            host.writeMarker(reply, token -> asked.input(token, nowMs + timeoutMs, hasRoom), nowMs);
         });
     }
 

@@ -2,7 +2,7 @@
 package io.tidemark.engine.runtime;
 
 import io.tidemark.engine.replication.OpenTransaction;
-import io.tidemark.engine.runtime.internal.coordinator.TransactionFloor;
+import io.tidemark.engine.runtime.internal.coordinator.SentMarkers;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.record.TransactionMarker;
 import io.tidemark.v1.ErrorCode;
@@ -33,15 +33,11 @@ public interface LedPartitions {
         writeMarker(key, marker, leaderEpoch, timeoutMs, done);
     }
 
-    /** The same, with all that the coordinator knows about earlier transactions. */
+    /** The same, for a marker as its coordinator has sent it. */
     default void writeMarker(
-            PartitionKey key,
-            TransactionMarker marker,
-            OptionalInt leaderEpoch,
-            TransactionFloor floor,
-            int timeoutMs,
-            Consumer<ErrorCode> done) {
-        writeMarker(key, marker, leaderEpoch, floor.offset(), timeoutMs, done);
+            PartitionKey key, io.tidemark.v1.TransactionMarker sent, int timeoutMs, Consumer<ErrorCode> done) {
+        writeMarker(
+                key, SentMarkers.stored(sent), SentMarkers.leaderEpoch(sent), sent.getFloorOffset(), timeoutMs, done);
     }
 
     /** The open transactions of each partition. */

@@ -7,7 +7,6 @@ import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_REQUEST;
 import io.tidemark.engine.group.GroupReply;
 import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.group.PendingOffsets;
-import io.tidemark.engine.runtime.internal.coordinator.TransactionFloor;
 import io.tidemark.engine.transaction.Participants;
 import io.tidemark.engine.transaction.Results;
 import io.tidemark.engine.transaction.TransactionCoordinator;
@@ -21,7 +20,6 @@ import io.tidemark.v1.TransactionParticipant;
 import io.tidemark.v1.TransactionResult;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -56,21 +54,8 @@ record LocalParticipants(LedPartitions partitions, GroupHost groups, Supplier<Cl
                                             failed.error().name())
                                     : Results.DONE));
         } else {
-            var stored = new io.tidemark.record.TransactionMarker(
-                    producer.getProducerId(),
-                    (short) producer.getEpoch(),
-                    marker.getNumber(),
-                    marker.getCommit(),
-                    marker.getCommitTimeMs());
-            OptionalInt leaderEpoch =
-                    marker.hasLeaderEpoch() ? OptionalInt.of(marker.getLeaderEpoch()) : OptionalInt.empty();
             partitions.writeMarker(
-                    key,
-                    stored,
-                    leaderEpoch,
-                    new TransactionFloor(marker.getFloorOffset(), marker.getKeepsEpoch()),
-                    TransactionCoordinator.WAIT_MS,
-                    error -> done.accept(Results.failed(error, "")));
+                    key, marker, TransactionCoordinator.WAIT_MS, error -> done.accept(Results.failed(error, "")));
         }
     }
 
