@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -15,6 +16,10 @@ import java.util.function.Consumer;
 /** Writes one transaction's batches. The batches of a partition are in flight together, and are retried in order. */
 final class TransactionWrites {
     private static final int ATTEMPTS = 6;
+
+    /** A producer is unknown until its first batch in the partition arrives. */
+    private static final Set<ErrorCode> SEQUENCE_GAPS =
+            Set.of(ErrorCode.ERROR_CODE_OUT_OF_ORDER_SEQUENCE, ErrorCode.ERROR_CODE_UNKNOWN_PRODUCER_ID);
 
     private final Calls calls;
     private final TransactionApi api;
@@ -76,9 +81,9 @@ final class TransactionWrites {
         while (first < lane.size() && errors.get(first) == ErrorCode.ERROR_CODE_UNSPECIFIED) {
             first++;
         }
-        // A batch can overtake one that the network has delayed.
-        boolean overtook =
-                first > 0 && first < lane.size() && errors.get(first) == ErrorCode.ERROR_CODE_OUT_OF_ORDER_SEQUENCE;
+        // A batch can overtake one that the network has delayed. The retry sends it first, so a second refusal is
+        // final.
+        boolean overtook = first > 0 && first < lane.size() && SEQUENCE_GAPS.contains(errors.get(first));
         if (first == lane.size()) {
             if (--lanes == 0) {
                 giveUp(ErrorCode.ERROR_CODE_UNSPECIFIED);
