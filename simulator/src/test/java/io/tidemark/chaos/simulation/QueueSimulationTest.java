@@ -4,6 +4,7 @@ package io.tidemark.chaos.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.chaos.simulation.clients.QueueJournal;
+import io.tidemark.chaos.simulation.clients.SimShareWorker;
 import io.tidemark.chaos.simulation.cluster.SimulationConfig;
 import io.tidemark.chaos.simulation.cluster.Stage;
 import io.tidemark.chaos.simulation.cluster.Truth;
@@ -132,6 +133,26 @@ class QueueSimulationTest {
 
         assertThat(outcome.violation()).isNull();
         assertThat(outcome.coverage()).containsKey("queue history judged");
+    }
+
+    @Test
+    @Tag("full")
+    void aPartitionThatWaitsForItsCoordinatorHasMissedNoTurn() {
+        for (long seed : List.of(1060428721L, 1060430109L, 1060430137L, 1060430445L)) {
+            Simulation.Outcome outcome = QueueSimulation.run(seed, false, false);
+
+            assertThat(outcome.violation()).as("seed %d", seed).isNull();
+            assertThat(outcome.coverage()).containsKeys(SimShareWorker.AWAITS_STATE, LoneWorkerRun.FINISHED);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aBatchThatOvertakesItsProducersFirstOneIsWrittenByItsRetry() {
+        Simulation.Outcome outcome = QueueSimulation.run(1060429141, false, false);
+
+        assertThat(outcome.violation()).isNull();
+        assertThat(outcome.coverage()).containsKey("transactional history judged");
     }
 
     @Test

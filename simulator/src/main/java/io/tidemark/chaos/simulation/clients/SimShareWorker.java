@@ -4,6 +4,7 @@ package io.tidemark.chaos.simulation.clients;
 import static io.tidemark.v1.ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_ACCEPT;
 import static io.tidemark.v1.ShareAcknowledgeType.SHARE_ACKNOWLEDGE_TYPE_RENEW;
 
+import io.tidemark.chaos.simulation.cluster.Machine;
 import io.tidemark.chaos.simulation.cluster.SimShares;
 import io.tidemark.chaos.simulation.cluster.Stage;
 import io.tidemark.chaos.simulation.cluster.World;
@@ -38,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimShareWorker extends SimClient {
     public static final String TOPIC = "jobs";
+
+    /** A leader acquires nothing for a new session until the coordinator has confirmed the partition's state. */
+    public static final String AWAITS_STATE = "worker passes a partition whose state is delayed";
 
     /** In each partition. */
     public static final int JOBS = 16;
@@ -252,7 +256,7 @@ public final class SimShareWorker extends SimClient {
                 .forEach(partition -> opening.add(partition.name().partition())));
         for (int partition = 0; partition < passed.length && !jobs.isEmpty(); partition++) {
             // The other leaders rightly serve while one has not opened its session yet.
-            passed[partition] += opening.contains(partition) ? 0 : 1;
+            passed[partition] += opening.contains(partition) || isStateDelayed(partition) ? 0 : 1;
         }
         for (ShareDelivery<ConsumerRecord> job : jobs) {
             int partition = job.record().partition();
@@ -272,6 +276,21 @@ public final class SimShareWorker extends SimClient {
                                 "partition " + partition + " has waited for " + passed[partition] + " polls");
             }
         }
+    }
+
+    private boolean isStateDelayed(int partition) {
+        TopicImage topic = topic(TOPIC);
+        boolean isDelayed = topic != null
+                && stage().machines().stream()
+                        .map(Machine::broker)
+                        .anyMatch(broker -> broker != null
+                                && broker.coordinators()
+                                        .delaysShareState(
+                                                SimShares.LONE, new PartitionKey(topic.topicId(), partition)));
+        if (isDelayed) {
+            world().reached(AWAITS_STATE);
+        }
+        return isDelayed;
     }
 
     /** The polls in which each leader serves each of its partitions. */

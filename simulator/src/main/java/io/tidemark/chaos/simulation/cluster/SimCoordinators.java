@@ -47,6 +47,7 @@ public final class SimCoordinators {
     private final TransactionRequests transactions;
     private final SimNetwork network;
     private @Nullable ShareRequests shares;
+    private @Nullable SimTransactionPeers sharePeers;
     private int unanswered;
 
     SimCoordinators(SimBroker broker, SimNetwork network, PartitionDirectory directory) {
@@ -107,10 +108,16 @@ public final class SimCoordinators {
     /** Started on first use, so that the other runs have no events of it. */
     public ShareRequests shares() {
         if (shares == null) {
-            shares = SimShares.start(broker, groupHost, new SimTransactionPeers(broker, network));
+            sharePeers = new SimTransactionPeers(broker, network);
+            shares = SimShares.start(broker, groupHost, sharePeers);
             groups.provide(ShareRequests.class, shares);
         }
         return shares;
+    }
+
+    /** Whether the simulator is holding back a coordinator's response about this share group's state in a partition. */
+    public boolean delaysShareState(String groupId, PartitionKey key) {
+        return sharePeers != null && sharePeers.delaysShareState(groupId, key);
     }
 
     public CompletionStage<ShareHeartbeatResponse> shareHeartbeat(

@@ -3,8 +3,12 @@ package io.tidemark.chaos.simulation.cluster;
 
 import io.tidemark.engine.runtime.TransactionPeers;
 import io.tidemark.metadata.image.BrokerImage;
+import io.tidemark.metadata.image.PartitionKey;
+import io.tidemark.metadata.image.Uuids;
+import io.tidemark.v1.ShareStateCall;
 import io.tidemark.v1.TransactionCall;
 import io.tidemark.v1.TransactionResult;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -20,6 +24,9 @@ final class SimTransactionPeers implements TransactionPeers {
     private final Prng prng;
     private final double lateChance;
     private final Map<Integer, SimConnection> connections = new TreeMap<>();
+
+    /** The calls whose results are being held back. */
+    private final List<TransactionCall> late = new ArrayList<>();
 
     SimTransactionPeers(SimBroker sender, SimNetwork network) {
         this.sender = sender;
@@ -37,7 +44,11 @@ final class SimTransactionPeers implements TransactionPeers {
                         known != null && known.isOpen() ? known : new SimConnection(network, sender.node(), target));
         Consumer<TransactionResult> respond = result -> connection.toClient(sender, () -> {
             if (prng.chance(lateChance)) {
-                sender.world().after(lateMicros(), sender, World.MESSAGE, () -> done.accept(result));
+                late.add(call);
+                sender.world().after(lateMicros(), sender, World.MESSAGE, () -> {
+                    late.remove(call);
+                    done.accept(result);
+                });
             } else {
                 done.accept(result);
             }
@@ -47,6 +58,18 @@ final class SimTransactionPeers implements TransactionPeers {
             sender.world().reached("late copy of a " + call.getKindCase());
             network.deliverAfter(lateMicros(), target, receiver -> serve(receiver, call, unused -> {}));
         }
+    }
+
+    boolean delaysShareState(String groupId, PartitionKey key) {
+        return late.stream()
+                .filter(TransactionCall::hasShareState)
+                .map(TransactionCall::getShareState)
+                .anyMatch(
+                        call -> call.getGroupId().equals(groupId) && keyOf(call).equals(key));
+    }
+
+    private static PartitionKey keyOf(ShareStateCall call) {
+        return new PartitionKey(Uuids.of(call.getTopicId()), call.getPartition());
     }
 
     private long lateMicros() {
