@@ -72,6 +72,20 @@ class KafkaAdmissionTest {
     }
 
     @Test
+    void aHeaderNameThatIsNotUtf8KeepsItsBytesAndItsSize() {
+        ByteBuffer expected = withInvalidHeaderName(Compression.NONE, 0);
+        int size = expected.remaining();
+
+        for (int offsetDelta : new int[] {0, 7}) {
+            ByteBuffer sent = withInvalidHeaderName(Compression.LZ4, offsetDelta);
+            assertThat(sent.remaining()).isLessThan(size - 1);
+            assertThat(admit(sent.duplicate(), Compression.NONE, size)).isEqualTo(expected);
+            assertThatThrownBy(() -> admit(sent, Compression.NONE, size - 1))
+                    .hasMessageContaining("with the topic's compression.type the batch exceeds the limit");
+        }
+    }
+
+    @Test
     void aRenumberedBatchMustStillFit() {
         assertThatThrownBy(() -> admit(batch(Compression.ZSTD, 5, 70_000, 0, 0), Compression.NONE, 100_000))
                 .hasMessageContaining("exceeds the limit of 100000 bytes");
@@ -107,6 +121,20 @@ class KafkaAdmissionTest {
                 header.build(0, -1).putLong(BatchSurgery.BASE_TIMESTAMP_AT, baseMs),
                 codec,
                 BatchSurgery.bytesOf(records.view()));
+    }
+
+    private static ByteBuffer withInvalidHeaderName(Compression codec, int offsetDelta) {
+        int nameBytes = 200;
+        GrowingBytes records = new GrowingBytes(0);
+        records.writeVarint(7 + Varint.sizeOf(nameBytes) + nameBytes);
+        for (int field : new int[] {0, 0, offsetDelta, -1, -1, 1, nameBytes}) {
+            records.writeVarint(field);
+        }
+        for (int i = 0; i < nameBytes; i++) {
+            records.write(0xFF);
+        }
+        records.writeVarint(-1);
+        return BatchSurgery.withRecords(batch(Compression.NONE, 5, 1, 0), codec, BatchSurgery.bytesOf(records.view()));
     }
 
     /** Its header claims a largest timestamp of 5. */

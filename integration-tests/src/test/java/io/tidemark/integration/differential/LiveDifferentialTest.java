@@ -116,7 +116,9 @@ class LiveDifferentialTest {
                         // A member gets a partition back with the heartbeat that releases it.
                         "CONSUMER_STORY:323146",
                         // A batch fits the topic's limit only after its timestamps are encoded anew.
-                        "RECORDS:656214 RECORDS:27152")
+                        "RECORDS:656214 RECORDS:27152",
+                        // Its header names take a batch over the topic's limit once it is decompressed.
+                        "RECORDS:766272")
                 .map(LiveDifferentialTest::parse)
                 .toList());
 

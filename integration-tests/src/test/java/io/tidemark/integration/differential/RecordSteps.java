@@ -26,13 +26,19 @@ final class RecordSteps {
     private static final String MAX = String.valueOf(Long.MAX_VALUE);
     private static final long HOUR_MS = 3_600_000;
     private static final int BATCHES = 14;
+    private static final String TIGHT_LIMIT = "1060";
+
+    /** A header name that is not UTF-8, and the replacement character that Kafka decodes it to. Each follows its length. */
+    private static final byte[] INVALID_NAME = {2, (byte) 0xFF};
+
+    private static final byte[] REPLACED_NAME = {6, (byte) 0xEF, (byte) 0xBF, (byte) 0xBD};
 
     /** The configs that decide whether and how a batch is stored. The sizes are within reach of {@link #value}. */
     private static final SortedMap<String, List<String>> DECISIVE = new TreeMap<>(Map.of(
             "cleanup.policy", List.of("compact", "compact,delete", "delete", ""),
             "compression.type", List.of("uncompressed", "gzip", "snappy", "lz4", "zstd", "producer"),
             "max.decompressed.message.bytes", List.of("1000", "1000", "1"),
-            "max.message.bytes", List.of("1060", "1060", "2000000"),
+            "max.message.bytes", List.of(TIGHT_LIMIT, TIGHT_LIMIT, "2000000"),
             "message.timestamp.type", List.of("LogAppendTime", "LogAppendTime", "CreateTime"),
             "message.timestamp.after.max.ms", List.of("0", "7200000", MAX, MAX),
             "message.timestamp.before.max.ms", List.of("1800000", "7200000", "9000000000000", MAX)));
@@ -180,7 +186,7 @@ final class RecordSteps {
         int sequence = 0;
         List<Long> largestTimes = new ArrayList<>();
         for (int i = 0; i < BATCHES; i++) {
-            RawBatch batch = batch(dice, configs.getOrDefault("compression.type", "producer"));
+            RawBatch batch = batch(dice, configs);
             boolean isIdempotent = dice.oneIn(3);
             if (store(
                     topic,
@@ -219,25 +225,29 @@ final class RecordSteps {
         return result.errorCode() == 0;
     }
 
-    private RawBatch batch(Dice dice, String storedCodec) {
+    private RawBatch batch(Dice dice, Map<String, String> configs) {
         RawBatch batch = new RawBatch(
                 dice.oneIn(3) ? CompressionType.NONE : dice.any(CompressionType.values()),
                 dice.mostly(dice.any(1, 1, 2, 3), 64, 65),
                 client.names.time(dice.below(100)));
+        String storedCodec =
+                configs.getOrDefault("compression.type", "producer").replace("uncompressed", "none");
+        boolean isRebuilt = !List.of("producer", batch.codec.name).contains(storedCodec);
+        // Kafka replaces an invalid header name when it rebuilds a batch, which can take the batch over a tight limit.
+        byte[] oddName =
+                isRebuilt && TIGHT_LIMIT.equals(configs.get("max.message.bytes")) ? REPLACED_NAME : INVALID_NAME;
         boolean hasOddTimes = dice.oneIn(2);
         for (RawBatch.Entry record : batch.records) {
             record.timestamp = hasOddTimes && dice.oneIn(2) ? timestamp(dice) : client.names.time(dice.below(100));
             record.key = dice.oneIn(6) ? dice.any(null, "", "k".repeat(64)) : "k";
             record.value = value(dice, batch.records.size());
             record.attributes = dice.mostly(0, 1, 0xFF);
-            record.headers = dice.oneIn(5) ? headers(dice) : record.headers;
+            record.headers = dice.oneIn(5) ? headers(dice, oddName) : record.headers;
         }
         batch.baseTimestamp = dice.oneIn(6) ? timestamp(dice) : batch.records.get(0).timestamp;
         batch.maxTimestamp = dice.oneIn(5) ? timestamp(dice) : null;
         batch.leaderEpoch = dice.mostly(-1, 0, Integer.MAX_VALUE, Integer.MIN_VALUE);
         batch.attributes |= dice.oneIn(8) ? dice.any(0x80, 0x100, 0x8000) : 0;
-        boolean isRebuilt =
-                !List.of("producer", batch.codec.name).contains(storedCodec.replace("uncompressed", "none"));
         if (isRebuilt) {
             // Kafka fails on a timestamp below -1 when it rebuilds a batch, and corrects offset deltas only then.
             batch.records.forEach(record -> record.timestamp = Math.max(-1, record.timestamp));
@@ -257,11 +267,10 @@ final class RecordSteps {
         return dice.any("v", "v", "v", "", null, count < 10 ? "v".repeat(1_200) : "v");
     }
 
-    private static byte[] headers(Dice dice) {
+    private static byte[] headers(Dice dice, byte[] oddName) {
         int count = dice.any(1, 2, 64);
-        byte[] header = concat(
-                dice.any(field("h", null), field("", null), new byte[] {2, (byte) 0xFF}),
-                field(dice.any("x", "", null), null));
+        byte[] header =
+                concat(dice.any(field("h", null), field("", null), oddName), field(dice.any("x", "", null), null));
         return concat(varints(count), concat(Collections.nCopies(count, header).toArray(byte[][]::new)));
     }
 
