@@ -17,14 +17,21 @@ import io.tidemark.v1.MirrorPartitionState;
 import io.tidemark.v1.MirrorSpec;
 import io.tidemark.v1.MirrorTail;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -44,6 +51,8 @@ import org.slf4j.LoggerFactory;
 class FollowingClientsTest {
     private static final Logger LOG = LoggerFactory.getLogger(FollowingClientsTest.class);
     private static final String LINK = "dr";
+    private static final String LIBRDKAFKA = "librdkafka";
+    private static final Pattern LOGGING_CLIENT = Pattern.compile("rdkafka#[a-z]+-[0-9]+");
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final Path CLIENTS = Path.of(System.getenv()
             .getOrDefault(
@@ -143,10 +152,15 @@ class FollowingClientsTest {
         awaitCopying(east);
         east.pause(LINK);
         awaitProgress("pause");
+        int linesBeforeLoss = librdkafkaLog().size();
         west.cluster.nodeIds().forEach(west.cluster::kill);
         east.mirrors.failover(LINK);
         name.moveTo(east.cluster.address(NODES));
-        awaitProgress("failover");
+        awaitProgress("failover", (application, stalled) -> {
+            List<String> log = librdkafkaLog();
+            return application.topic.equals(LIBRDKAFKA)
+                    && missedBootstrap(log.subList(linesBeforeLoss, log.size()), stalled);
+        });
 
         west.startStoppedNodes();
         await(() -> assertThat(east.mirrors.describe(LINK).getLink().getSourceFenced())
@@ -204,7 +218,7 @@ class FollowingClientsTest {
     private void startApplications() throws IOException {
         add("java", "classic", "consumer", "assigned");
         add("tidemark", "consumer", "assigned");
-        add("librdkafka", "classic", "consumer", "assigned");
+        add(LIBRDKAFKA, "classic", "consumer", "assigned");
         add("librdkafka-older", "classic", "assigned");
         if (FRANZ_GO.isEmpty()) {
             LOG.warn("Skipping franz-go: {}", FranzGo.MISSING);
@@ -251,9 +265,9 @@ class FollowingClientsTest {
                                 .with("ssl.ca.location", ca.toString())
                                 .with("sasl.username", USER)
                                 .with("sasl.password", PASSWORD));
-            case "librdkafka" -> application.launch(python("python-current"), name.address(), ca, log(application));
-            case "librdkafka-older" -> application.launch(python("python"), name.address(), ca, log(application));
-            default -> application.launch(List.of(FRANZ_GO), name.address(), ca, log(application));
+            case LIBRDKAFKA -> application.launch(python("python-current"), name.address(), ca, log(application.topic));
+            case "librdkafka-older" -> application.launch(python("python"), name.address(), ca, log(application.topic));
+            default -> application.launch(List.of(FRANZ_GO), name.address(), ca, log(application.topic));
         }
     }
 
@@ -270,8 +284,8 @@ class FollowingClientsTest {
         return List.of(python.toString(), "src/test/resources/kafka-clients/switch.py");
     }
 
-    private static Path log(RunningApplication application) throws IOException {
-        return Files.createDirectories(Path.of("target", "following-clients")).resolve(application.topic + ".log");
+    private static Path log(String topic) throws IOException {
+        return Files.createDirectories(Path.of("target", "following-clients")).resolve(topic + ".log");
     }
 
     private void changeLeaders(LinkSite site, int nodeId) {
@@ -313,20 +327,67 @@ class FollowingClientsTest {
         awaitProgress(step);
     }
 
-    /** Waits until every producer and consumer has handled a second's worth of new records. */
     private void awaitProgress(String step) {
+        awaitProgress(step, (application, stalled) -> false);
+    }
+
+    /**
+     * Waits until every producer and consumer has handled a second's worth of new records.
+     *
+     * @param isExcused takes an application that has used up the time, and its number of stalled clients
+     */
+    private void awaitProgress(String step, BiPredicate<RunningApplication, Integer> isExcused) {
         Map<RunningApplication, Integer> marks = applications.stream()
                 .collect(Collectors.toMap(
                         each -> each, each -> each.acknowledged().length() + 10));
         for (RunningApplication application : applications) {
-            await(() -> assertThat(application.behind(marks.get(application)))
-                    .as(
-                            "stalled in %s after the %s, with %s and %s",
-                            application.topic, step, application.failures(), application.errors())
-                    .isEmpty());
+            try {
+                await(() -> assertThat(application.behind(marks.get(application)))
+                        .as(
+                                "stalled in %s after the %s, with %s and %s",
+                                application.topic, step, application.failures(), application.errors())
+                        .isEmpty());
+            } catch (ConditionTimeoutException timeout) {
+                List<String> stalled = application.behind(marks.get(application));
+                if (!isExcused.test(application, stalled.size())) {
+                    throw timeout;
+                }
+                LOG.warn("Excused after the {}: {} of {}", step, stalled, application.topic);
+            }
         }
         applications.forEach(
                 each -> LOG.warn("Longest pauses in ms, {}, {}: {}", step, each.topic, each.takePausesMs()));
+    }
+
+    /**
+     * Whether the stalled clients are those that never dialled the bootstrap name again, while others did. librdkafka 2.14 cancels
+     * that step for good if it handles a metadata response after its last broker has gone. No broker hears from such a client, so it
+     * only has to follow once the old source is back.
+     *
+     * @param log what librdkafka has logged since the loss of the site
+     */
+    static boolean missedBootstrap(List<String> log, int stalled) {
+        Map<String, Boolean> hasDialled = new TreeMap<>();
+        for (String line : log) {
+            Matcher client = LOGGING_CLIENT.matcher(line);
+            if (client.find()) {
+                hasDialled.merge(
+                        client.group(),
+                        line.contains("/bootstrap") || line.contains("|CLUSTERID|"),
+                        Boolean::logicalOr);
+            }
+        }
+        return stalled > 0
+                && hasDialled.containsValue(true)
+                && Collections.frequency(hasDialled.values(), false) == stalled;
+    }
+
+    private List<String> librdkafkaLog() {
+        try {
+            return LIBRDKAFKA.matches(SELECTED) ? Files.readAllLines(log(LIBRDKAFKA)) : List.of();
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
     }
 
     private void account(RunningApplication application, List<MirrorTail> tails) {
