@@ -90,15 +90,15 @@
 
     <!--
       The README's test command; the profiles "ci" and "full" override these. A module has one test JVM, which warms up once,
-      unless its tests mostly wait or other modules wait for it. Short-lived test JVMs do not repay the optimizing compiler. Netty takes a buffer's stack
-      trace only when it is allocated.
+      unless its tests mostly wait or other modules wait for it. Short-lived test JVMs do not repay the optimizing compiler. Without it, the default
+      code cache has only 48 MiB, which in-process clusters fill. Netty takes a buffer's stack trace only when it is allocated.
     -->
     <groups>any() | none()</groups>
     <excludedGroups>ci,full</excludedGroups>
     <test.forks>1</test.forks>
     <test.waiting.forks>2</test.waiting.forks>
     <test.checks>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.checks>
-    <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms768m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Dio.netty.leakDetection.targetRecords=0 -Dio.netty.leakDetection.trackClose=false</test.jvm>
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xms768m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Dio.netty.leakDetection.targetRecords=0 -Dio.netty.leakDetection.trackClose=false</test.jvm>
     <all.test.checks>-Dtidemark.ci=true -Dio.netty.leakDetection.level=PARANOID</all.test.checks>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <!-- Left out of Javadoc. A wildcard after the first matches exactly one level. -->
