@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,8 +27,11 @@ class LauncherSizingTest {
         Path conf = Files.createDirectories(home.resolve("conf"));
         serverOptions = conf.resolve("jvm-server.options");
         Files.copy(Path.of(System.getProperty("tidemark.source", ".."), "tidemark"), home.resolve("tidemark"));
-        for (String name : List.of("jvm.options", "jvm-24.options", "jvm-client.options", "jvm-server.options")) {
-            Files.copy(Path.of("src/main/distribution/conf", name), conf.resolve(name));
+        try (DirectoryStream<Path> files =
+                Files.newDirectoryStream(Path.of("src/main/distribution/conf"), "*.options")) {
+            for (Path file : files) {
+                Files.copy(file, conf.resolve(file.getFileName()));
+            }
         }
     }
 
@@ -88,6 +92,17 @@ class LauncherSizingTest {
 
         assertThat(run(0, "-Xmx1g -XX:MaxDirectMemorySize=512m", "server"))
                 .doesNotContainPattern(" MaxNewSize .*command line");
+    }
+
+    /** Classes and compiled code grow with the features in use, and a JVM that runs out of room for either can fail. */
+    @ParameterizedTest
+    @ValueSource(strings = {"dev", "server", "console", "backup"})
+    void everyCommandHasTheRoomOfADefaultJvmForClassesAndCompiledCode(String command) throws Exception {
+        String flags = run(0, "-Xmx96m -XX:MaxDirectMemorySize=64m", command);
+
+        assertThat(flags).containsPattern(" MaxMetaspaceSize .*\\{default}");
+        assertThat(Long.parseLong(flags.replaceFirst("(?s).* ReservedCodeCacheSize += (\\d+) .*", "$1")))
+                .isGreaterThanOrEqualTo(240L << 20);
     }
 
     @Test

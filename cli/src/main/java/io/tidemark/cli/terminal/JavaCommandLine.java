@@ -62,9 +62,6 @@ public final class JavaCommandLine {
     /** Writes the classes that the process loaded to an archive when it ends gracefully. */
     public JavaCommandLine recordingClasses(Path archive) {
         words.add("-XX:ArchiveClassesAtExit=" + archive);
-        // Java 25 builds the archive in a buffer the size of the class space, which this limit caps.
-        // A node's archive outgrows the 80 MiB that jvm-small.options would allow.
-        words.add("-XX:MaxMetaspaceSize=512m");
         recording = true;
         silenceArchives();
         return this;
