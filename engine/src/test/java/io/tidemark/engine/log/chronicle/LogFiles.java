@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
 /** The files of one log, for tests that damage them. */
@@ -108,17 +109,36 @@ public final class LogFiles {
         }
     }
 
-    /** Opens the queue of an open log, as its 1,024th record would. It stays open until the log closes its files. */
+    /**
+     * Opens the queue of an open log, as its 1,024th record would. It stays open until the log closes its files. This counts as a
+     * use, because housekeeping closes the files of an unused log.
+     */
     public static void openQueue(PartitionLog log) {
         try {
-            Field field = log.getClass().getDeclaredField("appender");
-            field.setAccessible(true);
-            Method open = field.getType().getDeclaredMethod("openWriter", boolean.class);
-            open.setAccessible(true);
-            open.invoke(field.get(log), true);
+            Lock writing = (Lock) field(log, "writing");
+            writing.lock();
+            try {
+                method(log, "touch").invoke(log);
+                Object appender = field(log, "appender");
+                method(appender, "openWriter", boolean.class).invoke(appender, true);
+            } finally {
+                writing.unlock();
+            }
         } catch (ReflectiveOperationException failed) {
             throw new IllegalStateException(failed);
         }
+    }
+
+    private static Object field(Object owner, String name) throws ReflectiveOperationException {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field.get(owner);
+    }
+
+    private static Method method(Object owner, String name, Class<?>... parameters) throws NoSuchMethodException {
+        Method method = owner.getClass().getDeclaredMethod(name, parameters);
+        method.setAccessible(true);
+        return method;
     }
 
     public void crash() throws IOException {
