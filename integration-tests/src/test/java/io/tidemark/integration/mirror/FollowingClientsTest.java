@@ -361,7 +361,7 @@ class FollowingClientsTest {
 
     /**
      * Whether the stalled clients are those that never dialled the bootstrap name again, while others did. librdkafka 2.14 cancels
-     * that step for good if it handles a metadata response after its last broker has gone. No broker hears from such a client, so it
+     * that step permanently if it handles a metadata response after its last broker has gone. No broker hears from such a client, so it
      * only has to follow once the old source is back.
      *
      * @param log what librdkafka has logged since the loss of the site
