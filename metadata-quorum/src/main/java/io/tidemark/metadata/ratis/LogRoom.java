@@ -13,19 +13,20 @@ import org.jspecify.annotations.Nullable;
 final class LogRoom {
     static final String REFUSAL = "the voter is out of file descriptors; retry, and raise its ulimit -n";
 
-    /** For Ratis' own entries and headers, and for entries that were admitted earlier and are not written yet. */
-    private static final long MARGIN_BYTES = 1 << 20;
-
     private static final long ENTRY_OVERHEAD_BYTES = 256;
 
     private final BooleanSupplier hasDescriptors;
+    private final long usableBytes;
     private @Nullable Path directory;
     private @Nullable File segment;
     private long segmentTerm;
     private long admittedBytes;
 
-    LogRoom(BooleanSupplier hasDescriptors) {
+    LogRoom(BooleanSupplier hasDescriptors, long segmentBytes) {
         this.hasDescriptors = hasDescriptors;
+        // The margin is for Ratis' own entries and headers, and for entries that were admitted earlier and are not
+        // written yet.
+        this.usableBytes = segmentBytes - segmentBytes / 4;
     }
 
     /** Sets the directory of the log's segments. */
@@ -48,10 +49,8 @@ final class LogRoom {
         }
         long after = admittedBytes + bytes + ENTRY_OVERHEAD_BYTES;
         // A roll renames the file. Reading its length needs no descriptor.
-        boolean fits = segment != null
-                && term == segmentTerm
-                && segment.exists()
-                && segment.length() + after + MARGIN_BYTES <= RaftSettings.SEGMENT_BYTES;
+        boolean fits =
+                segment != null && term == segmentTerm && segment.exists() && segment.length() + after <= usableBytes;
         if (fits) {
             admittedBytes = after;
         }

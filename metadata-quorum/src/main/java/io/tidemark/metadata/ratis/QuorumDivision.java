@@ -47,7 +47,8 @@ import org.slf4j.LoggerFactory;
 
 /** Wraps this node's Ratis division, its membership in the Raft group. There is none until bootstrap. Thread-safe. */
 final class QuorumDivision {
-    private final LogRoom room = new LogRoom(Descriptors::areAvailable);
+    private final LogRoom room =
+            new LogRoom(Descriptors::areAvailable, LogSizes.ofProcess().segmentBytes());
     private static final Logger LOG = LoggerFactory.getLogger(QuorumDivision.class);
 
     private static final long STEP_DOWN_MS = 1000;

@@ -17,7 +17,7 @@ import org.apache.ratis.util.TimeDuration;
  * The Ratis settings of a metadata quorum: small logs and buffers, synchronous fsync, and no skipping of corruption.
  */
 final class RaftSettings {
-    static final long SEGMENT_BYTES = 4 << 20;
+    private static final LogSizes SIZES = LogSizes.ofProcess();
 
     private RaftSettings() {}
 
@@ -67,8 +67,8 @@ final class RaftSettings {
 
     private static void log(RaftProperties properties) {
         RaftServerConfigKeys.Log.setCorruptionPolicy(properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
-        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(SEGMENT_BYTES));
-        RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("256KB"));
+        RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(SIZES.segmentBytes()));
+        RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf(SIZES.segmentBytes() / 16));
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, mib(1));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, mib(16));
@@ -87,7 +87,7 @@ final class RaftSettings {
     }
 
     private static void snapshots(RaftProperties properties, QuorumNodeConfig config) {
-        int everyEntries = config.snapshotEveryEntries();
+        int everyEntries = SIZES.snapshotEveryEntries(config.snapshotEveryEntries());
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, everyEntries);
         RaftServerConfigKeys.Snapshot.setCreationGap(properties, Math.min(1000, everyEntries));

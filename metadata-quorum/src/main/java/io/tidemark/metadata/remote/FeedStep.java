@@ -1,36 +1,53 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.remote;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.tidemark.metadata.command.MetadataCodec;
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.v1.DeltaRecord;
-import org.jspecify.annotations.Nullable;
+import java.lang.ref.WeakReference;
 
-/** A remembered change. Its encoding is made once, for however many followers; by the pushing thread only. */
+/** A remembered change. It is kept serialized, which takes far less heap than its objects and has a known size. */
 final class FeedStep {
-    private final ClusterDelta delta;
-    private final int weight;
-    private @Nullable DeltaRecord encoded;
+    private static final int OVERHEAD_BYTES = 128;
 
-    FeedStep(ClusterDelta delta, int weight) {
-        this.delta = delta;
-        this.weight = weight;
+    private final long fromIndex;
+    private final long toIndex;
+    private final byte[] serialized;
+    /** Shared by the followers until the next garbage collection. */
+    private WeakReference<DeltaRecord> parsed;
+
+    FeedStep(ClusterDelta delta) {
+        DeltaRecord encoded = MetadataCodec.toProto(delta);
+        this.fromIndex = delta.fromIndex();
+        this.toIndex = delta.toIndex();
+        this.serialized = encoded.toByteArray();
+        this.parsed = new WeakReference<>(encoded);
     }
 
-    ClusterDelta delta() {
-        return delta;
+    long fromIndex() {
+        return fromIndex;
     }
 
-    int weight() {
-        return weight;
+    long toIndex() {
+        return toIndex;
     }
 
+    long heapBytes() {
+        return OVERHEAD_BYTES + (long) serialized.length;
+    }
+
+    /** For the pushing thread only. */
     DeltaRecord encoded() {
-        DeltaRecord made = encoded;
-        if (made == null) {
-            made = MetadataCodec.toProto(delta);
-            encoded = made;
+        DeltaRecord encoded = parsed.get();
+        if (encoded == null) {
+            try {
+                encoded = DeltaRecord.parseFrom(serialized);
+            } catch (InvalidProtocolBufferException e) {
+                throw new IllegalStateException("failed to parse the metadata change to index " + toIndex, e);
+            }
+            parsed = new WeakReference<>(encoded);
         }
-        return made;
+        return encoded;
     }
 }

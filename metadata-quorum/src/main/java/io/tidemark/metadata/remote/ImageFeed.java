@@ -3,8 +3,6 @@ package io.tidemark.metadata.remote;
 
 import io.tidemark.metadata.image.ClusterDelta;
 import io.tidemark.metadata.image.ClusterImage;
-import io.tidemark.metadata.image.Table;
-import io.tidemark.metadata.image.TopicImage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -19,15 +17,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ImageFeed {
     private static final int STEPS_MAX = 4096;
-    private static final int WEIGHT_MAX = 200_000;
-    /** A table row, such as an ACL, can take many times the heap of a partition. */
-    private static final int ROW_WEIGHT = 20;
+    private static final long BYTES_MAX =
+            Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 64);
 
     private final ArrayDeque<FeedStep> steps = new ArrayDeque<>();
     private final List<Runnable> wakers = new CopyOnWriteArrayList<>();
     private volatile ClusterImage image = ClusterImage.EMPTY;
     private final int stepsMax;
-    private int weight;
+    private long bytes;
 
     /** Retains up to 4,096 changes. */
     public ImageFeed() {
@@ -46,12 +43,12 @@ public final class ImageFeed {
 
     /** The image moved by one change. */
     public void publish(ClusterImage after, ClusterDelta delta) {
+        FeedStep step = new FeedStep(delta);
         synchronized (this) {
-            FeedStep step = new FeedStep(delta, weightOf(delta));
             steps.addLast(step);
-            weight += step.weight();
-            while (steps.size() > stepsMax || (weight > WEIGHT_MAX && steps.size() > 1)) {
-                weight -= steps.removeFirst().weight();
+            bytes += step.heapBytes();
+            while (steps.size() > stepsMax || (bytes > BYTES_MAX && steps.size() > 1)) {
+                bytes -= steps.removeFirst().heapBytes();
             }
             image = after;
         }
@@ -62,7 +59,7 @@ public final class ImageFeed {
     public void reset(ClusterImage replaced) {
         synchronized (this) {
             steps.clear();
-            weight = 0;
+            bytes = 0;
             image = replaced;
         }
         wake();
@@ -95,26 +92,15 @@ public final class ImageFeed {
         Iterator<FeedStep> newestFirst = steps.descendingIterator();
         while (newestFirst.hasNext()) {
             FeedStep step = newestFirst.next();
-            if (step.delta().toIndex() <= index) {
+            if (step.toIndex() <= index) {
                 break;
             }
             after.add(step);
-            if (step.delta().fromIndex() <= index && index >= 0) {
+            if (step.fromIndex() <= index && index >= 0) {
                 Collections.reverse(after);
                 return after;
             }
         }
         return null;
-    }
-
-    private static int weightOf(ClusterDelta delta) {
-        int sum = 1 + delta.brokers().size() + delta.partitions().size();
-        for (TopicImage topic : delta.newTopics()) {
-            sum += topic.partitions().size();
-        }
-        for (Table<?, ?> table : delta.tables().tables()) {
-            sum += ROW_WEIGHT * delta.tables().of(table).size();
-        }
-        return sum;
     }
 }

@@ -58,7 +58,7 @@ final class ImageSubscription {
                 return;
             }
             send(FollowMetadataResponse.newBuilder().setDelta(step.encoded()), hint, nowNanos);
-            sentIndex = step.delta().toIndex();
+            sentIndex = step.toIndex();
         }
     }
 

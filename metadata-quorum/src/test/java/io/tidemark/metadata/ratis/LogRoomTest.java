@@ -15,7 +15,7 @@ class LogRoomTest {
     private static final int MIB = 1 << 20;
 
     private boolean hasDescriptors = true;
-    private final LogRoom room = new LogRoom(() -> hasDescriptors);
+    private final LogRoom room = new LogRoom(() -> hasDescriptors, 4L * MIB);
     private Path segment = Path.of("");
 
     @BeforeEach

@@ -281,7 +281,7 @@ public final class ConfigKey {
             "quorum.snapshot.interval.entries",
             "20000",
             number(100, 1_000_000),
-            "Metadata log entries between snapshots. With fewer, a voter keeps less history, and sends the whole metadata to a lagging node sooner.");
+            "Metadata log entries between snapshots. With fewer, a voter keeps less history, and sends the whole metadata to a lagging node sooner. A voter with less than 1 GiB of heap may take snapshots more often.");
     public static final Setting<Long> CONTROLLED_SHUTDOWN_TIMEOUT_MS = ALL.define(
             "controlled.shutdown.timeout.ms",
             "10000",
