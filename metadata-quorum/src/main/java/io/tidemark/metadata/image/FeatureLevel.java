@@ -191,8 +191,11 @@ public final class FeatureLevel {
     /** One cluster can span two sites, with {@code primary.rack}. */
     public static final int TWO_SITES = 12;
 
+    /** The safe defaults that need every node: flushed topics, a grace after deletion, and what older nodes cannot read. */
+    public static final int SAFE_DEFAULTS = 13;
+
     /** The highest level that this software supports. */
-    public static final int LATEST = 12;
+    public static final int LATEST = 13;
 
     private FeatureLevel() {}
 
