@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.ratis;
+import io.tidemark.metadata.image.FeatureLevel;
 
 import io.tidemark.metadata.client.Heartbeat;
 import io.tidemark.metadata.client.HeartbeatAnswer;
@@ -140,6 +141,15 @@ final class ControllerLoop implements ControllerEndpoint, AutoCloseable {
 
     void enableVoterReplacement() {
         every(LOOK_MS, () -> withDuties(active -> membership.replaceNewDisk()));
+    }
+
+    void enableFeatureUpgrades(long delayMs) {
+        AutomaticUpgrade upgrade = new AutomaticUpgrade(voterFeatures, delayMs);
+        every(AutomaticUpgrade.POLL_MS, () -> withDuties(active -> {
+            if (upgrade.isDue(activeTerm, feed.image(), view().voters(), nowMs())) {
+                propose(new UpgradeFeatures(FeatureLevel.LATEST));
+            }
+        }));
     }
 
     void configureBalancer(BalancerSettings defaults) {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.ratis;
+import java.nio.channels.FileChannel;
 
 import io.tidemark.disk.DurableFiles;
 import io.tidemark.metadata.image.ClusterImage;
@@ -38,12 +39,14 @@ final class ImageSnapshots implements StateMachineStorage {
     private static final long LOG_ROOM_BYTES = 2 << 20;
 
     private @Nullable Path directory;
+    private @Nullable Path received;
     private volatile @Nullable SingleFileSnapshotInfo latest;
 
     @Override
     public void init(RaftStorage storage) throws IOException {
         Path opened = storage.getStorageDir().getStateMachineDir().toPath();
         directory = opened;
+        received = storage.getStorageDir().getTmpDir().toPath();
         restoreInterruptedInstall(opened);
         Files.createDirectories(opened);
         rescan();
@@ -74,6 +77,20 @@ final class ImageSnapshots implements StateMachineStorage {
         MD5FileUtil.saveMD5File(file.toFile(), MD5FileUtil.computeMd5ForFile(file.toFile()));
         DurableFiles.forceDirectory(opened());
         rescan();
+    }
+
+    /** Fsyncs the snapshots that are being received. Ratis fsyncs only their MD5 files. */
+    void forceReceived() throws IOException {
+        if (received == null || !Files.exists(received)) {
+            return;
+        }
+        try (Stream<Path> tree = Files.walk(received)) {
+            for (Path path : (Iterable<Path>) tree::iterator) {
+                try (FileChannel channel = FileChannel.open(path)) {
+                    channel.force(true);
+                }
+            }
+        }
     }
 
     /** The image of the latest snapshot; null when there is none. */

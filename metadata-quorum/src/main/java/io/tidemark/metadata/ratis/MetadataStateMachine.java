@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.ratis;
+import java.io.UncheckedIOException;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.tidemark.metadata.command.ClusterCommand;
@@ -50,9 +51,11 @@ final class MetadataStateMachine extends BaseStateMachine {
     private final ImageFeed feed;
     private final ImageSnapshots snapshots = new ImageSnapshots();
     private final QuorumBootstrap bootstrap;
+    private final DurableReplies replies;
     private final RaftEvents events;
 
-    MetadataStateMachine(ImageFeed feed, QuorumBootstrap bootstrap, RaftEvents events) {
+    MetadataStateMachine(ImageFeed feed, QuorumBootstrap bootstrap, DurableReplies replies, RaftEvents events) {
+        this.replies = replies;
         this.feed = feed;
         this.bootstrap = bootstrap;
         this.events = events;
@@ -145,8 +148,14 @@ final class MetadataStateMachine extends BaseStateMachine {
         return applied.getIndex();
     }
 
+    /** Ratis calls this just before it publishes a snapshot that it has received. A failure fails the installation. */
     @Override
     public void pause() {
+        try {
+            snapshots.forceReceived();
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
@@ -174,6 +183,14 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
+        if (member.getPeerId().equals(leader)) {
+            try {
+                // A candidate's vote for itself is in no reply.
+                replies.forceVote();
+            } catch (IOException failed) {
+                events.onFatal("the voter's term could not be fsynced", failed);
+            }
+        }
         events.onLeaderChanged(QuorumIdentity.nodeId(leader));
     }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.ratis;
+import java.nio.file.Path;
 
 import io.grpc.BindableService;
 import io.tidemark.metadata.control.HealthGrade;
@@ -175,18 +176,19 @@ public final class QuorumNode implements AutoCloseable {
         List<QuorumMember> members = from.members();
         boolean isFirstCandidate = option == StartupOption.FORMAT && FirstCandidate.is(config.self(), members);
         NodeTls tls = config.tls();
-        division.room()
-                .locate(identity.groupDirectory(bootstrap.quorumDirectory()).resolve("current"));
+        Path group = identity.groupDirectory(bootstrap.quorumDirectory());
+        division.room().locate(group.resolve("current"));
+        DurableReplies replies = new DurableReplies(group);
         RaftNames.install();
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(QuorumIdentity.peerId(self()))
                 .setGroup(identity.group(members))
-                .setStateMachine(new MetadataStateMachine(feed, bootstrap, events))
+                .setStateMachine(new MetadataStateMachine(feed, bootstrap, replies, events))
                 .setOption(option)
                 .setParameters(
                         tls == null
-                                ? RecipientCheck.forNode(QuorumIdentity.peerId(self()), division.room())
-                                : RaftTransport.forNode(QuorumIdentity.peerId(self()), division.room(), tls))
+                                ? RecipientCheck.forNode(QuorumIdentity.peerId(self()), division.room(), replies)
+                                : RaftTransport.forNode(QuorumIdentity.peerId(self()), division.room(), replies, tls))
                 .setProperties(RaftSettings.of(config, bootstrap.quorumDirectory(), isFirstCandidate))
                 .build();
         origin = from;
@@ -285,6 +287,11 @@ public final class QuorumNode implements AutoCloseable {
     /** While this node is the active controller, it adds voters that return with a new disk, one at a time. Call once. */
     public void enableVoterReplacement() {
         controller.enableVoterReplacement();
+    }
+
+    /** While this node is the active controller, it raises the feature level once all nodes have supported it for this long. Call once. */
+    public void enableFeatureUpgrades(long delayMs) {
+        controller.enableFeatureUpgrades(delayMs);
     }
 
     /** While this node is the active controller, it runs the balancer with these defaults. */

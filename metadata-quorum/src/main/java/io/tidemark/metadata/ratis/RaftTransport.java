@@ -43,14 +43,14 @@ final class RaftTransport implements InternalProtocolNegotiator.ProtocolNegotiat
     }
 
     /** The parameters of a Raft server with TLS, including the {@link RecipientCheck}. */
-    static Parameters forNode(RaftPeerId self, LogRoom room, NodeTls tls) {
+    static Parameters forNode(RaftPeerId self, LogRoom room, DurableReplies replies, NodeTls tls) {
         Parameters parameters = new Parameters();
         if (tls.mode().dialsTls()) {
             GrpcConfigKeys.TLS.setConf(parameters, config(tls, SslProvider.OPENSSL));
         }
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters, (server, types) -> server.protocolNegotiator(new RaftTransport(tls))
-                        .intercept(new RecipientCheck(self, room)));
+                        .intercept(replies).intercept(new RecipientCheck(self, room)));
         return parameters;
     }
 

@@ -39,11 +39,11 @@ final class RecipientCheck implements ServerInterceptor {
     }
 
     /** The parameters of a Raft server without TLS, which install the check. */
-    static Parameters forNode(RaftPeerId self, LogRoom room) {
+    static Parameters forNode(RaftPeerId self, LogRoom room, DurableReplies replies) {
         Parameters parameters = new Parameters();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (server, types) -> {
             IdleConnections idle = new IdleConnections();
-            return server.protocolNegotiator(idle).intercept(idle).intercept(new RecipientCheck(self, room));
+            return server.protocolNegotiator(idle).intercept(replies).intercept(idle).intercept(new RecipientCheck(self, room));
         });
         return parameters;
     }

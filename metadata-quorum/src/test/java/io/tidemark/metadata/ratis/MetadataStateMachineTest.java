@@ -115,7 +115,7 @@ class MetadataStateMachineTest {
 
     private MetadataStateMachine machine(Path dir, RaftEvents events) {
         FormattedDirectory directory = new FormattedDirectory(dir, "c1", 1, new UUID(1, 1));
-        return new MetadataStateMachine(feed, new QuorumBootstrap(directory), events);
+        return new MetadataStateMachine(feed, new QuorumBootstrap(directory), new DurableReplies(dir), events);
     }
 
     private static CommandAnswer apply(

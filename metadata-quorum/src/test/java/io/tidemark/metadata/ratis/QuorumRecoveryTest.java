@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.ratis;
+import jdk.jfr.consumer.RecordingFile;
+import jdk.jfr.Recording;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -286,6 +288,38 @@ class QuorumRecoveryTest {
             return files.map(file -> String.valueOf(file.getFileName())).toList();
         } catch (IOException e) {
             throw new AssertionError(e);
+        }
+    }
+
+    @Test
+    void votesAndAnInstalledSnapshotAreFsynced(@TempDir Path root) throws Exception {
+        Path recorded = root.resolve("fsyncs.jfr");
+        TestQuorum small = new TestQuorum(root).tuned(config -> config.withSnapshotEvery(20));
+        try (TestQuorum quorum = small;
+                Recording fsyncs = new Recording()) {
+            quorum.startAll();
+            RemoteMetadataClient client = quorum.client();
+            allocate(client, 5);
+            int away = quorum.anyFollower();
+            long awayIndex = quorum.node(away).image().index();
+            quorum.kill(away);
+            long last = purgePast(quorum, client, awayIndex + 1);
+
+            fsyncs.enable("jdk.FileForce").withoutThreshold();
+            fsyncs.start();
+            quorum.start(away);
+            quorum.awaitEqualImages(last);
+            quorum.kill(quorum.awaitController());
+            quorum.awaitController();
+            fsyncs.dump(recorded);
+
+            List<String> paths = RecordingFile.readAllEvents(recorded).stream()
+                    .map(event -> String.valueOf(event.getString("path")))
+                    .toList();
+            Path group = current(quorum, away).getParent();
+            assertThat(paths).anyMatch(path -> path.matches(Pattern.quote(group + "/tmp/") + ".*/snapshot\\.\\d+_\\d+"));
+            assertThat(paths).contains(group.toString());
+            quorum.runningIds().forEach(id -> assertThat(paths).contains(current(quorum, id).toString()));
         }
     }
 }
