@@ -227,6 +227,9 @@ public final class Node {
             closing.add("quorum", started);
             started.reportRack(config.text(ConfigKey.BROKER_RACK));
             started.enableBalancer(ConfigKey.BALANCER.read(config.values()));
+            if (config.number(ConfigKey.FEATURE_UPGRADE_DELAY_MS) >= 0) {
+                started.enableFeatureUpgrades(config.number(ConfigKey.FEATURE_UPGRADE_DELAY_MS));
+            }
             if (config.get(ConfigKey.QUORUM_AUTO_REPLACE)) {
                 started.enableVoterReplacement();
             }

@@ -3,8 +3,8 @@ package io.tidemark.metadata.image;
 
 /**
  * Feature levels: the formats and decisions that all nodes of a cluster must support. The level is part of the image. A
- * new cluster starts at the highest level of its software. An existing one keeps its level until an operator raises it,
- * so that older nodes can keep running or return until then. It is never lowered, and a node that does not support it
+ * new cluster starts at the highest level of its software. An existing one keeps its level for a while after its
+ * last older node has gone, so that older nodes can return until then. It is never lowered, and a node that does not support it
  * cannot join.
  */
 public final class FeatureLevel {

@@ -80,7 +80,7 @@ public final class ConfigKey {
             "Whether this broker accepts requests to delete a topic, in either protocol. Set it on every broker.");
     public static final Setting<Long> DELETE_GRACE_MS = ALL.define(
             "delete.grace.ms",
-            "0",
+            "86400000",
             millis(0, Long.MAX_VALUE / 4),
             "How long a topic that is deleted through this broker can be restored. Default of the topic config of that name.");
     public static final Setting<Optional<Endpoint>> CONTROLLER_LISTENER = ALL.define(
@@ -157,8 +157,7 @@ public final class ConfigKey {
             "max.broker.partitions",
             "0",
             number(0, Integer.MAX_VALUE),
-            "Partitions of one broker, of which each user can create its fair share. 0 means one for every 32 KiB of heap."
-                    + " It does not limit super users or a cluster without users.");
+            "Most partitions of one broker; each user can create its fair share of them. 0 means one for every 32 KiB of heap.");
     public static final Setting<Long> DEFAULT_REPLICATION_FACTOR = ALL.define(
             "default.replication.factor",
             "3",
@@ -305,6 +304,13 @@ public final class ConfigKey {
             millis(0, Integer.MAX_VALUE),
             "After unclean shutdowns, how long the controller waits for all eligible leader replicas to"
                     + " report their logs before it elects the most complete one. Read by voters.");
+
+    public static final Setting<Long> FEATURE_UPGRADE_DELAY_MS = ALL.define(
+            "feature.upgrade.delay.ms",
+            "3600000",
+            ValueType.unlimitedOr(millis(0, Long.MAX_VALUE / 4)),
+            "How long after the last node was upgraded the feature level rises, which ends the way back to the older release;"
+                    + " -1 waits for 'tidemark features upgrade'. Read by voters.");
 
     public static final TransactionKeys TRANSACTIONS = new TransactionKeys(ALL);
     public static final BalancerKeys BALANCER = new BalancerKeys(ALL);
