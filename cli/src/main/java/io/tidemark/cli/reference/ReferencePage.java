@@ -130,7 +130,7 @@ final class ReferencePage {
                 "| key | default | valid values | meaning |",
                 "|---|---|---|---|");
         List<TopicConfigKey<?>> keys = new ArrayList<>(TopicConfigs.keys());
-        keys.add(Objects.requireNonNull(KafkaTopicConfigs.key(OffsetGaps.CONFIG)));
+        KafkaTopicConfigs.OWN_LEVELS.keySet().forEach(name -> keys.add(Objects.requireNonNull(KafkaTopicConfigs.key(name))));
         keys.sort(Comparator.comparing(TopicConfigKey::name));
         for (TopicConfigKey<?> key : keys) {
             lines.add(row("`" + key.name() + "`", code(key.defaultText()), key.legalValues(), key.documentation()));

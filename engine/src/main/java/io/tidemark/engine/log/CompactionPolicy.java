@@ -133,7 +133,9 @@ public record CompactionPolicy(
      */
     public boolean mayMerge(RetainedSegment one, RetainedSegment other) {
         long intervalMs = Math.max(1, retentionMs / AGE_CLASSES);
-        return retentionMs < 0 || one.newestMs() / intervalMs == other.newestMs() / intervalMs;
+        return retentionMs < 0
+                || (one.newestMs() / intervalMs == other.newestMs() / intervalMs
+                        && one.newestTimestampMs() / intervalMs == other.newestTimestampMs() / intervalMs);
     }
 
     /** Whether an uncompacted segment has reached the maximum lag. */

@@ -8,8 +8,14 @@ import java.util.List;
  *
  * @param retentionBytes bytes to keep at least; -1 for no bound
  * @param retentionMs age of the newest record of a segment at which it may be deleted, milliseconds; -1 for no bound
+ * @param countsArrival whether a record's age counts from its arrival, if that is later than its timestamp
  */
-public record RetentionPolicy(long retentionBytes, long retentionMs) {
+public record RetentionPolicy(long retentionBytes, long retentionMs, boolean countsArrival) {
+    /** A policy that counts ages from timestamps. */
+    public RetentionPolicy(long retentionBytes, long retentionMs) {
+        this(retentionBytes, retentionMs, false);
+    }
+
     /**
      * Where the log may start. Only entire segments are deleted, oldest first. The size limit never deletes the active
      * segment.
@@ -34,8 +40,10 @@ public record RetentionPolicy(long retentionBytes, long retentionMs) {
         return start;
     }
 
-    private boolean isExpired(RetainedSegment segment, long nowMs) {
-        return retentionMs >= 0 && nowMs - segment.newestMs() > retentionMs;
+    /** Whether all of the segment's records are older than the retention time. */
+    public boolean isExpired(RetainedSegment segment, long nowMs) {
+        long newestMs = countsArrival ? segment.newestMs() : segment.newestTimestampMs();
+        return retentionMs >= 0 && nowMs - newestMs > retentionMs;
     }
 
     private static long totalBytes(List<RetainedSegment> segments) {

@@ -148,12 +148,14 @@ final class TierExit {
             return;
         }
         long expiredMs = moment.wallMs - moment.retention.retentionMs();
+        boolean countsArrival = moment.retention.countsArrival();
         AtomicBoolean isExpired = new AtomicBoolean();
         TierJob job = tier -> {
             TierTree tree = new TierTree(tier.store());
             TierTimes times = new TierTimes(tree, tree::block, Tiers.below(content, endOffset));
             // Records without a timestamp have no known age.
-            isExpired.set(content.getMaxTimestampMs() >= 0 && times.firstAtOrAfter(expiredMs) == null);
+            isExpired.set((countsArrival ? !times.hasArrivalAtOrAfter(expiredMs) : content.getMaxTimestampMs() >= 0)
+                    && times.firstAtOrAfter(expiredMs) == null);
             return new TierJob.Done(null, null);
         };
         try {

@@ -27,6 +27,7 @@ final class KafkaConfigs {
             TopicConfigs.DURABILITY.name(),
             TopicConfigs.DELETE_GRACE_MS.name(),
             OffsetGaps.CONFIG,
+            KafkaTopicConfigs.RETENTION_BASIS,
             TopicConfigs.MIN_IN_SYNC_RACKS.name(),
             TopicConfigs.UNCLEAN_RECOVERY_STRATEGY.name());
 

@@ -134,8 +134,14 @@ final class KafkaConfigKeys {
     }
 
     static {
-        // Not one of Kafka's. It stands here so that it is listed and copied only when set, which lower feature levels
-        // need.
+        // These are not Kafka's. They stand here so that they are listed and copied only when set, which lower feature
+        // levels need.
+        ALL.define(
+                KafkaTopicConfigs.RETENTION_BASIS,
+                "arrival",
+                oneOf("arrival", "timestamp"),
+                "What retention.ms counts from: the later of a record's timestamp and its arrival (arrival), or its timestamp as"
+                        + " in Kafka (timestamp), which deletes backfilled records early.");
         ValueType<Long> size = number(0, OffsetGaps.SIZE_MAX);
         ALL.define(
                 OffsetGaps.CONFIG,
@@ -153,7 +159,7 @@ final class KafkaConfigKeys {
     }
 
     static {
-        ignore("flush.ms", NEVER, number(0, MAX), "only flush.messages=1 or durability=flushed forces an fsync");
+        ignore("flush.ms", NEVER, number(0, MAX), "the config durability decides when records are fsynced");
         ignore(
                 "compression.gzip.level",
                 "-1",
@@ -180,7 +186,7 @@ final class KafkaConfigKeys {
 
     /** Whether native calls can set one of these configs too. */
     static boolean isShared(String name) {
-        return TierConfigs.NAMES.contains(name) || name.equals(OffsetGaps.CONFIG);
+        return TierConfigs.NAMES.contains(name) || KafkaTopicConfigs.OWN_LEVELS.containsKey(name);
     }
 
     /** Why no value of this config has an effect; null if some have. */

@@ -23,6 +23,13 @@ import org.jspecify.annotations.Nullable;
  * stores Kafka's name and value.
  */
 public final class KafkaTopicConfigs {
+    /** The config that chooses from when a record's age counts. */
+    public static final String RETENTION_BASIS = "retention.basis";
+
+    /** The feature level of each of {@link #keys} that Kafka does not have. */
+    public static final Map<String, Integer> OWN_LEVELS =
+            Map.of(OffsetGaps.CONFIG, FeatureLevel.OFFSET_GAPS, RETENTION_BASIS, FeatureLevel.SAFE_DEFAULTS);
+
     private static final String MARK = "kafka:";
 
     private static final SortedMap<String, TopicConfigKey<?>> KAFKA_ONLY = new TreeMap<>();
@@ -70,8 +77,8 @@ public final class KafkaTopicConfigs {
                     ? TopicConfigs.problems(one)
                     : KafkaConfigKeys.ALL.problems(one);
             problems.addAll(invalid);
-            if (invalid.isEmpty() && isGapTooEarly(name, featureLevel)) {
-                problems.add(needsLevel(name, FeatureLevel.OFFSET_GAPS));
+            if (invalid.isEmpty() && featureLevel < ownLevel(name)) {
+                problems.add(needsLevel(name, ownLevel(name)));
             } else if (invalid.isEmpty()
                     && featureLevel < FeatureLevel.KAFKA_CONFIGS
                     && !isNative(name, value)
@@ -119,8 +126,8 @@ public final class KafkaTopicConfigs {
     /** The controller's check of one config in a command; null if it is valid. A null value removes the config. */
     static @Nullable String problemInCommand(String commandName, @Nullable String value, int featureLevel) {
         Setting<?> setting = KafkaConfigKeys.ALL.named(storedName(commandName));
-        if (isGapTooEarly(storedName(commandName), featureLevel)) {
-            return needsLevel(OffsetGaps.CONFIG, FeatureLevel.OFFSET_GAPS);
+        if (featureLevel < ownLevel(storedName(commandName))) {
+            return needsLevel(storedName(commandName), ownLevel(storedName(commandName)));
         }
         if (isTieringTooEarly(commandName, value, featureLevel)
                 || (value != null
@@ -147,8 +154,8 @@ public final class KafkaTopicConfigs {
                 && "true".equals(value);
     }
 
-    private static boolean isGapTooEarly(String name, int featureLevel) {
-        return featureLevel < FeatureLevel.OFFSET_GAPS && name.equals(OffsetGaps.CONFIG);
+    private static int ownLevel(String name) {
+        return OWN_LEVELS.getOrDefault(name, 0);
     }
 
     private static String tieringNeedsLevel(String name) {

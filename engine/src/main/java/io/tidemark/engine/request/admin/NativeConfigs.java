@@ -28,7 +28,7 @@ final class NativeConfigs {
         return featureLevel >= FeatureLevel.KAFKA_CONFIGS
                 && KafkaTopicConfigs.key(name) != null
                 && !TierConfigs.NAMES.contains(name)
-                && !name.equals(OffsetGaps.CONFIG);
+                && !KafkaTopicConfigs.OWN_LEVELS.containsKey(name);
     }
 
     List<String> problems() {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.tier.internal;
+import io.tidemark.engine.log.RetainedSegment;
 
 import io.tidemark.engine.log.RetentionPolicy;
 import io.tidemark.v1.TierExtent;
@@ -64,13 +65,12 @@ public record MergePolicy(long objectBytes, long delayMs) {
 
     /** Records without timestamps count from their arrival, so older timestamps beside them could make them expire early. */
     private boolean keepsRetention(List<TierExtent> run) {
-        TierExtent merged = TierFormat.summary(run).build();
-        long newestMs = TierFormat.newestMs(merged);
-        return run.stream().allMatch(part -> {
-            long laterMs = newestMs - TierFormat.newestMs(part);
+        RetainedSegment merged = TierFormat.retained(TierFormat.summary(run).build());
+        return run.stream().map(TierFormat::retained).allMatch(part -> {
+            long laterMs = merged.newestTimestampMs() - part.newestTimestampMs();
             return laterMs >= 0
                     && laterMs <= delayMs
-                    && merged.getLastArrivalMs() - part.getLastArrivalMs() <= ARRIVALS_MAX_MS;
+                    && merged.lastAppendMs() - part.lastAppendMs() <= Math.min(delayMs, ARRIVALS_MAX_MS);
         });
     }
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.tier.internal;
+import io.tidemark.engine.log.RetainedSegment;
 
 import io.tidemark.engine.replication.EpochHistory;
 import io.tidemark.v1.TierContent;
@@ -196,7 +197,7 @@ public final class RootWriter {
                 .setSizeBytes(sizeBytes)
                 .setMaxTimestampMs(TierFormat.summary(extents).getMaxTimestampMs())
                 .setNewestMs(
-                        extents.stream().mapToLong(TierFormat::newestMs).max().orElseThrow())
+                        extents.stream().map(TierFormat::retained).mapToLong(RetainedSegment::newestMs).max().orElseThrow())
                 .setCompactedEndOffset(Math.max(old.getCompactedEndOffset(), compactedEndOffset));
         TierEpochs.write(old, localEpochs, content);
         TierRoot root = description.toBuilder()

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.tier.internal;
+import io.tidemark.engine.log.RetainedSegment;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
@@ -73,11 +74,13 @@ public final class TierFormat {
         return all;
     }
 
-    /** The time that retention counts from. As for a segment, a timestamp from the future does not keep an object. */
-    static long newestMs(TierExtent extent) {
-        return extent.getMaxTimestampMs() < 0 || TierTree.isPage(extent)
-                ? extent.getLastArrivalMs()
-                : Math.min(extent.getMaxTimestampMs(), extent.getLastArrivalMs());
+    /** The extent as retention sees it. */
+    public static RetainedSegment retained(TierExtent extent) {
+        return new RetainedSegment(
+                extent.getEndOffset(),
+                extent.getSizeBytes(),
+                TierTree.isPage(extent) ? -1 : extent.getMaxTimestampMs(),
+                extent.getLastArrivalMs());
     }
 
     static void verify(TierExtent extent, byte[] bytes) throws TierException {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.tier.internal;
+import io.tidemark.record.ArrivalStamp;
 
 import io.tidemark.engine.log.BatchTimes;
 import io.tidemark.engine.log.DamagedLogException;
@@ -33,6 +34,24 @@ public record TierTimes(TierTree tree, Blocks blocks, TierContent content, Hidde
     /** Null if no record matches. */
     public @Nullable TimestampedOffset firstAtOrAfter(long timestampMs) throws TierException {
         return first(tree.extents(content), timestampMs);
+    }
+
+    /** Whether a batch arrived at or after the time. */
+    public boolean hasArrivalAtOrAfter(long timeMs) throws TierException {
+        return hasArrival(tree.extents(content), timeMs);
+    }
+
+    private boolean hasArrival(List<TierExtent> extents, long timeMs) throws TierException {
+        for (TierExtent extent : extents) {
+            if (extent.getLastArrivalMs() >= timeMs
+                    && (isBlock(extent)
+                            ? blocks.load(extent).batches().stream()
+                                    .anyMatch(next -> ArrivalStamp.timeMs(next.stamp()) >= timeMs)
+                            : hasArrival(tree.children(extent, content.getStartOffset()), timeMs))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The first record with the largest timestamp, if that is at least {@code minimumMs}; otherwise null. */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime.internal.tier;
+import io.tidemark.engine.tier.internal.TierFormat;
 
 import io.tidemark.engine.log.LogSlice;
 import io.tidemark.engine.log.PartitionLog;
@@ -142,11 +143,7 @@ public final class UploadJob implements TierJob {
     private static List<RetainedSegment> oldest(TierTree tree, TierContent content) throws TierException {
         List<RetainedSegment> oldest = new ArrayList<>();
         tree.forEachObject(tree.extents(content), content.getStartOffset(), object -> {
-            oldest.add(new RetainedSegment(
-                    object.getEndOffset(),
-                    object.getSizeBytes(),
-                    object.getMaxTimestampMs(),
-                    object.getLastArrivalMs()));
+            oldest.add(TierFormat.retained(object));
             return oldest.size() < OLDEST_MAX;
         });
         return oldest;
