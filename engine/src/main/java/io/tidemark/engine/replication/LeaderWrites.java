@@ -115,7 +115,7 @@ final class LeaderWrites {
 
     /** With fewer in-sync replicas than the minimum acks=all is refused before a byte is written (guard G9). */
     private boolean isRefusedBelowMinimum(ProduceInput input) {
-        return input.isAcksAll() && leadership.isBelowMinimum();
+        return input.awaitsReplicas(log.flushBeforeCount()) && leadership.isBelowMinimum();
     }
 
     /** A duplicate is answered no earlier than its original, which may not be committed yet (guard G11). */
@@ -170,7 +170,7 @@ final class LeaderWrites {
                 new PendingProduce(input.replyToken(), baseOffset, endOffset, input.deadlineMs(), duplicate);
         if (input.acks() == ProduceInput.ACKS_NONE) {
             complete(produce, 0, false, out);
-        } else if (input.acks() == ProduceInput.ACKS_LEADER) {
+        } else if (!input.awaitsReplicas(log.flushBeforeCount())) {
             awaitingAppend.add(produce);
             onAppended(out);
         } else {

@@ -167,6 +167,11 @@ public final class PartitionReplica {
         });
     }
 
+    /** Whether a replica counts only what it has flushed. */
+    public boolean isFlushed() {
+        return log.flushBeforeCount();
+    }
+
     /** Applies a durability change: whether a replica counts only what it has flushed. */
     public void onDurability(boolean flushBeforeCount, long nowMs, Effects out) {
         guarded(out, () -> {

@@ -66,4 +66,9 @@ public record ProduceInput(
     public boolean isAcksAll() {
         return acks != ACKS_NONE && acks != ACKS_LEADER;
     }
+
+    /** Whether the write is served as acks=all. Every acknowledgement of a flushed topic makes the same promise. */
+    public boolean awaitsReplicas(boolean isFlushed) {
+        return isAcksAll() || (isFlushed && acks == ACKS_LEADER);
+    }
 }

@@ -75,7 +75,7 @@ public final class OffsetsTopic {
         configs.put("segment.bytes", SEGMENT_BYTES);
         if (replicas >= MIN_INSYNC_REPLICAS) {
             int minimum = image.clusterConfigs().containsKey(MIN_ISR)
-                    ? TopicConfigs.of(Map.of(), image.clusterConfigs()).minInSyncReplicas()
+                    ? TopicConfigs.of(Map.of(), image).minInSyncReplicas()
                     : nodeMinimum;
             configs.put(MIN_ISR, String.valueOf(Math.min(minimum, MIN_INSYNC_REPLICAS)));
         }

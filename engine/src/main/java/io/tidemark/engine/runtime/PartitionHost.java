@@ -96,7 +96,7 @@ public final class PartitionHost extends HostEffects {
     public void produce(ProduceReply reply, LongFunction<ProduceInput> input, long nowMs) {
         if (isTaken(reply)) {
             ProduceInput produce = input.apply(replies.open(reply));
-            if (!produce.isAcksAll()) {
+            if (!produce.awaitsReplicas(replica.isFlushed())) {
                 weakWriteMs = nowMs;
             }
             accept((r, now, out) -> r.onProduce(produce, now, out), nowMs);

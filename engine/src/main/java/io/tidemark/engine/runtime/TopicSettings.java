@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
+import io.tidemark.metadata.control.KafkaTopicConfigs;
 
 import io.tidemark.engine.log.CompactionPolicy;
 import io.tidemark.engine.log.LogConfig;
@@ -71,7 +72,8 @@ public final class TopicSettings {
         }
         return new RetentionPolicy(
                 number(topic, "retention.bytes", defaults.retentionBytes()),
-                number(topic, "retention.ms", defaults.retentionMs()));
+                number(topic, "retention.ms", defaults.retentionMs()),
+                !value(topic, KafkaTopicConfigs.RETENTION_BASIS, "").equals("timestamp"));
     }
 
     /** How its logs are compacted; null when they are not. */
@@ -136,7 +138,7 @@ public final class TopicSettings {
 
     /** Whether a replica counts only fsynced records. */
     public boolean isFlushed(TopicImage topic) {
-        return TopicConfigs.of(topic.configs(), image.get().clusterConfigs()).durability() == Durability.FLUSHED;
+        return TopicConfigs.of(topic.configs(), image.get()).durability() == Durability.FLUSHED;
     }
 
     /** Whether the leader replaces the producer's timestamps. */

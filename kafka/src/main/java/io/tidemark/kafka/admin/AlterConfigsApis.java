@@ -214,7 +214,7 @@ final class AlterConfigsApis {
                     "cannot " + change.operation + " on " + change.name + ": it is not a list");
         }
         String current = name.equals(TopicConfigs.CLEANUP_POLICY.name())
-                ? TopicConfigs.of(overrides, calls.image().clusterConfigs()).get(TopicConfigs.CLEANUP_POLICY)
+                ? TopicConfigs.of(overrides, calls.image()).get(TopicConfigs.CLEANUP_POLICY)
                 : overrides.getOrDefault(name, "");
         Set<String> items = new LinkedHashSet<>(KafkaConfigs.items(current));
         KafkaConfigs.items(change.requiredValue())

@@ -215,6 +215,7 @@ final class ClusterDraft {
     }
 
     void setFeatureLevel(int level) {
+        knownConfigs.clear();
         featureLevel = level == image.featureLevel() ? null : level;
     }
 
@@ -227,7 +228,12 @@ final class ClusterDraft {
         TopicImage topic = image.topics().get(topicId);
         TreePMap<String, String> own = topic == null ? TreePMap.empty() : TreePMap.from(topic.configs());
         Map<String, @Nullable String> changes = topicConfigs.get(topicId);
-        return TopicConfigs.of(changes == null ? own : patched(own, changes), clusterConfigs());
+        return TopicConfigs.of(changes == null ? own : patched(own, changes), clusterConfigs(), featureLevel());
+    }
+
+    /** The configs of a topic that sets these. */
+    TopicConfigs configs(Map<String, String> own) {
+        return TopicConfigs.of(own, clusterConfigs(), featureLevel());
     }
 
     /** The cluster-wide defaults. */

@@ -55,7 +55,7 @@ final class ConfigDecider {
                 return cluster.refused(ErrorCode.ERROR_CODE_INVALID_CONFIG, lockout);
             }
         }
-        topics.forEach(this::noteSwitch);
+        topics.forEach(topicId -> noteSwitch(cluster, topicId));
         sites = SiteChange.begin(cluster);
         for (UUID topicId : topics) {
             TopicImage topic = Objects.requireNonNull(cluster.before().topics().get(topicId));
@@ -114,8 +114,8 @@ final class ConfigDecider {
         }
     }
 
-    /** Permanently marks a topic that is switched to flushed, because its earlier records may not be on disk (R59). */
-    private void noteSwitch(UUID topicId) {
+    /** Permanently marks a topic that the command switches to flushed, because its earlier records may not be on disk (R59). */
+    static void noteSwitch(ClusterDraft cluster, UUID topicId) {
         boolean wasFlushed = TopicConfigs.of(cluster.before(), topicId).durability() == Durability.FLUSHED;
         if (!wasFlushed && cluster.configs(topicId).durability() == Durability.FLUSHED) {
             cluster.setTopicConfig(topicId, TopicConfigs.DURABILITY_SWITCHED, "true");

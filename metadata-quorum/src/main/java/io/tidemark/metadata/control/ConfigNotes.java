@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
+import io.tidemark.metadata.image.ClusterImage;
 
 import io.tidemark.metadata.control.internal.TierConfigs;
 import io.tidemark.metadata.image.TopicImage;
@@ -25,8 +26,8 @@ public final class ConfigNotes {
     public record BrokerLimits(int brokerId, int maxMessageBytes, long segmentMaxBytes) {}
 
     /** Returns one line for each such config, set on the topic or as a cluster default. */
-    public static List<String> of(TopicImage topic, Map<String, String> clusterConfigs, BrokerLimits broker) {
-        SortedMap<String, String> configs = new TreeMap<>(clusterConfigs);
+    public static List<String> of(TopicImage topic, ClusterImage image, BrokerLimits broker) {
+        SortedMap<String, String> configs = new TreeMap<>(image.clusterConfigs());
         // As a default, the minimum is meant to be capped.
         configs.remove(TopicConfigs.MIN_IN_SYNC_REPLICAS.name());
         configs.putAll(topic.configs());
@@ -39,7 +40,7 @@ public final class ConfigNotes {
             }
             String reason = TierConfigs.NAMES.contains(name) && !Tiers.isEnabled(topic)
                     ? "the topic is not tiered"
-                    : reasonForNoEffect(name, value, TopicConfigs.of(topic.configs(), clusterConfigs));
+                    : reasonForNoEffect(name, value, TopicConfigs.of(topic.configs(), image));
             String note = reason == null ? excess(name, value, topic, broker) : "has no effect: " + reason;
             if (note != null) {
                 notes.add(name + "=" + value + " " + note);

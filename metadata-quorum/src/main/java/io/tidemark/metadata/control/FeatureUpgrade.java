@@ -49,6 +49,7 @@ final class FeatureUpgrade {
                 && command.level() >= FeatureLevel.MOVES_PAST_ABSENT_REPLICAS) {
             Reassignment.completeAllReady(cluster);
         }
+        cluster.before().topics().keySet().forEach(topicId -> ConfigDecider.noteSwitch(cluster, topicId));
         return cluster.done();
     }
 }

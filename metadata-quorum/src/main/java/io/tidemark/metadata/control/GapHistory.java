@@ -49,7 +49,7 @@ final class GapHistory {
 
     /** Announces the gap of a failover, so that leaders withhold their log ends from its start. */
     static void onFailover(ClusterDraft cluster, TopicImage topic, int leaderEpoch, TopicStatus.Builder status) {
-        long size = TopicConfigs.of(topic.configs(), cluster.clusterConfigs()).offsetGap(topic.name());
+        long size = cluster.configs(topic.configs()).offsetGap(topic.name());
         if (size > 0) {
             List<Long> unknown = Collections.nCopies(topic.partitions().size(), -1L);
             OffsetGap gap = OffsetGap.newBuilder()

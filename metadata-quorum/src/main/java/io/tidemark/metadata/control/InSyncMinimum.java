@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
+import io.tidemark.metadata.image.ClusterImage;
 
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionImage;
@@ -24,7 +25,7 @@ final class InSyncMinimum {
         if (!topicConfigs.containsKey(KEY)) {
             return null;
         }
-        int wanted = TopicConfigs.of(topicConfigs, new TreeMap<>()).minInSyncReplicas();
+        int wanted = TopicConfigs.of(topicConfigs, ClusterImage.EMPTY).minInSyncReplicas();
         return wanted <= replicaCount
                 ? null
                 : KEY + "=" + wanted + " exceeds the topic's " + replicaCount + " replicas; use at most "

@@ -145,7 +145,7 @@ final class TierRules {
 
     /** Why a tiered topic cannot have these configs; null if it can. */
     private static @Nullable String problem(TierConfigs configs) {
-        TopicConfigs all = TopicConfigs.of(configs.topic(), configs.cluster());
+        TopicConfigs all = TopicConfigs.of(configs.topic(), configs.cluster(), FeatureLevel.LATEST);
         if (all.get(TopicConfigs.CLEANUP_POLICY).contains("compact")) {
             return "a compacted topic cannot be tiered, because the uploaded objects would keep its replaced and deleted"
                     + " keys; use cleanup.policy=delete, or leave " + Tiers.ENABLE + " off";

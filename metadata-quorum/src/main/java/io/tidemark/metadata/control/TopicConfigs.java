@@ -140,9 +140,10 @@ public final class TopicConfigs {
     /** See {@link #durability}. */
     public static final TopicConfigKey<Durability> DURABILITY = define(
             "durability",
-            "replicated",
+            "flushed",
             oneOf(Durability.class),
-            "When a replica acknowledges a record: after appending it (replicated) or after fsync" + " (flushed).");
+            "When a replica acknowledges a record: after fsync (flushed), or after appending it to the page cache"
+                    + " (replicated). A flushed topic serves acks=1 as acks=all.");
 
     /** See {@link #uncleanLeaderElection}. */
     public static final TopicConfigKey<Boolean> UNCLEAN_LEADER_ELECTION_ENABLE = define(
@@ -164,7 +165,7 @@ public final class TopicConfigs {
     /** See {@link #deleteGraceMs}. */
     public static final TopicConfigKey<Long> DELETE_GRACE_MS = define(
             "delete.grace.ms",
-            "0",
+            "86400000",
             millis(0, Long.MAX_VALUE / 4),
             "How long a deleted topic keeps its data and can be restored; 0 deletes it immediately.");
 
@@ -183,16 +184,18 @@ public final class TopicConfigs {
                 "log.retention.minutes");
         SETTINGS.hint("it belongs to the cluster, so set it without a topic", Sites.PRIMARY_RACK);
         SETTINGS.hint("use max.message.bytes", "message.max.bytes");
-        SETTINGS.hint("use durability=flushed to fsync before acknowledging", "flush.messages", "flush.ms");
+        SETTINGS.hint("use durability, whose default is to fsync before acknowledging", "flush.messages", "flush.ms");
         SETTINGS.hint("run `tidemark features upgrade`, or set compression.type on the producer", "compression.type");
     }
 
     private final Map<String, String> topic;
     private final Map<String, String> cluster;
+    private final int featureLevel;
 
-    private TopicConfigs(Map<String, String> topic, Map<String, String> cluster) {
+    private TopicConfigs(Map<String, String> topic, Map<String, String> cluster, int featureLevel) {
         this.topic = topic;
         this.cluster = cluster;
+        this.featureLevel = featureLevel;
     }
 
     /** All configs there are, in order of their names. */
@@ -254,14 +257,31 @@ public final class TopicConfigs {
     }
 
     /** Of a topic with these configs in a cluster with these defaults; both must be legal. */
-    public static TopicConfigs of(Map<String, String> topic, Map<String, String> cluster) {
-        return new TopicConfigs(topic, cluster);
+    static TopicConfigs of(Map<String, String> topic, Map<String, String> cluster, int featureLevel) {
+        return new TopicConfigs(topic, cluster, featureLevel);
+    }
+
+    /** Of a topic with these legal configs in the cluster of the image. */
+    public static TopicConfigs of(Map<String, String> topic, ClusterImage image) {
+        return new TopicConfigs(topic, image.clusterConfigs(), image.featureLevel());
     }
 
     /** Of a topic of the image; the cluster's defaults when the topic is not known. */
     public static TopicConfigs of(ClusterImage image, UUID topicId) {
         TopicImage topic = image.topics().get(topicId);
-        return new TopicConfigs(topic == null ? new TreeMap<>() : topic.configs(), image.clusterConfigs());
+        return of(topic == null ? Map.of() : topic.configs(), image);
+    }
+
+    /** The built-in default at a feature level. A leader waits for its followers' fsyncs, so all must agree on the durability. */
+    public static String defaultText(TopicConfigKey<?> key, int featureLevel) {
+        return featureLevel < FeatureLevel.SAFE_DEFAULTS && key.name().equals(DURABILITY.name())
+                ? "replicated"
+                : key.defaultText();
+    }
+
+    /** Whether the topic or the cluster sets the config. */
+    public boolean isSet(TopicConfigKey<?> key) {
+        return topic.containsKey(key.name()) || cluster.containsKey(key.name());
     }
 
     /** The value of a config. */
@@ -294,7 +314,7 @@ public final class TopicConfigs {
             return own;
         }
         String shared = cluster.get(key.name());
-        return shared == null ? key.defaultText() : shared;
+        return shared == null ? defaultText(key, featureLevel) : shared;
     }
 
     /** Kafka's spelling of {@code durability=flushed}. Either config of the topic overrides the cluster's default for it. */

@@ -85,7 +85,7 @@ final class TopicCreation {
 
     private Decision create() {
         SortedMap<String, String> configs = KafkaTopicConfigs.stored(command.configs());
-        TopicConfigs effective = TopicConfigs.of(configs, cluster.clusterConfigs());
+        TopicConfigs effective = cluster.configs(configs);
         List<List<Integer>> assignment = command.assignment().isEmpty()
                 ? ReplicaPlacement.place(
                         cluster.before(),

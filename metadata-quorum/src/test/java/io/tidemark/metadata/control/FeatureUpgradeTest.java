@@ -106,4 +106,30 @@ class FeatureUpgradeTest {
                 command.observedBrokerEpoch(),
                 level);
     }
+
+    @Test
+    void theUpgradeFlushesTopicsThatSetNothingButDoesNotTrustTheirEarlierRecords() {
+        TestCluster cluster = TestCluster.withPartition(1, 0);
+        cluster.ok(new UpgradeFeatures(FeatureLevel.SAFE_DEFAULTS - 1));
+        UUID optedOut = create(cluster, "opted-out", "durability", "replicated");
+        UUID flushed = create(cluster, "flushed", "durability", "flushed");
+        assertThat(TopicConfigs.of(cluster.image, TestCluster.TOPIC).durability()).isEqualTo(Durability.REPLICATED);
+
+        cluster.upgraded();
+        UUID created = create(cluster, "created");
+        cluster.ok(new ClusterCommand.FenceBrokers(List.of(cluster.life(0))));
+        cluster.ok(cluster.lossyRegistration(0));
+
+        assertThat(TopicConfigs.of(cluster.image, TestCluster.TOPIC).durability()).isEqualTo(Durability.FLUSHED);
+        assertThat(TopicConfigs.of(cluster.image, optedOut).durability()).isEqualTo(Durability.REPLICATED);
+        assertThat(List.of(TestCluster.TOPIC, optedOut, flushed, created))
+                .filteredOn(id -> cluster.image.topics().get(id).partitions().get(0).elr().contains(0))
+                .containsExactly(flushed, created);
+    }
+
+    private static UUID create(TestCluster cluster, String name, String... configs) {
+        UUID id = new UUID(1, name.hashCode());
+        cluster.ok(new ClusterCommand.CreateTopic(name, id, 1, 1, TestCluster.configs(configs), List.of(List.of(0))));
+        return id;
+    }
 }

@@ -50,7 +50,7 @@ class KafkaTopicConfigsTest {
                     .as("older voters refuse it")
                     .isNotNull();
         });
-        TopicConfigs stored = TopicConfigs.of(config, Map.of());
+        TopicConfigs stored = TopicConfigs.of(config, Map.of(), FeatureLevel.LATEST);
         assertThat(TopicConfigs.keys())
                 .allSatisfy(key -> assertThat(stored.get(key)).isNotNull());
     }
@@ -97,13 +97,13 @@ class KafkaTopicConfigsTest {
 
     @Test
     void flushingEachMessageMeansFlushedUnlessTheTopicOverridesTheDefault() {
-        Map<String, String> each = config("flush.messages=1");
+        Map<String, String> each = Map.of("flush.messages", "1", "durability", "replicated");
 
-        assertThat(TopicConfigs.of(each, Map.of()).durability()).isEqualTo(Durability.FLUSHED);
-        assertThat(TopicConfigs.of(Map.of(), each).durability()).isEqualTo(Durability.FLUSHED);
-        assertThat(TopicConfigs.of(config("flush.messages=2"), each).durability())
+        assertThat(TopicConfigs.of(each, Map.of(), FeatureLevel.LATEST).durability()).isEqualTo(Durability.FLUSHED);
+        assertThat(TopicConfigs.of(Map.of(), each, FeatureLevel.LATEST).durability()).isEqualTo(Durability.FLUSHED);
+        assertThat(TopicConfigs.of(config("flush.messages=2"), each, FeatureLevel.LATEST).durability())
                 .isEqualTo(Durability.REPLICATED);
-        assertThat(TopicConfigs.of(config("durability=replicated"), each).durability())
+        assertThat(TopicConfigs.of(config("durability=replicated"), each, FeatureLevel.LATEST).durability())
                 .isEqualTo(Durability.REPLICATED);
     }
 }

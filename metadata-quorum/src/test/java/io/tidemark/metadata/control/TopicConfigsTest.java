@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
+import io.tidemark.metadata.image.FeatureLevel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,7 +24,7 @@ class TopicConfigsTest {
         var topic = TestCluster.configs("retention.ms", "1");
         var cluster = TestCluster.configs("retention.ms", "2", "segment.ms", "3");
 
-        TopicConfigs configs = TopicConfigs.of(topic, cluster);
+        TopicConfigs configs = TopicConfigs.of(topic, cluster, FeatureLevel.LATEST);
 
         assertThat(configs.retentionMs()).isEqualTo(1);
         assertThat(configs.segmentMs()).isEqualTo(3);
@@ -31,7 +32,8 @@ class TopicConfigsTest {
         assertThat(configs.effective())
                 .containsEntry("retention.ms", "1")
                 .containsEntry("segment.ms", "3")
-                .containsEntry("durability", "replicated")
+                .containsEntry("durability", "flushed")
+                .containsEntry("delete.grace.ms", "86400000")
                 .hasSize(17);
     }
 
@@ -39,13 +41,14 @@ class TopicConfigsTest {
     void valuesAreTyped() {
         TopicConfigs configs = TopicConfigs.of(
                 TestCluster.configs(
-                        "durability", "flushed",
+                        "durability", "replicated",
                         "unclean.leader.election.enable", "true",
                         "max.message.bytes", "2048",
                         "segment.bytes", "1048576"),
-                TestCluster.configs());
+                TestCluster.configs(),
+                FeatureLevel.LATEST);
 
-        assertThat(configs.durability()).isEqualTo(Durability.FLUSHED);
+        assertThat(configs.durability()).isEqualTo(Durability.REPLICATED);
         assertThat(configs.uncleanLeaderElection()).isTrue();
         assertThat(configs.maxMessageBytes()).isEqualTo(2_048);
         assertThat(configs.segmentBytes()).isEqualTo(1_048_576);

@@ -114,7 +114,8 @@ public final class ConfigRequests {
         if (overrides == null || !key.equals(TopicConfigs.MIN_IN_SYNC_REPLICAS)) {
             addLevel(levels, key, backend.nodeConfigs().get(key.name()), ConfigSource.CONFIG_SOURCE_NODE);
         }
-        addLevel(levels, key, key.defaultText(), ConfigSource.CONFIG_SOURCE_DEFAULT);
+        int featureLevel = backend.metadata().image().featureLevel();
+        addLevel(levels, key, TopicConfigs.defaultText(key, featureLevel), ConfigSource.CONFIG_SOURCE_DEFAULT);
         if (key.equals(TopicConfigs.DURABILITY)) {
             addImpliedDurability(levels, overrides == null ? Map.of() : overrides);
         }
@@ -123,7 +124,7 @@ public final class ConfigRequests {
 
     private void addImpliedDurability(List<ConfigEntry> levels, Map<String, String> overrides) {
         boolean isFlushed =
-                TopicConfigs.of(overrides, backend.metadata().image().clusterConfigs())
+                TopicConfigs.of(overrides, backend.metadata().image())
                                 .durability()
                         == Durability.FLUSHED;
         if (isFlushed && !levels.get(0).getValue().equals("flushed")) {

@@ -298,7 +298,7 @@ public final class TopicRequests {
                 repeated += seen.add(name) ? 0 : topic.partitions().size();
                 ControlLimits.check(repeated, ControlLimits.ENTRIES_MAX, "partitions in repeated topics");
                 var described =
-                        Descriptions.of(topic, rackBroken, ConfigNotes.of(topic, image.clusterConfigs(), limits));
+                        Descriptions.of(topic, rackBroken, ConfigNotes.of(topic, image, limits));
                 response.addTopics(Descriptions.withMove(
                         Descriptions.withTiers(described, topic, image), image, context.network()));
             }
