@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.demo;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.tidemark.cli.verify.WriteLoad;
 import io.tidemark.client.producer.ProducerRecord;
@@ -14,6 +15,7 @@ final class DemoLines implements WriteLoad, Closeable {
     private final InputFile input;
     private final FailoverClock failover;
     private final AtomicLongArray acknowledgedByPartition = new AtomicLongArray(DemoPlan.PARTITION_COUNT);
+    private final AtomicLong flushed = new AtomicLong();
 
     DemoLines(DemoPlan plan, FailoverClock failover) throws IOException {
         this.input = new InputFile(plan.input());
@@ -29,7 +31,15 @@ final class DemoLines implements WriteLoad, Closeable {
     @Override
     public void onAcknowledged(long number, long sentNanos, RecordMetadata written) {
         acknowledgedByPartition.incrementAndGet(written.partition());
+        if (written.flushed()) {
+            flushed.incrementAndGet();
+        }
         failover.onAcknowledged(written.partition(), sentNanos, System.nanoTime());
+    }
+
+    /** Records that their replicas had fsynced when they were acknowledged. */
+    long flushed() {
+        return flushed.get();
     }
 
     /** Records that a partition has acknowledged. */

@@ -15,12 +15,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param failovers each kill and what followed, at least one
  * @param written the writer's counts
+ * @param flushed the acknowledgements that reported an fsync on every replica that had the record
  * @param whileWriting what the reader saw that read along
  * @param afterwards what a reader saw that read everything at the end
  */
 record DemoReport(
         List<Failover> failovers,
         PacedWriter.Totals written,
+        long flushed,
         DeliveryProof.Verdict whileWriting,
         DeliveryProof.Verdict afterwards) {
     DemoReport {
@@ -30,6 +32,7 @@ record DemoReport(
     boolean isProven() {
         return written.failed() == 0
                 && written.acknowledged() == written.sent()
+                && flushed == written.acknowledged()
                 && whileWriting.isProven()
                 && afterwards.isProven();
     }
@@ -43,6 +46,7 @@ record DemoReport(
         lines.add(line(
                 "records",
                 number(written.acknowledged()) + " acknowledged, " + number(afterwards.distinct()) + " read back"));
+        lines.add(line("on disk", number(flushed) + " fsynced before their acknowledgement"));
         lines.add(line("lost", number(afterwards.lost())));
         lines.add(line("duplicates", number(afterwards.duplicates())));
         lines.add(line("disorder", number(afterwards.outOfOrder()) + " out of order within their key"));
@@ -65,7 +69,7 @@ record DemoReport(
         afterwards.examples().forEach(example -> lines.add(line("fault", example)));
         lines.add(
                 isProven()
-                        ? "PROVEN: every acknowledged line is there exactly once and in order per key."
+                        ? "PROVEN: every acknowledged line was on disk, and is there exactly once and in order per key."
                         : "NOT PROVEN: see above.");
         return lines;
     }

@@ -57,6 +57,10 @@ final class DemoStreams implements AutoCloseable {
         this.reading = threads.submit(this::read);
     }
 
+    long flushed() {
+        return lines.flushed();
+    }
+
     private boolean write() throws IOException {
         try (lines) {
             writer.send(plan.recordCount());

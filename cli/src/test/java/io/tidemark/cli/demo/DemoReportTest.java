@@ -20,7 +20,7 @@ class DemoReportTest {
 
     private static DemoReport report(boolean refused, DeliveryProof.Verdict afterwards) {
         PacedWriter.Totals written = new PacedWriter.Totals(refused ? 2 : 1, 1, refused ? 1 : 0, null);
-        return new DemoReport(List.of(failover(true, 640)), written, GOOD, afterwards);
+        return new DemoReport(List.of(failover(true, 640)), written, 1, GOOD, afterwards);
     }
 
     @Test
@@ -32,7 +32,7 @@ class DemoReportTest {
                 .contains(
                         "failover    640 ms from kill -9 of node 2 (which also led the quorum) to the first"
                                 + " acknowledged write on the last of 2 partition(s)",
-                        "PROVEN: every acknowledged line is there exactly once and in order per key.");
+                        "PROVEN: every acknowledged line was on disk, and is there exactly once and in order per key.");
         assertThat(json(report).get("failoverMs").getAsLong()).isEqualTo(640);
         assertThat(json(report).get("victimLedQuorum").getAsBoolean()).isTrue();
     }
@@ -43,6 +43,7 @@ class DemoReportTest {
         DemoReport report = new DemoReport(
                 List.of(failover(false, 300), failover(true, 1_200), failover(false, 200), failover(false, 250)),
                 written,
+                0,
                 GOOD,
                 GOOD);
 
@@ -67,6 +68,13 @@ class DemoReportTest {
         assertThat(report(false, lost).isProven()).isFalse();
         assertThat(report(false, lost).lines()).contains("fault       line 0 is gone", "NOT PROVEN: see above.");
         assertThat(report(true, GOOD).isProven()).isFalse();
+    }
+
+    @Test
+    void isNotProvenIfAnAcknowledgementCameBeforeItsFsync() {
+        PacedWriter.Totals written = new PacedWriter.Totals(1, 1, 0, null);
+
+        assertThat(new DemoReport(List.of(failover(true, 640)), written, 0, GOOD, GOOD).isProven()).isFalse();
     }
 
     @Test
