@@ -51,7 +51,7 @@ final class Campaign implements Workload {
     @Option(names = "--storage", description = "with --nemesis: ${COMPLETION-CANDIDATES} (${DEFAULT-VALUE})")
     private Storage storage = Storage.PLAIN;
 
-    @Option(names = "--topic-config", description = "a config of the topic, such as durability=flushed")
+    @Option(names = "--topic-config", description = "a config of the topic, such as durability=replicated")
     private Map<String, String> topicConfig = new TreeMap<>();
 
     @Option(names = "--jvm-option", description = "one more option for every node's JVM, such as -javaagent:...")

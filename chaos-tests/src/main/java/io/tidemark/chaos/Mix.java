@@ -45,8 +45,8 @@ record Mix(
         return new Mix(name, nemeses, isNamespaced, storage, 1, topicConfig);
     }
 
-    Mix flushed() {
-        Map<String, String> config = Map.of("durability", "flushed");
+    Mix unflushed() {
+        Map<String, String> config = Map.of("durability", "replicated");
         return new Mix(name, nemeses, isNamespaced, storage, extraBrokers, config);
     }
 
@@ -92,8 +92,9 @@ record Mix(
                 Mix.of("namespaces", "partition", KILL).inNamespaces(),
                 Mix.of("disk-full", "full-disk", KILL).on(Storage.MEMORY).withExtraBroker(),
                 Mix.of("power", "power-cut", "rollback-remount", KILL, "partition-isolated-leader")
-                        .on(Storage.IMAGE),
-                Mix.of("outage", "outage", "kill-all", KILL).on(Storage.IMAGE).flushed());
+                        .on(Storage.IMAGE)
+                        .unflushed(),
+                Mix.of("outage", "outage", "kill-all", KILL).on(Storage.IMAGE));
     }
 
     /** The cluster that its faults need. */

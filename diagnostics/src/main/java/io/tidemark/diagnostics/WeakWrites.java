@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Finds the topics that were recently written with acks=0 or acks=1. */
+/** Finds the topics that were recently written with acks=0, or with acks=1 while they were not flushed. */
 final class WeakWrites {
     private static final Duration RECENT = Duration.ofHours(1);
 

@@ -50,7 +50,7 @@ public record Battlefield(
 
     /** Whether the topic acknowledges writes only after an fsync. */
     boolean isFlushed() {
-        return "flushed".equals(topicConfig.get("durability"));
+        return !"replicated".equals(topicConfig.get("durability"));
     }
 
     private List<NodeSample> fresh() {

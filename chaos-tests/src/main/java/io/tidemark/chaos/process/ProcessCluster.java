@@ -152,7 +152,7 @@ public final class ProcessCluster implements AutoCloseable {
 
     /**
      * Triggers the creation of the offsets topic, with one replica per node, at most three. It gets the durability of the
-     * topic under load, so that it is flushed too if it must survive the failure of all nodes at once.
+     * topic under load.
      *
      * @param topic an existing topic
      * @param configs configs of the topic under load
