@@ -57,7 +57,7 @@ final class BrokerCheckup {
         }
         weakWrites.add(report);
         tiers.add(report);
-        findings.addAll(DiskCheckup.check(report, cluster));
+        findings.addAll(DiskCheckup.check(admin, report, cluster));
         findings.addAll(DiskCheckup.corruptLogs(report, topics));
     }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.diagnostics;
+import io.tidemark.v1.TopicListing;
 
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
@@ -17,6 +18,7 @@ import java.util.stream.Collectors;
 
 /** Checks the space that brokers have left for records, and the integrity of their logs. */
 final class DiskCheckup {
+    private static final int NAMES_MAX = 5;
     private static final double LEFT_LEAST = 0.05;
 
     /** A log allocates more than the batch: its framing, and the rest of the last block. */
@@ -30,7 +32,7 @@ final class DiskCheckup {
         for (BrokerDescription broker : cluster.getBrokersList()) {
             if (!broker.getFenced()) {
                 report(admin, broker).ifPresent(report -> {
-                    full(report, cluster).ifPresent(findings::add);
+                    full(admin, report, cluster).ifPresent(findings::add);
                     findings.addAll(corruptLogs(report, List.of()));
                 });
             }
@@ -85,21 +87,21 @@ final class DiskCheckup {
     }
 
     /** A full disk is also low, so that an alert on the warning's code does not end when the disk fills. */
-    static List<Finding> check(DescribeReplicasResponse report, DescribeClusterResponse cluster) {
+    static List<Finding> check(Admin admin, DescribeReplicasResponse report, DescribeClusterResponse cluster) {
         List<Finding> findings = new ArrayList<>();
-        full(report, cluster).ifPresent(findings::add);
+        full(admin, report, cluster).ifPresent(findings::add);
         if (leftBytes(report) < report.getDiskTotalBytes() * LEFT_LEAST) {
             findings.add(finding(
                     FindingCode.BROKER_DISK_LOW,
                     report,
                     "a full disk rejects writes",
-                    "free or add space, or shorten retention"));
+                    purgeAdvice(admin) + "free or add space, or shorten retention"));
         }
         return findings;
     }
 
     /** A broker that refuses writes usually has a few bytes left, because the refused batch was larger. */
-    private static Optional<Finding> full(DescribeReplicasResponse report, DescribeClusterResponse cluster) {
+    private static Optional<Finding> full(Admin admin, DescribeReplicasResponse report, DescribeClusterResponse cluster) {
         if (report.getDiskTotalBytes() <= 0
                 || leftBytes(report) >= cluster.getMaxMessageBytes() + ALLOCATION_SLACK_BYTES) {
             return Optional.empty();
@@ -108,7 +110,21 @@ final class DiskCheckup {
                 FindingCode.BROKER_DISK_FULL,
                 report,
                 "the disk is full, and the broker rejects writes",
-                "trim or delete a topic, lower its retention, or grow the volume"));
+                purgeAdvice(admin) + "trim a topic or delete it with --purge, lower its retention, or grow the volume"));
+    }
+
+    /** Deleted topics are in no other listing, so their space would be unexplained. */
+    private static String purgeAdvice(Admin admin) {
+        try {
+            List<TopicListing> deleted = admin.listDeletedTopics();
+            String names = deleted.stream().map(TopicListing::getName).limit(NAMES_MAX).collect(Collectors.joining(", "));
+            return deleted.isEmpty()
+                    ? ""
+                    : deleted.size() + " deleted topic(s) still take space (" + names + (deleted.size() > NAMES_MAX ? ", ..." : "")
+                            + "), which 'tidemark topic delete NAME --purge' frees; otherwise ";
+        } catch (TidemarkException unavailable) {
+            return "see 'tidemark topic list --deleted' for deleted topics that still take space; otherwise ";
+        }
     }
 
     private static long leftBytes(DescribeReplicasResponse report) {

@@ -191,9 +191,7 @@ public final class TidemarkSystem implements LogSystem {
     }
 
     private boolean isDeleted(String topic) {
-        if (admin().listTopics().stream().anyMatch(each -> each.getName().equals(topic))) {
-            admin().deleteTopic(topic);
-        }
+        admin().listTopics().stream().filter(each -> each.getName().equals(topic)).forEach(admin()::purgeTopic);
         return true;
     }
 

@@ -78,7 +78,7 @@ final class Churn implements AutoCloseable {
         List<String> topics = List.of(LASTING, name);
         String queue = name + "-share";
         steps.attempt("dropped connections", () -> dropConnections(nodes.get(number % nodes.size())));
-        if (!steps.attempt("topics", () -> admin.createTopic(name, 2, 3, Map.of()))) {
+        if (!steps.attempt("topics", () -> admin.createTopic(name, 2, 3, Map.of("delete.grace.ms", "1000")))) {
             return;
         }
         steps.attempt(library + "producers", () -> visitor.produce(topics));
@@ -100,7 +100,7 @@ final class Churn implements AutoCloseable {
         for (int i = 0; i < count && !threads.isShutdown(); i++) {
             String name = name(round, 2 * VISITS + i);
             steps.attempt("unused topics", () -> {
-                admin.createTopic(name, 1, 1, Map.of("min.insync.replicas", "1"));
+                admin.createTopic(name, 1, 1, Map.of("min.insync.replicas", "1", "delete.grace.ms", "0"));
                 admin.deleteTopic(name);
             });
         }

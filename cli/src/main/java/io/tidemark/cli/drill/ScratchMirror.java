@@ -51,7 +51,7 @@ final class ScratchMirror implements AutoCloseable {
             }
             session.terminal().news("setup: the scratch topic, group and link are named " + name);
             mayExist = true;
-            from.createTopic(name, partitions, 0, Map.of());
+            from.createTopic(name, partitions, 0, Map.of("delete.grace.ms", "0"));
             to.mirrors()
                     .create(model.getSpec().toBuilder()
                             .setName(name)

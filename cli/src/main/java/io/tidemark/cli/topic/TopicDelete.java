@@ -2,16 +2,29 @@
 package io.tidemark.cli.topic;
 
 import io.tidemark.cli.terminal.Session;
+import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.v1.TopicListing;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
-@Command(name = "delete", description = "Delete a topic and its records.")
+@Command(name = "delete", description = "Delete a topic. 'topic undelete' restores it within delete.grace.ms, a day by default.")
 final class TopicDelete extends NamedTopicChange {
     private final Session session;
+
+    @Option(
+            names = "--purge",
+            description = "Free the disk space now, also of a topic that is already deleted. This cannot be undone.")
+    private boolean purge;
+
+    @Mixin
+    private TopicChoice choice = new TopicChoice();
 
     TopicDelete(Session session) {
         super(session, "deleted");
@@ -20,20 +33,34 @@ final class TopicDelete extends NamedTopicChange {
 
     @Override
     void change(Admin admin, String topic) {
+        if (choice.isGiven() && !purge) {
+            throw CommandException.usage("--id requires --purge");
+        }
         Optional<String> copy = MirroredCopy.warning(admin, topic);
-        admin.deleteTopic(topic);
-        copy.ifPresent(session.terminal()::warn);
+        if (purge) {
+            TopicListing chosen = choice.among(
+                    Stream.concat(admin.listTopics().stream(), admin.listDeletedTopics().stream()),
+                    topic,
+                    "there is no live or deleted topic " + topic + "; see 'tidemark topic list --deleted'");
+            admin.purgeTopic(chosen);
+            copy.filter(warning -> chosen.getPurgeAtMs() == 0).ifPresent(session.terminal()::warn);
+        } else {
+            admin.deleteTopic(topic);
+            copy.ifPresent(session.terminal()::warn);
+            reportGrace(admin, topic);
+        }
+    }
+
+    private void reportGrace(Admin admin, String topic) {
         try {
             admin.listDeletedTopics().stream()
                     .filter(kept -> kept.getName().equals(topic))
-                    .mapToLong(TopicListing::getPurgeAtMs)
-                    .max()
-                    .ifPresent(
-                            purgeAtMs -> session.terminal()
-                                    .news(
-                                            "Deleted data of " + topic + " stays on disk until "
-                                                    + Instant.ofEpochMilli(purgeAtMs)
-                                                    + ". To free it now, undelete the topic, set delete.grace.ms=0 and delete it again."));
+                    .max(Comparator.comparingLong(TopicListing::getPurgeAtMs))
+                    .ifPresent(kept -> session.terminal()
+                            .news("Deleted data of " + topic + " stays on disk until "
+                                    + Instant.ofEpochMilli(kept.getPurgeAtMs()) + ". 'tidemark topic undelete " + topic
+                                    + "' restores it, and 'tidemark topic delete " + topic + " --purge --id "
+                                    + TopicChoice.idOf(kept) + "' frees the space."));
         } catch (TidemarkException e) {
             session.terminal().warn("Cannot tell whether delete.grace.ms keeps the data on disk: " + e.getMessage());
         }
@@ -41,6 +68,6 @@ final class TopicDelete extends NamedTopicChange {
 
     @Override
     String line(String topic) {
-        return "Deleted topic " + topic + ".";
+        return "Deleted topic " + topic + (purge ? " permanently." : ".");
     }
 }

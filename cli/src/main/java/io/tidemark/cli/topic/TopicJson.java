@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.topic;
+import java.time.Instant;
 
 import com.google.protobuf.ByteString;
 import io.tidemark.cli.terminal.Json;
@@ -60,10 +61,12 @@ record TopicJson(
             @Json.OmitNull @Nullable TierUse tier) {}
 
     /** An entry of {@code topic list}. */
-    record Listing(String name, String topicId, int partitions, int replicationFactor) {
+    /** @param keptUntil the end of a deleted topic's grace period */
+    record Listing(String name, String topicId, int partitions, int replicationFactor, @Nullable String keptUntil) {
         static Listing of(TopicListing topic) {
             return new Listing(
-                    topic.getName(), uuid(topic.getTopicId()), topic.getPartitionCount(), topic.getReplicationFactor());
+                    topic.getName(), uuid(topic.getTopicId()), topic.getPartitionCount(), topic.getReplicationFactor(),
+ topic.getPurgeAtMs() == 0 ? null : Instant.ofEpochMilli(topic.getPurgeAtMs()).toString());
         }
     }
 
@@ -98,7 +101,7 @@ record TopicJson(
                 topic.hasStatus() ? Status.of(topic.getStatus()) : null);
     }
 
-    private static String uuid(ByteString bytes) {
+    static String uuid(ByteString bytes) {
         return Uuids.isId(bytes) ? Uuids.of(bytes).toString() : "";
     }
 }

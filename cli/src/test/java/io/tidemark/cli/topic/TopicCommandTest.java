@@ -112,7 +112,7 @@ class TopicCommandTest {
                 .build());
 
         assertThat(CommandRun.of(cluster, "topic", "delete", "orders").err())
-                .contains("stays on disk until 2023-11-14T22:13:20Z", "delete.grace.ms=0");
+                .contains("stays on disk until 2023-11-14T22:13:20Z", "topic delete orders --purge --id");
     }
 
     @Test

@@ -81,8 +81,13 @@ public interface Admin extends AutoCloseable {
         throw new UnsupportedOperationException("this Admin does not support mirror links");
     }
 
-    /** Deletes a topic. */
+    /** Deletes a topic. It can be restored, and its data stays on disk, until its {@code delete.grace.ms} has passed. */
     void deleteTopic(String name);
+
+    /** Deletes a live or a deleted topic permanently, and frees its disk space at once. */
+    default void purgeTopic(TopicListing topic) {
+        throw new UnsupportedOperationException("this Admin cannot purge topics");
+    }
 
     /** Topics in order of name. */
     List<TopicListing> listTopics();
@@ -173,8 +178,13 @@ public interface Admin extends AutoCloseable {
      */
     Map<TopicPartition, Long> deleteRecords(Map<TopicPartition, Long> beforeOffsets);
 
-    /** Restores the most recently deleted topic of this name, within its grace period. */
+    /** Restores the deleted topic of this name, within its grace period. Fails if there are several. */
     void undeleteTopic(String name);
+
+    /** Restores one of {@link #listDeletedTopics} under a name, which may be its own. */
+    default void undeleteTopic(TopicListing topic, String name) {
+        throw new UnsupportedOperationException("this Admin cannot restore a topic by its id");
+    }
 
     /** Increases a topic's number of partitions to {@code partitionCount}. */
     void addPartitions(String topic, int partitionCount);

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.client.admin;
+import io.tidemark.v1.UndeleteTopicRequest;
+import io.tidemark.v1.DeleteTopicRequest;
 
 import io.grpc.MethodDescriptor;
 import io.tidemark.client.TidemarkException;
@@ -111,7 +113,15 @@ final class GrpcAdmin implements Admin {
 
     @Override
     public void deleteTopic(String name) {
-        topics.deleteTopic(name);
+        topics.deleteTopic(name, DeleteTopicRequest.newBuilder().setName(name).build());
+    }
+
+    @Override
+    public void purgeTopic(TopicListing topic) {
+        topics.deleteTopic(topic.getName(), DeleteTopicRequest.newBuilder()
+                .setTopicId(topic.getTopicId())
+                .setGraceMs(0)
+                .build());
     }
 
     @Override
@@ -213,7 +223,16 @@ final class GrpcAdmin implements Admin {
 
     @Override
     public void undeleteTopic(String name) {
-        topics.undeleteTopic(name);
+        topics.undeleteTopic(UndeleteTopicRequest.newBuilder().setName(name).build());
+    }
+
+    @Override
+    public void undeleteTopic(TopicListing topic, String name) {
+        topics.undeleteTopic(UndeleteTopicRequest.newBuilder()
+                .setName(topic.getName())
+                .setTopicId(topic.getTopicId())
+                .setNewName(name)
+                .build());
     }
 
     @Override

@@ -113,10 +113,8 @@ final class TopicCalls {
         return found;
     }
 
-    void deleteTopic(String name) {
+    void deleteTopic(String name, DeleteTopicRequest request) {
         String what = "delete topic " + name;
-        DeleteTopicRequest request =
-                DeleteTopicRequest.newBuilder().setName(name).build();
         Answer<DeleteTopicResponse> answer =
                 ask(what, AdminServiceGrpc.getDeleteTopicMethod(), request, DeleteTopicResponse::getError);
         boolean isDeletedBefore =
@@ -211,12 +209,12 @@ final class TopicCalls {
         return answer;
     }
 
-    void undeleteTopic(String name) {
-        String what = "undelete topic " + name;
+    void undeleteTopic(UndeleteTopicRequest request) {
+        String what = "undelete topic " + request.getName();
         UndeleteTopicResponse answer = ask(
                         what,
                         AdminServiceGrpc.getUndeleteTopicMethod(),
-                        UndeleteTopicRequest.newBuilder().setName(name).build(),
+                        request,
                         UndeleteTopicResponse::getError)
                 .value();
         AdminErrors.check(what, answer.getError(), answer.getErrorMessage());

@@ -434,6 +434,9 @@ public final class PartitionDirectory {
         }
         host.accept((r, now, out) -> r.onAssignment(assigned.assignment(), now, out), nowMs);
         host.checkKnownDamage(nowMs);
+        if (assigned.topic().isDeleted()) {
+            host.rest(nowMs);
+        }
         if (ports.logEnds()
                 .isCompared(assigned.topic().partitions().get(host.key().partition()))) {
             // The election waits for this report; housekeeping only repeats it.

@@ -187,7 +187,7 @@ class TransactionBrokersTest {
 
         assertThat(producer.end(true)).isEqualTo(ERROR_CODE_UNSPECIFIED);
         producer.write("kept", "aborted");
-        decide(new ClusterCommand.UndeleteTopic(restored));
+        decide(new ClusterCommand.UndeleteTopic(restored, ""));
         producer.write("restored", "aborted");
         assertThat(producer.end(false)).isEqualTo(ERROR_CODE_UNSPECIFIED);
 

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.command;
+import java.util.UUID;
+import io.tidemark.v1.TopicGrowthRecord;
 
 import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
@@ -10,18 +12,25 @@ import io.tidemark.v1.CommandRecord.CommandCase;
 import io.tidemark.v1.PartitionCreatorRecord;
 
 /**
- * Creates a topic or adds partitions, unless that exceeds a user's share of a broker.
+ * Creates a topic or adds partitions, unless that exceeds a broker's limit or a user's share of it.
  *
+ * @param user {@code FairShare.EXEMPT} if only the limit applies
  * @param brokerPartitions the partitions of one broker, of which users get shares
  * @param addition a {@link CreateTopic}, a {@link TopicStateCommands.Create} or an {@link AddPartitions}
+ * @param growthFactor the replication factor to which a new topic grows as brokers join; 0 if it keeps its own
  */
-public record AddWithinShare(String user, int brokerPartitions, ClusterCommand addition)
+public record AddWithinShare(String user, int brokerPartitions, ClusterCommand addition, int growthFactor)
         implements ClusterCommand.Extension {
     /** The users that added partitions, by the first partition of each addition. */
     public static final Table<PartitionKey, PartitionCreatorRecord> CREATORS = Table.of(
                     "partition_creators",
                     PartitionCreatorRecord.parser(),
                     row -> new PartitionKey(Uuids.of(row.getTopicId()), row.getFirstPartition()))
+            .ownedByTopic(row -> Uuids.of(row.getTopicId()));
+
+    /** The topics that grow to a replication factor. */
+    public static final Table<UUID, TopicGrowthRecord> GROWTH = Table.of(
+                    "topic_growth", TopicGrowthRecord.parser(), row -> Uuids.of(row.getTopicId()))
             .ownedByTopic(row -> Uuids.of(row.getTopicId()));
 
     static final CommandFamily FAMILY = CommandFamily.of(new CommandType<>(
@@ -31,14 +40,14 @@ public record AddWithinShare(String user, int brokerPartitions, ClusterCommand a
                     CommandCase.ADD_WITHIN_SHARE,
                     AddWithinShare::write,
                     entry -> read(entry.getAddWithinShare())))
-            .withTables(CREATORS);
+            .withTables(CREATORS, GROWTH);
 
     private static void write(AddWithinShare command, CommandRecord.Builder entry) {
         CommandRecord.Builder inner = CommandRecord.newBuilder();
         MetadataSchema.typeOf(command.addition()).write(command.addition(), inner);
         var message = entry.getAddWithinShareBuilder()
                 .setUser(command.user())
-                .setBrokerPartitions(command.brokerPartitions());
+                .setBrokerPartitions(command.brokerPartitions()).setGrowthFactor(command.growthFactor());
         switch (inner.getCommandCase()) {
             case CREATE_TOPIC -> message.setCreateTopic(inner.getCreateTopic());
             case CREATE_TOPIC_IN_STATE -> message.setCreateTopicInState(inner.getCreateTopicInState());
@@ -63,6 +72,6 @@ public record AddWithinShare(String user, int brokerPartitions, ClusterCommand a
         return new AddWithinShare(
                 message.getUser(),
                 message.getBrokerPartitions(),
-                MetadataSchema.typeOf(entry).reader().read(entry));
+                MetadataSchema.typeOf(entry).reader().read(entry), message.getGrowthFactor());
     }
 }

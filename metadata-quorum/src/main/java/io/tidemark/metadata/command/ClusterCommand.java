@@ -247,8 +247,12 @@ public sealed interface ClusterCommand {
         }
     }
 
-    /** Gives back a deleted topic whose grace period has not ended. */
-    record UndeleteTopic(UUID topicId) implements ClusterCommand {
+    /**
+     * Gives back a deleted topic whose grace period has not ended.
+     *
+     * @param newName the name that it gets; empty for its own
+     */
+    record UndeleteTopic(UUID topicId, String newName) implements ClusterCommand {
         @Override
         public <R> R accept(Visitor<R> visitor) {
             return visitor.undeleteTopic(this);

@@ -147,11 +147,11 @@ final class TopicCommands {
     }
 
     private static void write(ClusterCommand.UndeleteTopic command, CommandRecord.Builder entry) {
-        entry.setUndeleteTopic(UndeleteTopic.newBuilder().setTopicId(IdCodec.write(command.topicId())));
+        entry.setUndeleteTopic(UndeleteTopic.newBuilder().setTopicId(IdCodec.write(command.topicId())).setNewName(command.newName()));
     }
 
     private static ClusterCommand read(UndeleteTopic message) throws MetadataFormatException {
-        return new ClusterCommand.UndeleteTopic(IdCodec.read(message.getTopicId(), "topic id"));
+        return new ClusterCommand.UndeleteTopic(IdCodec.read(message.getTopicId(), "topic id"), message.getNewName());
     }
 
     private static void write(ClusterCommand.PurgeTopics command, CommandRecord.Builder entry) {

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
+import java.util.stream.Stream;
+import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.metadata.image.FeatureLevel;
 
 import io.tidemark.metadata.command.ClusterCommand.UnregisterBroker;
 import io.tidemark.metadata.control.internal.BrokerIds;
@@ -12,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Forgets a broker that is fenced and will not come back. It stops being a candidate for leadership everywhere; it stays
- * among the replicas until a reassignment takes it out. Where it is the last that may hold the records it is not forgotten.
+ * among the replicas until a reassignment takes it out. Where it is the last that may hold the records it is not forgotten,
+ * unless their topic is deleted, whose grace period then ends.
  */
 final class BrokerRemoval {
     private final ClusterDraft cluster;
@@ -39,7 +43,15 @@ final class BrokerRemoval {
 
     private Decision decide() {
         cluster.remove(brokerId);
-        cluster.forEachPartition(this::leave);
+        for (TopicImage topic : cluster.before().topics().values()) {
+            if (topic.isDeleted()
+                    && cluster.featureLevel() >= FeatureLevel.SAFE_DEFAULTS
+                    && topic.partitions().stream().anyMatch(this::isLastHolder)) {
+                cluster.delete(topic.topicId());
+            } else {
+                cluster.forEachPartition(topic, this::leave);
+            }
+        }
         PartitionKey last = lastHolderOf;
         return last == null
                 ? cluster.done()
@@ -47,7 +59,15 @@ final class BrokerRemoval {
                         ErrorCode.ERROR_CODE_INVALID_REQUEST,
                         "broker " + brokerId + " has the last recoverable replica of partition " + last.partition()
                                 + " of topic id " + last.topicId()
-                                + "; restart it, run an unclean election, or delete the topic first");
+                                + "; restart it, run an unclean election, or delete the topic with --purge first");
+    }
+
+    private boolean isLastHolder(PartitionImage partition) {
+        return partition.isr().isEmpty()
+                && Stream.concat(partition.elr().stream(), partition.lastKnownElr().stream())
+                        .distinct()
+                        .toList()
+                        .equals(List.of(brokerId));
     }
 
     private void leave(PartitionKey key, PartitionImage partition) {
@@ -59,7 +79,7 @@ final class BrokerRemoval {
         PartitionDraft draft = new PartitionDraft(partition);
         draft.elr = BrokerIds.without(draft.elr, List.of(brokerId));
         draft.lastKnownElr = BrokerIds.without(draft.lastKnownElr, List.of(brokerId));
-        if (draft.isr.isEmpty() && draft.elr.isEmpty() && draft.lastKnownElr.isEmpty()) {
+        if (isLastHolder(partition)) {
             lastHolderOf = key;
             return;
         }

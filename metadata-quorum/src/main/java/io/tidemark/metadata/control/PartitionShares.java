@@ -1,5 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
+import java.util.UUID;
+import java.util.Iterator;
+import java.util.Deque;
+import java.util.Comparator;
+import java.util.Collection;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+import io.tidemark.metadata.image.FeatureLevel;
 
 import io.tidemark.metadata.command.AddWithinShare;
 import io.tidemark.metadata.command.CommandAnswer;
@@ -20,10 +28,24 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Keeps the partitions that a user adds within its {@link FairShare} of every broker. Deleted topics count until they are purged. */
+/**
+ * Keeps the partitions of every broker within its limit, and those that a user adds within its {@link FairShare}. A deleted topic
+ * counts until it is purged, since its replicas take memory. To make room, the caller's deleted topics are purged early, those first
+ * whose grace period ends soonest.
+ */
 public final class PartitionShares {
+    private final ClusterDraft cluster;
+    private final AddWithinShare command;
+    private final Map<Integer, Long> used;
+    private final Map<Integer, Long> held;
 
-    private PartitionShares() {}
+    private PartitionShares(ClusterDraft cluster, AddWithinShare command) {
+        this.cluster = cluster;
+        this.command = command;
+        Collection<TopicImage> topics = cluster.before().topics().values();
+        this.used = byBroker(topics.stream().flatMap(topic -> topic.partitions().stream()));
+        this.held = byBroker(topics.stream().flatMap(this::ownPartitions));
+    }
 
     /** Whether an answer is a refusal by this rule. No other refusal of an addition names a partition. */
     public static boolean isRefusal(CommandAnswer answer) {
@@ -37,30 +59,37 @@ public final class PartitionShares {
         if (delta == null) {
             return unlimited;
         }
-        ClusterImage image = cluster.before();
-        Map<Integer, Long> used =
-                byBroker(image.topics().values().stream().flatMap(topic -> topic.partitions().stream()));
-        Map<Integer, Long> held = byBroker(partitionsOf(command.user(), image));
+        PartitionShares shares = new PartitionShares(cluster, command);
         for (TopicImage topic : delta.newTopics()) {
-            TopicImage before = image.topics().get(topic.topicId());
-            int first = before == null ? 0 : before.partitions().size();
-            List<PartitionImage> added =
-                    topic.partitions().subList(first, topic.partitions().size());
-            for (Map.Entry<Integer, Long> broker : byBroker(added.stream()).entrySet()) {
-                long own = held.getOrDefault(broker.getKey(), 0L) + broker.getValue();
-                long all = used.getOrDefault(broker.getKey(), 0L) + broker.getValue();
-                if (!FairShare.allows(own, all, command.brokerPartitions())) {
-                    return refusal(
-                            image,
-                            new PartitionKey(topic.topicId(), first),
-                            SecurityNames.USER_PREFIX + command.user()
-                                    + " has used up its share of the partitions of broker " + broker.getKey()
-                                    + ": it would have "
-                                    + own + " of " + all + ", and max.broker.partitions is "
-                                    + command.brokerPartitions()
-                                    + "; use fewer partitions, purge unused topics, or raise that setting");
+            Decision refusal = shares.add(topic);
+            if (refusal != null) {
+                return refusal;
+            }
+        }
+        return cluster.done(unlimited.answer());
+    }
+
+    private @Nullable Decision add(TopicImage topic) {
+        TopicImage before = cluster.before().topics().get(topic.topicId());
+        int first = before == null ? 0 : before.partitions().size();
+        List<PartitionImage> added = topic.partitions().subList(first, topic.partitions().size());
+        Map<Integer, Long> receivers = byBroker(added.stream());
+        count(used, added.stream(), 1);
+        count(held, added.stream(), 1);
+        Deque<TopicImage> purgeable = purgeable();
+        for (int brokerId : receivers.keySet()) {
+            for (Iterator<TopicImage> next = purgeable.iterator(); !fits(brokerId) && next.hasNext(); ) {
+                TopicImage deleted = next.next();
+                if (deleted.partitions().stream().anyMatch(each -> each.replicas().contains(brokerId))) {
+                    next.remove();
+                    purge(deleted);
                 }
             }
+            if (!fits(brokerId)) {
+                return refusal(new PartitionKey(topic.topicId(), first), brokerId);
+            }
+        }
+        if (!isExempt()) {
             cluster.put(
                     AddWithinShare.CREATORS,
                     PartitionCreatorRecord.newBuilder()
@@ -70,25 +99,68 @@ public final class PartitionShares {
                             .setUser(command.user())
                             .build());
         }
-        return cluster.done(unlimited.answer());
+        ReplicaGrowth.record(cluster, topic, command.growthFactor());
+        return null;
     }
 
-    private static Decision refusal(ClusterImage image, PartitionKey first, String message) {
+    private boolean isExempt() {
+        return command.user().equals(FairShare.EXEMPT);
+    }
+
+    private boolean fits(int brokerId) {
+        long all = used.getOrDefault(brokerId, 0L);
+        return isExempt()
+                ? all <= command.brokerPartitions()
+                : FairShare.allows(held.getOrDefault(brokerId, 0L), all, command.brokerPartitions());
+    }
+
+    /** A user must not be able to end the grace period of another's topic. */
+    private Deque<TopicImage> purgeable() {
+        return cluster.before().topics().values().stream()
+                .filter(topic -> topic.isDeleted() && cluster.featureLevel() >= FeatureLevel.SAFE_DEFAULTS)
+                .filter(topic ->
+                        isExempt() || ownPartitions(topic).count() == topic.partitions().size())
+                .sorted(Comparator.comparingLong(TopicImage::purgeAtMs))
+                .collect(Collectors.toCollection(ArrayDeque::new));
+    }
+
+    private void purge(TopicImage topic) {
+        cluster.delete(topic.topicId());
+        count(used, topic.partitions().stream(), -1);
+        count(held, ownPartitions(topic), -1);
+    }
+
+    private Decision refusal(PartitionKey first, int brokerId) {
+        String excess = isExempt()
+                ? "broker " + brokerId + " would have " + used.get(brokerId) + " partitions"
+                : SecurityNames.USER_PREFIX + command.user() + " has used up its share of the partitions of broker "
+                        + brokerId + ": it would have " + held.get(brokerId) + " of " + used.get(brokerId);
+        String message = excess + ", and max.broker.partitions is " + command.brokerPartitions()
+                + "; use fewer partitions, delete unused topics, add brokers, or raise that setting or the heap";
         ErrorCode error = ErrorCode.ERROR_CODE_INVALID_PARTITIONS;
         List<CommandAnswer.PartitionOutcome> refused = List.of(new CommandAnswer.PartitionOutcome(first, error, null));
-        return new Decision(null, new CommandAnswer(error, message, image.index(), -1, null, refused, -1));
+        return new Decision(null, new CommandAnswer(error, message, cluster.before().index(), -1, null, refused, -1));
     }
 
-    private static Stream<PartitionImage> partitionsOf(String user, ClusterImage image) {
-        return image.rows(AddWithinShare.CREATORS).values().stream()
-                .filter(row -> row.getUser().equals(user))
+    /** The partitions of a topic that the command's user has added. */
+    private Stream<PartitionImage> ownPartitions(TopicImage topic) {
+        UUID id = topic.topicId();
+        return cluster.before()
+                .rows(AddWithinShare.CREATORS)
+                .subMap(new PartitionKey(id, 0), new PartitionKey(id, Integer.MAX_VALUE))
+                .values()
+                .stream()
+                .filter(row -> row.getUser().equals(command.user()))
                 .flatMap(row -> {
-                    TopicImage topic = image.topics().get(Uuids.of(row.getTopicId()));
                     int end = row.getFirstPartition() + row.getPartitionCount();
-                    return topic == null || end > topic.partitions().size()
+                    return end > topic.partitions().size()
                             ? Stream.empty()
                             : topic.partitions().subList(row.getFirstPartition(), end).stream();
                 });
+    }
+
+    private static void count(Map<Integer, Long> counts, Stream<PartitionImage> partitions, long sign) {
+        partitions.forEach(partition -> partition.replicas().forEach(id -> counts.merge(id, sign, Long::sum)));
     }
 
     private static Map<Integer, Long> byBroker(Stream<PartitionImage> partitions) {

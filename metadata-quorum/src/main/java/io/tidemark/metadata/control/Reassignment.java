@@ -50,6 +50,7 @@ final class Reassignment {
                 change.replicas().isEmpty() ? cancel(cluster, key, draft) : start(cluster, key, draft, change);
         if (error == ErrorCode.ERROR_CODE_UNSPECIFIED) {
             cluster.put(key, draft);
+            ReplicaGrowth.onReassignment(cluster, key.topicId(), partition, draft.result());
             // A reassignment changed by this command no longer belongs to the balancer.
             cluster.remove(BalancerCommands.MOVES, key);
             if (change.force()) {

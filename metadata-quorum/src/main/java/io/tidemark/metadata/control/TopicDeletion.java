@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
+import io.tidemark.metadata.image.TopicStates;
+import io.tidemark.metadata.image.MirrorLinks;
+import io.tidemark.metadata.image.FeatureLevel;
 
 import io.tidemark.metadata.command.ClusterCommand.DeleteTopic;
 import io.tidemark.metadata.command.ClusterCommand.PurgeTopics;
@@ -26,7 +29,7 @@ final class TopicDeletion {
             return cluster.noSuchTopic(command.topicId());
         }
         Long asked = command.graceMs();
-        long graceMs = asked == null ? cluster.configs(topic.topicId()).deleteGraceMs() : asked;
+        long graceMs = asked == null ? configuredGraceMs(cluster, topic) : asked;
         if (graceMs < 0) {
             return cluster.refused(ErrorCode.ERROR_CODE_INVALID_REQUEST, "the grace period must not be negative");
         }
@@ -38,6 +41,14 @@ final class TopicDeletion {
             cluster.add(topic.withPartitions(stopped).deletedUntil(cluster.timeMs() + graceMs));
         }
         return cluster.done();
+    }
+
+    /** Below the feature level, a command without a grace period was decided with a default of 0, and must replay alike. */
+    private static long configuredGraceMs(ClusterDraft cluster, TopicImage topic) {
+        TopicConfigs configs = cluster.configs(topic.topicId());
+        return cluster.featureLevel() >= FeatureLevel.SAFE_DEFAULTS || configs.isSet(TopicConfigs.DELETE_GRACE_MS)
+                ? configs.deleteGraceMs()
+                : 0;
     }
 
     /** Clears the leader and the ISR. Former ISR members still hold every committed record. */
@@ -56,10 +67,10 @@ final class TopicDeletion {
         if (!topic.isDeleted()) {
             return cluster.done();
         }
-        String clash = TopicCreation.clash(cluster, topic.name());
-        if (clash != null) {
-            return cluster.refused(
-                    ErrorCode.ERROR_CODE_TOPIC_ALREADY_EXISTS, clash + "; delete that topic before restoring this one");
+        String name = command.newName().isEmpty() ? topic.name() : command.newName();
+        Decision refusal = refuseName(cluster, topic, name);
+        if (refusal != null) {
+            return refusal;
         }
 
         List<PartitionImage> restarted = new ArrayList<>();
@@ -74,8 +85,31 @@ final class TopicDeletion {
             }
             restarted.add(again);
         }
-        cluster.add(topic.withPartitions(restarted).undeleted());
+        cluster.add(topic.withPartitions(restarted).withName(name).undeleted());
         return cluster.done();
+    }
+
+    private static @Nullable Decision refuseName(ClusterDraft cluster, TopicImage topic, String name) {
+        if (!name.equals(topic.name())) {
+            String problem = TopicName.problem(name);
+            if (problem != null) {
+                return cluster.refused(ErrorCode.ERROR_CODE_INVALID_TOPIC_NAME, problem);
+            }
+            if (MirrorLinks.linkOf(cluster.before(), topic) != null && TopicStates.isCopy(topic.state())) {
+                return cluster.refused(
+                        ErrorCode.ERROR_CODE_INVALID_REQUEST,
+                        "topic " + topic.name() + " is a mirror's copy, which cannot be renamed; switch over, fail over or"
+                                + " delete that mirror first");
+            }
+        }
+        String clash = cluster.before().topicIds().containsKey(name)
+                ? "another topic is named " + name
+                : TopicCreation.clash(cluster, name);
+        return clash == null
+                ? null
+                : cluster.refused(
+                        ErrorCode.ERROR_CODE_TOPIC_ALREADY_EXISTS,
+                        clash + "; restore the deleted topic under another name, or rename that one first");
     }
 
     /** With a leader if there can be one; null when a changed minimum cannot be taken up (guard G33). */

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.ratis;
+import io.tidemark.metadata.control.ReplicaGrowth;
 
 import io.tidemark.metadata.command.ClusterCommand;
 import io.tidemark.metadata.command.ClusterCommand.PurgeTopics;
@@ -15,13 +16,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** The commands that keep the image current with the wall clock and with the voters. Controller thread only. */
+/** The commands that keep the image current with the wall clock, the voters and the brokers. Controller thread only. */
 final class RecordKeeping {
     private static final long AGAIN_MS = 500;
 
     private final VoterDiscovery discovery;
     private long purgeDueMs;
     private long racksDueMs;
+    private long growthDueMs;
 
     RecordKeeping(VoterDiscovery discovery) {
         this.discovery = discovery;
@@ -30,6 +32,7 @@ final class RecordKeeping {
     void onActive(long nowMs) {
         purgeDueMs = nowMs;
         racksDueMs = nowMs;
+        growthDueMs = nowMs;
     }
 
     List<ClusterCommand> due(ClusterImage image, long nowMs) {
@@ -47,6 +50,13 @@ final class RecordKeeping {
             }
             if (!racks.equals(VoterRacks.all(image))) {
                 due.add(new SetVoterRacks(racks));
+            }
+        }
+        if (nowMs - growthDueMs >= 0) {
+            growthDueMs = nowMs + AGAIN_MS;
+            List<ClusterCommand.ReplicaChange> moves = ReplicaGrowth.due(image);
+            if (!moves.isEmpty()) {
+                due.add(new ClusterCommand.ReassignPartitions(moves));
             }
         }
         return due;

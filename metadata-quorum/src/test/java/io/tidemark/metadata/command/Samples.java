@@ -105,7 +105,7 @@ final class Samples {
                 ((ClusterCommand.RegisterBroker) Objects.requireNonNull(commands.get("register-broker")))
                         .observing(39));
         commands.put("delete-topic-grace", new ClusterCommand.DeleteTopic(TOPIC, 60_000L));
-        commands.put("undelete-topic", new ClusterCommand.UndeleteTopic(TOPIC));
+        commands.put("undelete-topic", new ClusterCommand.UndeleteTopic(TOPIC, ""));
         commands.put("purge-topics", new ClusterCommand.PurgeTopics(List.of(TOPIC, OTHER_TOPIC)));
         commands.put(
                 "add-partitions", new ClusterCommand.AddPartitions(TOPIC, 4, List.of(List.of(1, 2), List.of(2, 3))));

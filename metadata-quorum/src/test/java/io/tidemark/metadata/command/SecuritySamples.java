@@ -38,7 +38,7 @@ final class SecuritySamples {
                         List.of(acl), List.of(acl.toBuilder().setHost("::1").build())));
         commands.put(
                 "add-within-share",
-                new AddWithinShare("alice", 1_000, new ClusterCommand.AddPartitions(new UUID(1, 2), 6, List.of())));
+                new AddWithinShare("alice", 1_000, new ClusterCommand.AddPartitions(new UUID(1, 2), 6, List.of()), 0));
         commands.put("alter-quotas", new SecurityCommands.AlterQuotas(List.of(quota)));
         commands.put(
                 "alter-client-quotas",

@@ -145,14 +145,14 @@ class DecommissionTest {
     }
 
     @Test
-    void aDeletedTopicThatCanStillBeRestoredKeepsItsBroker() {
+    void aDeletedTopicDoesNotBlockADecommissionAndMovesIfItIsRestored() {
         UUID topic = five.topic("orders", 1, 1, List.of(List.of(4)));
         five.cluster.ok(new DeleteTopic(topic, 3_600_000L));
         five.decommission(4);
         five.run(5);
-        assertThat(five.waits()).singleElement().asString().contains("deleted topic");
+        assertThat(five.waits()).isEmpty();
 
-        five.cluster.ok(new UndeleteTopic(topic));
+        five.cluster.ok(new UndeleteTopic(topic, ""));
         five.run(5);
         assertThat(five.replicas(4)).isZero();
     }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
+import io.tidemark.security.FairShare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -68,19 +69,43 @@ class PartitionSharesTest {
     }
 
     @Test
-    void aRetryIsNotCountedTwiceAndOnlyAPurgeReturnsTheShare() {
+    void aRetryIsNotCountedTwiceAndAPurgeReturnsTheShare() {
         add("greedy", topic("a", 800, 3));
         assertThat(add("greedy", topic("a", 800, 3)).isOk()).isTrue();
         apply(new ClusterCommand.DeleteTopic(id("a"), 0L));
         assertThat(image.rows(AddWithinShare.CREATORS)).isEmpty();
 
-        assertThat(add("greedy", topic("b", 800, 3)).isOk()).isTrue();
-        apply(new ClusterCommand.DeleteTopic(id("b"), 60_000L));
-        assertThat(add("greedy", topic("c", 100, 3))).matches(PartitionShares::isRefusal);
+        assertThat(add("greedy", topic("b", 800, 3)).isOk()).isTrue();    }
+
+    @Test
+    void theLimitBindsACallerWithoutAShare() {
+        assertThat(add(FairShare.EXEMPT, topic("a", 1_000, 3)).isOk()).isTrue();
+
+        CommandAnswer refused = add(FairShare.EXEMPT, new ClusterCommand.AddPartitions(id("a"), 1_001, List.of()));
+
+        assertThat(refused).matches(PartitionShares::isRefusal);
+        assertThat(refused.message()).contains("would have 1001 partitions", "max.broker.partitions is 1000");
+    }
+
+    @Test
+    void onlyAsManyOfTheCallersDeletedTopicsArePurgedAsANewOneNeeds() {
+        add("tenant", topic("theirs", 100, 3));
+        add("greedy", topic("older", 300, 3));
+        add("greedy", topic("newer", 300, 3));
+        apply(new ClusterCommand.DeleteTopic(id("theirs"), 1_000L));
+        apply(new ClusterCommand.DeleteTopic(id("older"), 2_000L));
+        apply(new ClusterCommand.DeleteTopic(id("newer"), 3_000L));
+
+        assertThat(add("greedy", topic("huge", 850, 3))).matches(PartitionShares::isRefusal);
+        assertThat(image.topics()).hasSize(3);
+        assertThat(add("greedy", topic("a", 400, 3)).isOk()).isTrue();
+        assertThat(image.topics()).containsOnlyKeys(id("theirs"), id("newer"), id("a"));
+        assertThat(add(FairShare.EXEMPT, topic("b", 300, 3)).isOk()).isTrue();
+        assertThat(image.topics()).containsOnlyKeys(id("newer"), id("a"), id("b"));
     }
 
     private CommandAnswer add(String user, ClusterCommand addition) {
-        return apply(new AddWithinShare(user, 1_000, addition));
+        return apply(new AddWithinShare(user, 1_000, addition, 0));
     }
 
     private CommandAnswer apply(ClusterCommand command) {

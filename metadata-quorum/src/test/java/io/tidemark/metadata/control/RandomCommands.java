@@ -105,7 +105,7 @@ final class RandomCommands {
         return switch (random.nextInt(6)) {
             case 0 -> new DeleteTopic(topic.topicId(), 0L);
             case 1 -> new DeleteTopic(topic.topicId(), 20_000L);
-            case 2, 3 -> new UndeleteTopic(topic.topicId());
+            case 2, 3 -> new UndeleteTopic(topic.topicId(), "");
             case 4 -> new PurgeTopics(List.of(topic.topicId()));
             default -> new AddPartitions(topic.topicId(), topic.partitions().size() + random.nextInt(3), List.of());
         };

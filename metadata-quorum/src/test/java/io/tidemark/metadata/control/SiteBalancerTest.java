@@ -91,7 +91,7 @@ class SiteBalancerTest {
         sites.primary("e");
         sites.world.run(5);
 
-        sites.cluster.ok(new ClusterCommand.UndeleteTopic(key.topicId()));
+        sites.cluster.ok(new ClusterCommand.UndeleteTopic(key.topicId(), ""));
         sites.world.run(5);
 
         assertThat(sites.layout(key)).isEqualTo("eeww");

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
+import io.tidemark.metadata.command.ClusterCommand;
 
 import static io.tidemark.metadata.control.TestCluster.P0;
 import static io.tidemark.metadata.control.TestCluster.TOPIC;
@@ -53,7 +54,7 @@ class TopicDeletionTest {
         cluster.ok(new AlterConfigs(List.of(new ConfigChange(null, "unclean.leader.election.enable", "true"))));
         assertThat(cluster.p0().hasLeader()).isFalse();
 
-        cluster.ok(new UndeleteTopic(TOPIC));
+        cluster.ok(new UndeleteTopic(TOPIC, ""));
         assertThat(cluster.image.topic("orders")).isEqualTo(topic());
         assertThat(topic().isDeleted()).isFalse();
         assertThat(cluster.p0().leader()).isEqualTo(0);
@@ -82,6 +83,42 @@ class TopicDeletionTest {
     }
 
     @Test
+    void theDefaultGraceIsADayExceptForCommandsOfOlderLevels() {
+        TestCluster old = TestCluster.withPartition(2, 0, 1, 2);
+        old.ok(new DeleteTopic(TOPIC));
+        assertThat(old.image.topics()).isEmpty();
+
+        long deletedMs = cluster.upgraded().nextTimeMs();
+        cluster.ok(new DeleteTopic(TOPIC));
+        assertThat(topic().purgeAtMs()).isEqualTo(deletedMs + 86_400_000);
+    }
+
+    @Test
+    void aTopicWhoseNameIsTakenComesBackUnderAnother() {
+        cluster.upgraded().ok(new DeleteTopic(TOPIC));
+        UUID second = new UUID(7, 8);
+        cluster.ok(new CreateTopic("orders", second, 1, 1, TestCluster.configs(), List.of()));
+
+        assertThat(cluster.submit(new UndeleteTopic(TOPIC, "")).message()).doesNotContain("delete that");
+        assertThat(cluster.submit(new UndeleteTopic(TOPIC, "a/b")).error())
+                .isEqualTo(ErrorCode.ERROR_CODE_INVALID_TOPIC_NAME);
+        cluster.ok(new UndeleteTopic(TOPIC, "old-orders"));
+
+        assertThat(cluster.image.topicIds()).containsEntry("orders", second).containsEntry("old-orders", TOPIC);
+    }
+
+    @Test
+    void aDeletedTopicOutlastsTheRemovalOfAllButItsLastBroker() {
+        cluster.upgraded().ok(new DeleteTopic(TOPIC));
+        for (int id = 0; id < 3; id++) {
+            assertThat(cluster.image.topics()).containsKey(TOPIC);
+            cluster.ok(new ClusterCommand.FenceBrokers(List.of(cluster.life(id))));
+            cluster.ok(new ClusterCommand.UnregisterBroker(cluster.life(id)));
+        }
+        assertThat(cluster.image.topics()).isEmpty();
+    }
+
+    @Test
     void aLiveTopicIsNeverPurged() {
         cluster.ok(new PurgeTopics(List.of(TOPIC)));
         assertThat(cluster.image.topics()).containsKey(TOPIC);
@@ -92,10 +129,10 @@ class TopicDeletionTest {
         cluster.ok(new DeleteTopic(TOPIC, 60_000L));
         UUID second = new UUID(7, 8);
         cluster.ok(new CreateTopic("orders", second, 1, 1, TestCluster.configs(), List.of()));
-        assertThat(cluster.submit(new UndeleteTopic(TOPIC)).error())
+        assertThat(cluster.submit(new UndeleteTopic(TOPIC, "")).error())
                 .isEqualTo(ErrorCode.ERROR_CODE_TOPIC_ALREADY_EXISTS);
         cluster.ok(new DeleteTopic(second, 0L));
-        cluster.ok(new UndeleteTopic(TOPIC));
+        cluster.ok(new UndeleteTopic(TOPIC, ""));
         assertThat(cluster.image.topicIds()).containsEntry("orders", TOPIC);
     }
 
@@ -103,7 +140,7 @@ class TopicDeletionTest {
     void aChangedMinimumIsTakenUpOnlyWithALeaderG33() {
         cluster.ok(new DeleteTopic(TOPIC, 60_000L));
         cluster.ok(new AlterConfigs(List.of(new ConfigChange(null, "min.insync.replicas", "1"))));
-        cluster.ok(new UndeleteTopic(TOPIC));
+        cluster.ok(new UndeleteTopic(TOPIC, ""));
         assertThat(cluster.p0().minIsr()).isEqualTo(2);
 
         TestCluster defaults = TestCluster.of(3);
@@ -111,9 +148,9 @@ class TopicDeletionTest {
         defaults.ok(new DeleteTopic(TOPIC, 60_000L));
         defaults.ok(new AlterConfigs(List.of(new ConfigChange(null, "min.insync.replicas", "1"))));
         defaults.fence(0, 1, 2);
-        assertThat(defaults.submit(new UndeleteTopic(TOPIC)).error()).isEqualTo(ErrorCode.ERROR_CODE_INVALID_REQUEST);
+        assertThat(defaults.submit(new UndeleteTopic(TOPIC, "")).error()).isEqualTo(ErrorCode.ERROR_CODE_INVALID_REQUEST);
         defaults.restartKilled(1);
-        defaults.ok(new UndeleteTopic(TOPIC));
+        defaults.ok(new UndeleteTopic(TOPIC, ""));
         assertThat(defaults.p0().leader()).isEqualTo(1);
         assertThat(defaults.p0().minIsr()).isEqualTo(1);
         assertThat(defaults.p0().elr()).isEmpty();

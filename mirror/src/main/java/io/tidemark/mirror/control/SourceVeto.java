@@ -165,11 +165,11 @@ final class SourceVeto implements AutoCloseable {
     }
 
     private static List<TopicImage> takingNames(ClusterImage image, ClusterCommand command) {
-        boolean mayTake = command instanceof ClusterCommand.CreateTopic
-                || command instanceof ClusterCommand.UndeleteTopic
-                || command instanceof AddWithinShare
-                || command instanceof TopicStateCommands.Alter
-                || (command instanceof TopicStateCommands.Create create && create.linkVersion() == 0);
+        ClusterCommand change = command instanceof AddWithinShare limited ? limited.addition() : command;
+        boolean mayTake = change instanceof ClusterCommand.CreateTopic
+                || change instanceof ClusterCommand.UndeleteTopic
+                || change instanceof TopicStateCommands.Alter
+                || (change instanceof TopicStateCommands.Create create && create.linkVersion() == 0);
         if (!mayTake || image.rows(MirrorLinks.TABLE).isEmpty()) {
             return List.of();
         }

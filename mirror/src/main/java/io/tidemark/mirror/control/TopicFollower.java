@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.mirror.control;
+import io.tidemark.security.FairShare;
+import io.tidemark.metadata.control.PartitionShares;
+import io.tidemark.metadata.command.AddWithinShare;
+import io.tidemark.engine.request.admin.AdminBackend;
 
 import static io.tidemark.v1.ErrorCode.ERROR_CODE_INVALID_UPDATE_VERSION;
 import static io.tidemark.v1.MirrorPhase.MIRROR_PHASE_DRAINING;
@@ -138,12 +142,12 @@ final class TopicFollower {
         NamedReads reads = new NamedReads(source);
         sync.missing().forEach((name, topic) -> reads.configs(topic)
                 .flatMap(effective ->
-                        apply(link, name, creation(link, name, topic, effective, retracted.test(topic.topicId()))))
+                        add(link, name, creation(link, name, topic, effective, retracted.test(topic.topicId()))))
                 .map(this::withPredecessor)
                 .ifPresent(report::addProblems));
         for (TopicSync.Pair pair : sync.followed()) {
             if (pair.lacksPartitions()) {
-                apply(
+                add(
                                 link,
                                 pair.local().name(),
                                 new ClusterCommand.AddPartitions(
@@ -312,5 +316,18 @@ final class TopicFollower {
         }
         target.submit(command);
         return Optional.empty();
+    }
+
+    /** Adds partitions within this cluster's limit. */
+    private Optional<MirrorProblem> add(MirrorLink link, String topic, ClusterCommand addition) {
+        AdminBackend admin = target.broker().admin();
+        boolean grows = addition instanceof TopicStateCommands.Create
+                && link.getSpec().getReplicationFactor() == 0
+                && Predecessors.of(target.image(), topic).isEmpty();
+        AddWithinShare command = admin.limited(FairShare.EXEMPT, addition, grows);
+        CommandAnswer trial = target.tryOut(command);
+        return PartitionShares.isRefusal(trial)
+                ? Optional.of(Links.obstacle(topic, trial.message()))
+                : apply(link, topic, admin.supported(command));
     }
 }

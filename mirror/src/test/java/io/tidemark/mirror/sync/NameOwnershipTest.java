@@ -57,9 +57,9 @@ class NameOwnershipTest {
 
         assertRefused(west, create("a.b"));
         assertRefused(west, create("a_b"));
-        assertRefused(west, new AddWithinShare("bob", 100, create("a.b")));
+        assertRefused(west, new AddWithinShare("bob", 100, create("a.b"), 0));
         assertRefused(west, new TopicStateCommands.Create(create("a.b"), RESTORING, 0));
-        assertRefused(west, new ClusterCommand.UndeleteTopic(deleted));
+        assertRefused(west, new ClusterCommand.UndeleteTopic(deleted, ""));
         assertRefused(west, alter(change(west, "own").setNewName("a.b")));
         east.create("a.b", PLAIN);
         assertThat(west.follow(east).followed()).hasSize(1);
@@ -75,7 +75,7 @@ class NameOwnershipTest {
         west.apply(new ClusterCommand.DeleteTopic(copy, 60_000L));
 
         assertRefused(west, create("orders"));
-        west.apply(new ClusterCommand.UndeleteTopic(copy));
+        west.apply(new ClusterCommand.UndeleteTopic(copy, ""));
     }
 
     @Test

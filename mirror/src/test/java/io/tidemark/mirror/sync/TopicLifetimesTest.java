@@ -47,7 +47,7 @@ class TopicLifetimesTest {
         east.timeMs = 30;
         east.apply(new ClusterCommand.DeleteTopic(id, 100L));
         east.timeMs = 40;
-        east.apply(new ClusterCommand.UndeleteTopic(id));
+        east.apply(new ClusterCommand.UndeleteTopic(id, ""));
         east.timeMs = 50;
         east.apply(new ClusterCommand.DeleteTopic(id, 100L));
         east.apply(new ClusterCommand.DeleteTopic(id, 0L));

@@ -140,7 +140,7 @@ class TierRetentionTest {
 
         cluster.submit(new ClusterCommand.DeleteTopic(orders.key.topicId(), 600_000L));
         cluster.pass(3 * SimTier.DELETE_DELAY_MS);
-        cluster.submit(new ClusterCommand.UndeleteTopic(orders.key.topicId()));
+        cluster.submit(new ClusterCommand.UndeleteTopic(orders.key.topicId(), ""));
 
         orders.awaitLeader();
         assertThat(orders.read(0, 20)).hasSize(10);

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  *     {@code delete.topic.enable}
  * @param snapshot captures the state of this broker's replicas; may block briefly
  * @param diskTotalBytes the size of this broker's volume; 0 if unknown
- * @param brokerPartitions the partitions of one broker, of which users get shares
+ * @param brokerPartitions the most partitions of one broker
  */
 public record AdminBackend(
         MetadataClient metadata,
@@ -106,14 +106,14 @@ public record AdminBackend(
         return !"false".equals(nodeConfigs.get("delete.topic.enable"));
     }
 
-    /** This node's default, which the controller does not know; null if the topic or the cluster has a value, or the node none. */
+    /** The grace period for the command; null if the controller's is the same or takes precedence. */
     @Nullable
     Long deleteGraceMs(TopicImage topic) {
-        String name = TopicConfigs.DELETE_GRACE_MS.name();
-        String own = nodeConfigs.get(name);
-        boolean isStored = topic.configs().containsKey(name)
-                || metadata.image().clusterConfigs().containsKey(name);
-        return own == null || isStored || own.equals("0") ? null : Long.valueOf(own);
+        TopicConfigKey<Long> key = TopicConfigs.DELETE_GRACE_MS;
+        ClusterImage image = metadata.image();
+        boolean isKnown = TopicConfigs.of(topic.configs(), image).isSet(key)
+                || (!nodeConfigs.containsKey(key.name()) && image.featureLevel() >= FeatureLevel.SAFE_DEFAULTS);
+        return isKnown ? null : Long.valueOf(nodeConfigs.getOrDefault(key.name(), key.defaultText()));
     }
 
     NativeConfigs nativeConfigs(Map<String, String> configs) {
@@ -141,21 +141,36 @@ public record AdminBackend(
         return validateOnly ? CompletableFuture.completedFuture(validate(command)) : submit(command);
     }
 
-    /** Submits or validates a command that adds partitions, within the caller's share. */
-    CompletionStage<CommandAnswer> add(RequestContext context, ClusterCommand addition, boolean validateOnly) {
+    /**
+     * Puts a command that adds partitions under the limit of a broker.
+     *
+     * @param grows whether a new topic has the default replication factor, to which it then grows
+     */
+    public AddWithinShare limited(String user, ClusterCommand addition, boolean grows) {
+        boolean mayGrow = grows && metadata.image().featureLevel() >= FeatureLevel.SAFE_DEFAULTS;
+        return new AddWithinShare(user, brokerPartitions, addition, mayGrow ? replicationFactor : 0);
+    }
+
+    /** The command to submit once it is validated. While older voters may run, only this broker applies the limit to everyone. */
+    public ClusterCommand supported(AddWithinShare command) {
+        int needed = command.user().equals(FairShare.EXEMPT) ? FeatureLevel.SAFE_DEFAULTS : FeatureLevel.STORED_SHARES;
+        return metadata.image().featureLevel() >= needed ? command : command.addition();
+    }
+
+    /** Submits or validates a command that adds partitions, within the broker's limit and the caller's share. */
+    CompletionStage<CommandAnswer> add(
+            RequestContext context, ClusterCommand addition, boolean grows, boolean validateOnly) {
         String user = authorizer.shareOf(context);
-        if (user.equals(FairShare.EXEMPT) || metadata.image().featureLevel() < FeatureLevel.STORED_SHARES) {
-            return submit(addition, validateOnly);
-        }
-        ClusterCommand command = new AddWithinShare(user, brokerPartitions, addition);
+        AddWithinShare command = limited(user, addition, grows);
         // A user that keeps asking beyond its share must not fill the metadata log.
-        CommandAnswer expected = validate(command);
+        boolean isChecked = metadata.image().featureLevel() >= FeatureLevel.STORED_SHARES;
+        CommandAnswer expected = validate(isChecked ? command : addition);
         CompletionStage<CommandAnswer> done = validateOnly || PartitionShares.isRefusal(expected)
                 ? CompletableFuture.completedFuture(expected)
-                : submit(command);
+                : submit(supported(command));
         return done.thenApply(answer -> {
             boolean isRefusal = PartitionShares.isRefusal(answer) || UncodedMessages.isShareRefusal(answer.message());
-            if (isRefusal && !validateOnly) {
+            if (isRefusal && !validateOnly && !user.equals(FairShare.EXEMPT)) {
                 authorizer.refusals().add("partitions", user);
             }
             return answer;

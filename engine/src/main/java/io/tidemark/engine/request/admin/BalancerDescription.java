@@ -65,9 +65,10 @@ final class BalancerDescription {
     private static SortedMap<Integer, Integer> replicaCounts(ClusterImage image) {
         SortedMap<Integer, Integer> counts = new TreeMap<>();
         image.brokers().keySet().forEach(id -> counts.put(id, 0));
-        for (TopicImage topic : image.topics().values()) {
-            topic.partitions().forEach(each -> each.replicas().forEach(id -> counts.merge(id, 1, Integer::sum)));
-        }
+        image.topics().values().stream()
+                .filter(topic -> !topic.isDeleted())
+                .flatMap(topic -> topic.partitions().stream())
+                .forEach(each -> each.replicas().forEach(id -> counts.merge(id, 1, Integer::sum)));
         return counts;
     }
 

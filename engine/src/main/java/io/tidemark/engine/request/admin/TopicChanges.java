@@ -36,14 +36,13 @@ final class TopicChanges {
                 .toList();
     }
 
-    static UUID deletedId(ClusterImage image, String name, ByteString topicId) {
+    /** The deleted topic with the id, or those with the name if the id is empty. */
+    static List<TopicImage> deleted(ClusterImage image, String name, ByteString topicId) {
         return deleted(image).stream()
                 .filter(topic -> topicId.isEmpty()
                         ? topic.name().equals(name)
                         : WireIds.toWire(topic.topicId()).equals(topicId))
-                .max(Comparator.comparingLong(TopicImage::purgeAtMs))
-                .map(TopicImage::topicId)
-                .orElse(NO_TOPIC);
+                .toList();
     }
 
     static ClusterCommand addPartitions(ClusterImage image, CreatePartitionsRequest request) {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request.admin;
+import io.tidemark.metadata.image.FeatureLevel;
 
 import com.google.protobuf.Message;
 import io.tidemark.engine.log.DiskHeadroom;
@@ -127,9 +128,10 @@ public final class TopicRequests {
         if (!problems.isEmpty()) {
             return ConfigRequests.refuse(problems);
         }
+        boolean grows = request.getReplicationFactor() == 0 && request.getAssignmentCount() == 0;
         return request.getValidateOnly()
-                ? backend.add(context, command.get(), true)
-                : backend.starting().settled().thenCompose(unused -> backend.add(context, command.get(), false));
+                ? backend.add(context, command.get(), grows, true)
+                : backend.starting().settled().thenCompose(unused -> backend.add(context, command.get(), grows, false));
     }
 
     /** The partition count, replication factor and configs that a valid request results in. Its topic id is zero. */
@@ -179,21 +181,44 @@ public final class TopicRequests {
         if (request.getTopicId().isEmpty()) {
             authorizer.require(context, Permission.TOPIC_CREATE, request.getName());
         }
-        ClusterImage image = backend.metadata().image();
-        TopicImage topic = image.topics().get(TopicChanges.deletedId(image, request.getName(), request.getTopicId()));
-        CompletionStage<CommandAnswer> done =
-                topic != null && authorizer.check(context, Permission.TOPIC_CREATE, topic.name()) == null
-                        ? backend.submit(
-                                context,
-                                request.toBuilder().setName(topic.name()).build(),
-                                new ClusterCommand.UndeleteTopic(topic.topicId()))
-                        : AdminBackend.refuse(
-                                ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION,
-                                "no such deleted topic; a topic can be restored only within its delete.grace.ms");
-        return done.thenApply(answer -> UndeleteTopicResponse.newBuilder()
+        return undelete(context, request).thenApply(answer -> UndeleteTopicResponse.newBuilder()
                 .setError(answer.error())
                 .setErrorMessage(answer.message())
                 .build());
+    }
+
+    private CompletionStage<CommandAnswer> undelete(RequestContext context, UndeleteTopicRequest request) {
+        ClusterImage image = backend.metadata().image();
+        List<TopicImage> found = TopicChanges.deleted(image, request.getName(), request.getTopicId());
+        if (found.isEmpty() || authorizer.check(context, Permission.TOPIC_CREATE, found.get(0).name()) != null) {
+            return AdminBackend.refuse(
+                    ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION,
+                    "no such deleted topic; a topic can be restored only within its delete.grace.ms");
+        }
+        if (found.size() > 1) {
+            return AdminBackend.refuse(
+                    ErrorCode.ERROR_CODE_INVALID_REQUEST,
+                    found.size() + " deleted topics are named " + request.getName()
+                            + "; list the deleted topics, and choose one by its id");
+        }
+        TopicImage topic = found.get(0);
+        String newName = request.getNewName().equals(topic.name()) ? "" : request.getNewName();
+        if (!newName.isEmpty()) {
+            TopicStateRequests.authorizeRename(authorizer, context, topic.name(), newName);
+            if (image.featureLevel() < FeatureLevel.SAFE_DEFAULTS
+                    || TopicAccess.isInternal(image, topic.name())
+                    || TopicAccess.isInternal(newName)) {
+                return AdminBackend.refuse(
+                        ErrorCode.ERROR_CODE_INVALID_REQUEST,
+                        "topic " + topic.name() + " cannot be restored as " + newName
+                                + ": one of the names is internal, or an upgrade is unfinished; if its own name is taken,"
+                                + " rename that topic first");
+            }
+        }
+        return backend.submit(
+                context,
+                request.toBuilder().setName(topic.name()).build(),
+                new ClusterCommand.UndeleteTopic(topic.topicId(), newName));
     }
 
     /** Adds partitions to a topic. */
@@ -231,7 +256,7 @@ public final class TopicRequests {
         }
         return topic == null
                 ? AdminBackend.noSuchTopic(request.getTopic())
-                : backend.add(context, TopicChanges.addPartitions(image, request), validateOnly);
+                : backend.add(context, TopicChanges.addPartitions(image, request), false, validateOnly);
     }
 
     /** Lists the live or the restorable topics that the caller may describe. */

@@ -163,11 +163,16 @@ public final class TopicStateRequests {
             authorizer.require(context, Permission.TOPIC_DELETE, topic.name());
         }
         if (alteration.hasNewName()) {
-            authorizer.require(context, Permission.TOPIC_READ, topic.name());
-            authorizer.require(context, Permission.TOPIC_DELETE, topic.name());
-            authorizer.require(context, Permission.TOPIC_CREATE, alteration.getNewName());
-            authorizer.require(context, Permission.TOPIC_WRITE, alteration.getNewName());
+            authorizeRename(authorizer, context, topic.name(), alteration.getNewName());
         }
+    }
+
+    /** A rename must give nobody more than a copy and a deletion would. */
+    static void authorizeRename(Authorizer authorizer, RequestContext context, String name, String newName) {
+        authorizer.require(context, Permission.TOPIC_READ, name);
+        authorizer.require(context, Permission.TOPIC_DELETE, name);
+        authorizer.require(context, Permission.TOPIC_CREATE, newName);
+        authorizer.require(context, Permission.TOPIC_WRITE, newName);
     }
 
     /** A link uses its own credentials on the origins of the topics that it owns. */

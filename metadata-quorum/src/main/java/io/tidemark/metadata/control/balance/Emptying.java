@@ -37,8 +37,9 @@ final class Emptying {
         for (Partition partition : plan.partitions()) {
             MoveGoal goal = plan.goalOf(partition);
             if (partition.topic().isDeleted()) {
-                waitForPurge(partition);
-            } else if (goal != null && isObsolete(partition.state(), goal) && plan.isAccepted(partition, List.of())) {
+                continue;
+            }
+            if (goal != null && isObsolete(partition.state(), goal) && plan.isAccepted(partition, List.of())) {
                 plan.cancel(partition, goal);
                 busy = true;
             } else if (anyMustLeave(partition.state().replicas())) {
@@ -75,15 +76,6 @@ final class Emptying {
                 && (goal == MoveGoal.MOVE_GOAL_REPAIR ? plan.isLive(id) : !lost.contains(id));
         return (goal == MoveGoal.MOVE_GOAL_REPAIR || goal == MoveGoal.MOVE_GOAL_DECOMMISSION)
                 && state.removing().stream().allMatch(stays);
-    }
-
-    private void waitForPurge(Partition partition) {
-        if (partition.state().replicas().stream().anyMatch(plan::isDecommissioned)) {
-            plan.block(
-                    MoveGoal.MOVE_GOAL_DECOMMISSION,
-                    "a deleted topic cannot move; undelete it or wait until its delete.grace.ms has passed",
-                    1);
-        }
     }
 
     private void relocate(Partition partition) {

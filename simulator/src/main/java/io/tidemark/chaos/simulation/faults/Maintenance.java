@@ -56,7 +56,7 @@ public final class Maintenance {
         stage.world().reached("maintenance " + task);
         switch (task) {
             case UNDELETE ->
-                during(fault, new ClusterCommand.DeleteTopic(id, GRACE_MS), new ClusterCommand.UndeleteTopic(id));
+                during(fault, new ClusterCommand.DeleteTopic(id, GRACE_MS), new ClusterCommand.UndeleteTopic(id, ""));
             case ADD_PARTITION ->
                 submit.accept(
                         new ClusterCommand.AddPartitions(id, topic.partitions().size() + 1, List.of()));

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime.internal.coordinator;
+import io.tidemark.metadata.control.ReplicaGrowth;
 
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.command.BalancerCommands;
@@ -107,15 +108,9 @@ public final class CoordinatorTopic {
         if (topic == null) {
             return null;
         }
-        List<ReplicaChange> changes = new ArrayList<>();
-        for (int number = 0; number < topic.partitions().size(); number++) {
-            PartitionImage partition = topic.partitions().get(number);
-            List<Integer> target =
-                    mayGrow(partition) ? grown(image, topic.topicId(), partition, number) : partition.replicas();
-            if (target.size() > partition.replicas().size()) {
-                changes.add(new ReplicaChange(new PartitionKey(topic.topicId(), number), target));
-            }
-        }
+        List<ReplicaChange> changes = ReplicaGrowth.moves(image, topic, replicationFactor).stream()
+                .filter(move -> topic.partitions().get(move.partition().partition()).leader() == brokerId)
+                .toList();
         if (changes.isEmpty()) {
             return null;
         }
@@ -124,50 +119,9 @@ public final class CoordinatorTopic {
                 : new ClusterCommand.ReassignPartitions(changes);
     }
 
-    /** A running reassignment is left alone, and a new one could not complete while a replica is out of sync. */
-    private boolean mayGrow(PartitionImage partition) {
-        return partition.leader() == brokerId
-                && partition.replicas().size() < replicationFactor
-                && partition.adding().isEmpty()
-                && partition.removing().isEmpty()
-                && partition.isr().containsAll(partition.replicas());
-    }
-
     /** Earlier releases stored min.insync.replicas=1 with an offsets topic that they created on a single broker. */
     private static boolean hasSingleReplicaMinimum(TopicImage topic) {
         return "1".equals(topic.configs().get(MIN_ISR))
                 && topic.partitions().stream().allMatch(each -> each.replicas().size() == 1);
-    }
-
-    /** Prefers racks that the partition does not use yet; the partition number spreads ties over the brokers. */
-    private List<Integer> grown(ClusterImage image, UUID topicId, PartitionImage partition, int number) {
-        List<Integer> target = new ArrayList<>(partition.replicas());
-        List<String> usedRacks = new ArrayList<>();
-        List<BrokerImage> candidates = new ArrayList<>();
-        for (BrokerImage broker : image.brokers().values()) {
-            if (target.contains(broker.brokerId())) {
-                usedRacks.add(broker.rack());
-            } else if (broker.takesLeaders() && !BalancerCommands.isDecommissioned(image, broker.brokerId())) {
-                candidates.add(broker);
-            }
-        }
-        Collections.rotate(candidates, -number);
-        while (target.size() < replicationFactor && !candidates.isEmpty()) {
-            BrokerImage next = Collections.min(
-                    candidates, Comparator.comparingInt(broker -> Collections.frequency(usedRacks, broker.rack())));
-            candidates.remove(next);
-            usedRacks.add(next.rack());
-            target.add(next.brokerId());
-        }
-        SiteLayout sites = Sites.layout(image);
-        if (sites != null) {
-            boolean isBalancers = image.rows(Sites.ADOPTIONS).containsKey(new PartitionKey(topicId, number));
-            return isBalancers || !sites.isHalved(target) ? partition.replicas() : sites.ordered(target);
-        }
-        // The controller would refuse a target in too few racks.
-        int minRacks = Math.min(TopicConfigs.of(image, topicId).get(TopicConfigs.MIN_IN_SYNC_RACKS), target.size());
-        long racks =
-                usedRacks.stream().filter(rack -> !rack.isEmpty()).distinct().count();
-        return minRacks > 1 && racks < minRacks ? partition.replicas() : target;
     }
 }
