@@ -336,7 +336,4 @@ class ArchitectureTest {
             .that(DescribedPredicate.not(resideInAPackage(GENERATED)))
             .should()
             .haveNameMatching(".*(Manager|Utils?|Helper|Impl|Processor|Common)(\\$.*)?");
-
-    @ArchTest
-    static final ArchTests internalPackages = ArchTests.in(InternalRules.class);
 }

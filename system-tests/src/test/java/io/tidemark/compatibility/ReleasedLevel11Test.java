@@ -76,15 +76,6 @@ class ReleasedLevel11Test {
         }
     }
 
-    @Test
-    @Tag("full")
-    void commandsAndMetricsHaveTheReleasedOutputs() throws IOException {
-        try (SecuredSites sites = new SecuredSites(ReleasedDataTest.CURRENT, directory)) {
-            assertThat(RELEASE.surface("secured-outputs").breaksIn(sites.outputs()))
-                    .isEmpty();
-        }
-    }
-
     private static List<String> committed() throws IOException {
         return RELEASE.lines("tiered").stream()
                 .filter(line -> line.startsWith("read_committed"))

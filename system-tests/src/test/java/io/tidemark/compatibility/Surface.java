@@ -28,14 +28,6 @@ final class Surface {
         return owners.keySet();
     }
 
-    /** Expects a value of the type for a JSON key that the release printed as null. */
-    Surface withValue(String owner, String key, String type) {
-        if (owners.containsKey(owner) && of(owner).remove(key)) {
-            of(owner).add(key + " " + type);
-        }
-        return this;
-    }
-
     /** The changes from this surface to {@code current} that break a program. */
     List<String> breaksIn(Surface current) {
         List<String> breaks = new ArrayList<>();

@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.replication;
 
-/**
- * Carries out effects. The interface is released, so the method of a new kind of effect is an empty default, and the compiler
- * does not report a handler that lacks it. A test requires Tidemark's own handlers to override every method.
- */
+/** Carries out effects. */
 public interface EffectHandler {
     /**
      * Executes {@link Effect.AppendBatch}. After an append is refused for lack of space, further appends of the replica
@@ -61,9 +58,7 @@ public interface EffectHandler {
     void proposeIsr(Effect.ProposeIsr effect);
 
     /** Executes {@link Effect.RequestGrant}. Without a response, the producer's batches time out. */
-    default void requestGrant(Effect.RequestGrant effect) {
-        // A host without a coordinator.
-    }
+    void requestGrant(Effect.RequestGrant effect);
 
     /** Carries out {@link Effect.PublishHighWatermark}. */
     void publishHighWatermark(Effect.PublishHighWatermark effect);
