@@ -76,8 +76,7 @@ class ReleasedDataTest {
     @ParameterizedTest
     @EnumSource(mode = EXCLUDE, names = "V0_1_0")
     @Tag("full")
-    void backupsAndTheMirrorLinkContinue(Release release, @TempDir Path directory)
-            throws IOException {
+    void backupsAndTheMirrorLinkContinue(Release release, @TempDir Path directory) throws IOException {
         release.unpack("sites", directory);
 
         try (SampleSites sites = new SampleSites(CURRENT, directory)) {
