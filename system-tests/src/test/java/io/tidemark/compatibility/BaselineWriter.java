@@ -24,7 +24,7 @@ public final class BaselineWriter {
     public static void main(String[] arguments) throws Exception {
         Path checkout = Path.of(arguments[0]).toAbsolutePath();
         Files.createDirectories(Release.LAST.file(""));
-        JavaApi.of(checkout).save("java-api");
+        JavaApi.promised().save("java-api");
         Declarations.proto(checkout).save("proto");
         Declarations.commands().save("commands");
         Declarations.settings().save("settings");
@@ -35,6 +35,7 @@ public final class BaselineWriter {
             var release = new NodeHost.Distribution(checkout.resolve("cli/target/tidemark"));
             writeData(release, directory);
             writeSecuredData(release, Files.createDirectory(directory.resolve("secured")));
+            writeStretchedData(release, Files.createDirectory(directory.resolve("stretched")));
         } finally {
             Shell.run("rm", "-rf", directory.toString());
         }
@@ -93,6 +94,19 @@ public final class BaselineWriter {
             Files.write(Release.LAST.file("queue.txt"), SampleQueue.contents(sites.east()));
             sites.outputs().save("secured-outputs");
         }
+    }
+
+    /** Brokers 2 and 4 are archived after a graceful shutdown, and the voters after {@code kill -9}. */
+    private static void writeStretchedData(NodeHost release, Path directory) throws IOException {
+        try (StretchedCluster cluster = new StretchedCluster(release, directory)) {
+            SampleRetractions.create(cluster);
+            cluster.awaitHealth();
+            Files.write(Release.LAST.file("visible.txt"), SampleRetractions.visible(cluster.config()));
+            Files.write(Release.LAST.file("stretched-metadata.txt"), SampleRetractions.metadata(cluster::run));
+            cluster.stopGracefully(2);
+            cluster.stopGracefully(4);
+        }
+        archive("stretched", directory, StretchedCluster.ARCHIVED);
     }
 
     /** A node takes a snapshot only every 20,000 entries, so the voter is run alone with a lower threshold. */

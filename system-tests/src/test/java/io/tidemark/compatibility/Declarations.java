@@ -70,6 +70,9 @@ final class Declarations {
     private static void addCommand(Surface surface, String name, CommandSpec command) {
         Set<String> members = surface.of(name);
         command.optionsMap().forEach((flag, option) -> {
+            if (option.hidden()) {
+                return;
+            }
             members.add(flag + (option.arity().min() > 0 ? " VALUE" : ""));
             if (option.required() && option.group() == null) {
                 members.add(Surface.REQUIRED + flag);
@@ -82,7 +85,13 @@ final class Declarations {
                 members.add(Surface.REQUIRED + position);
             }
         });
-        command.subcommands().forEach((word, child) -> addCommand(surface, name + " " + word, child.getCommandSpec()));
+        command.subcommands().forEach((word, child) -> {
+            // The reference shows neither hidden commands nor aliases of commands.
+            if (word.equals(child.getCommandName())
+                    && !child.getCommandSpec().usageMessage().hidden()) {
+                addCommand(surface, name + " " + word, child.getCommandSpec());
+            }
+        });
     }
 
     static Surface metrics() {

@@ -2,86 +2,72 @@
 package io.tidemark.compatibility;
 
 import java.io.IOException;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Member;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * The public and protected signatures of the libraries, outside their {@code internal} packages. Generated classes are covered by
- * their proto definitions.
- */
+/** The signatures of the types that the manual shows. Generated classes are covered by their proto definitions. */
 final class JavaApi {
-    private static final List<String> MODULES = List.of(
-            "proto",
-            "pki",
-            "tls",
-            "metadata-quorum",
-            "engine",
-            "client",
-            "diagnostics",
-            "console",
-            "backup",
-            "backup-stores",
-            "tier",
-            "mirror",
-            "kafka",
-            "testkit");
+    /** Under {@code io.tidemark}. After a {@code #} are the promised methods, if not all are. */
+    private static final String PROMISED = """
+            client.TidemarkException client.Outcome client.TopicPartition
+            client.metadata.ClientConfig client.metadata.ClientProperties
+            client.admin.Admin client.admin.GroupAdmin client.admin.GroupLag
+            client.admin.SecurityAdmin client.admin.MirrorAdmin
+            client.producer.Producer client.producer.TransactionalProducer
+            client.producer.ProducerRecord client.producer.RecordMetadata
+            client.consumer.Consumer client.consumer.GroupConsumer client.consumer.ShareConsumer
+            client.consumer.ConsumerRecord client.consumer.ShareRecord client.consumer.Acknowledgement
+            client.consumer.OffsetAndMetadata client.consumer.RebalanceListener client.consumer.ConsumerGroupMetadata
+            client.serialization.Serde client.serialization.TypedProducer client.serialization.TypedConsumer
+            client.serialization.TypedRecord client.serialization.DeserializationException
+            security.Acls testkit.EmbeddedCluster diagnostics.Diagnostics#report engine.log.chronicle.SegmentCycle
+            backup.store.ObjectStores#open backup.store.ObjectStore backup.store.StoreProvider
+            backup.run.Backup#create#runOnce#follow#stop backup.run.BackupOptions#defaults backup.run.BackupProgress
+            backup.source.BackupSource backup.repository.Repository#open
+            backup.repository.Verification#run backup.repository.Repair#run backup.repository.Prune#run
+            backup.restore.Restore#prepare backup.restore.RestoreTarget#connect backup.restore.RestoreDrill#run
+            """;
 
-    private static final Pattern UNLISTED = Pattern.compile("io\\.tidemark\\.v1|.*\\.internal(\\..*)?");
+    /** Users implement these, so they cannot gain an abstract method. */
+    private static final Set<String> IMPLEMENTED =
+            Set.of("RebalanceListener", "Serde", "ObjectStore", "StoreProvider", "BackupSource");
 
     private JavaApi() {}
 
-    static Surface of(Path checkout) throws IOException, ClassNotFoundException {
+    static Surface promised() throws ClassNotFoundException {
         Surface surface = new Surface();
-        try (URLClassLoader loader = withStores(checkout)) {
-            for (String module : MODULES) {
-                for (Class<?> type : classes(checkout, module, loader)) {
-                    if (isExported(type)
-                            && !UNLISTED.matcher(type.getPackageName()).matches()) {
-                        describe(type, surface.of(type.getName()));
-                    }
-                }
+        for (String entry : PROMISED.strip().split("\\s+", -1)) {
+            List<String> words = List.of(entry.split("#", -1));
+            Class<?> type = Class.forName("io.tidemark." + words.get(0), false, JavaApi.class.getClassLoader());
+            Set<String> members = surface.of(type.getName());
+            describe(type, members);
+            if (words.size() > 1) {
+                members.removeIf(member -> words.stream().skip(1).noneMatch(name -> member.contains(" " + name + "(")));
             }
         }
         return surface;
     }
 
-    /** The cloud stores are on no module's class path, so they are loaded from the distribution. */
-    private static URLClassLoader withStores(Path checkout) throws IOException {
-        List<URL> jars = new ArrayList<>();
-        try (Stream<Path> files = Files.list(checkout.resolve("cli/target/tidemark/lib/stores"))) {
-            for (Path jar : files.toList()) {
-                jars.add(jar.toUri().toURL());
-            }
-        }
-        return new URLClassLoader(jars.toArray(URL[]::new), JavaApi.class.getClassLoader());
-    }
-
     static List<Class<?>> classes(Path checkout, String module) throws IOException, ClassNotFoundException {
-        return classes(checkout, module, JavaApi.class.getClassLoader());
-    }
-
-    private static List<Class<?>> classes(Path checkout, String module, ClassLoader loader)
-            throws IOException, ClassNotFoundException {
         Path root = checkout.resolve(module).resolve("target/classes");
         List<Class<?>> classes = new ArrayList<>();
         try (Stream<Path> files = Files.walk(root)) {
             for (String file :
                     files.map(path -> root.relativize(path).toString()).toList()) {
                 if (file.endsWith(".class")) {
-                    classes.add(Class.forName(file.replace(".class", "").replace('/', '.'), false, loader));
+                    classes.add(Class.forName(
+                            file.replace(".class", "").replace('/', '.'), false, JavaApi.class.getClassLoader()));
                 }
             }
         }
@@ -89,9 +75,9 @@ final class JavaApi {
     }
 
     private static void describe(Class<?> type, Set<String> members) {
-        boolean extensible = !Modifier.isFinal(type.getModifiers()) && !type.isSealed();
-        if (extensible) {
-            members.add(type.isInterface() ? "can be implemented" : "can be extended");
+        boolean implemented = IMPLEMENTED.contains(type.getSimpleName());
+        if (implemented && type.isInterface() && !type.isSealed()) {
+            members.add("can be implemented");
         }
         visible(type.getDeclaredConstructors())
                 .forEach(constructor -> members.add(access(constructor) + "new" + parameters(constructor)));
@@ -111,7 +97,7 @@ final class JavaApi {
             }
         });
         visible(type.getMethods())
-                .filter(method -> extensible && Modifier.isAbstract(method.getModifiers()))
+                .filter(method -> implemented && Modifier.isAbstract(method.getModifiers()))
                 .forEach(method -> members.add(Surface.REQUIRED + method.getName() + parameters(method)));
     }
 
@@ -130,8 +116,12 @@ final class JavaApi {
         return Modifier.isPublic(modifiers) || Modifier.isProtected(modifiers);
     }
 
-    private static <M extends Member> Stream<M> visible(M[] members) {
-        return Arrays.stream(members).filter(member -> !member.isSynthetic() && isVisible(member.getModifiers()));
+    /** The manual shows no deprecated member. */
+    private static <M extends Member & AnnotatedElement> Stream<M> visible(M[] members) {
+        return Arrays.stream(members)
+                .filter(member -> !member.isSynthetic()
+                        && isVisible(member.getModifiers())
+                        && !member.isAnnotationPresent(Deprecated.class));
     }
 
     private static String access(Member member) {

@@ -32,7 +32,7 @@ final class JsonKeys {
         return surface;
     }
 
-    /** The names in the records of commands that have JSON output. Records of the libraries are part of the Java API. */
+    /** The names in the records of commands that have JSON output, as far as the manual quotes them. */
     static Surface printed(Path checkout) throws IOException, ClassNotFoundException {
         Surface surface = mapKeys(checkout);
         Set<Type> seen = new HashSet<>();
@@ -45,7 +45,22 @@ final class JsonKeys {
                 addComponents(type, seen, surface.of("cli"));
             }
         }
+        String manual = manual(checkout);
+        surface.of("cli").removeIf(key -> !manual.contains("`" + key + "`") && !manual.contains("\"" + key + "\":"));
         return surface;
+    }
+
+    private static String manual(Path checkout) throws IOException {
+        StringBuilder text = new StringBuilder();
+        for (String part : List.of("guide", "operations", "reference")) {
+            try (Stream<Path> files = Files.walk(checkout.resolve("docs").resolve(part))) {
+                for (Path page :
+                        files.filter(file -> file.toString().endsWith(".md")).toList()) {
+                    text.append(Files.readString(page));
+                }
+            }
+        }
+        return text.toString();
     }
 
     private static void addComponents(Type type, Set<Type> seen, Set<String> names) {

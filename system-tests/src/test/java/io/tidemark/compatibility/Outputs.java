@@ -67,7 +67,8 @@ final class Outputs {
     }
 
     static void addCommands(Surface surface, SingleNode node, List<String> commands) {
-        commands.forEach(command -> addJson(surface.of(command), node.run(command + " -o json")));
+        // Whether a command needs a confirmation is no part of its output.
+        commands.forEach(command -> addJson(surface.of(command.replace(" --yes", "")), node.run(command + " -o json")));
     }
 
     static void addMetrics(Surface surface, String page) {

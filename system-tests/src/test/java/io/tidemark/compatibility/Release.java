@@ -12,9 +12,10 @@ enum Release {
     V0_1_0("0.1.0", "release-0.1.0"),
     V0_2_0("0.2.0", "release-0.2.0"),
     V0_3_0("0.3.0", "release-0.3.0"),
-    V0_4_0("0.4.0", "release");
+    V0_4_0("0.4.0", "release-0.4.0"),
+    V0_5_0("0.5.0", "release");
 
-    static final Release LAST = V0_4_0;
+    static final Release LAST = V0_5_0;
 
     private final Path baseline;
     private final Path checkout;

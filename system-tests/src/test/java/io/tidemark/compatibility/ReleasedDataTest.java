@@ -15,6 +15,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,11 +77,30 @@ class ReleasedDataTest {
     @ParameterizedTest
     @EnumSource(mode = EXCLUDE, names = "V0_1_0")
     @Tag("full")
-    void backupsAndTheMirrorLinkContinue(Release release, @TempDir Path directory) throws IOException {
+    void backupsAndTheMirrorLinkContinueWithTheReleasedOutputs(Release release, @TempDir Path directory)
+            throws IOException {
         release.unpack("sites", directory);
 
         try (SampleSites sites = new SampleSites(CURRENT, directory)) {
-            SiteOutputs.of(CURRENT, sites, release);
+            Surface outputs = SiteOutputs.of(CURRENT, sites, release);
+
+            if (release == Release.LAST) {
+                assertThat(release.surface("outputs").breaksIn(outputs)).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void securedSitesOpenWithTheReleasedOutputs(@TempDir Path directory) throws IOException {
+        Release.LAST.unpack("secured-sites", directory);
+
+        try (SecuredSites sites = new SecuredSites(CURRENT, directory)) {
+            assertThat(SampleTier.records(sites.east())).isEqualTo(Release.LAST.lines("tiered"));
+            assertThat(SampleQueue.contents(sites.east())).isEqualTo(Release.LAST.lines("queue"));
+            assertThat(sites.access()).containsSubsequence(Release.LAST.lines("secured-access"));
+            assertThat(Release.LAST.surface("secured-outputs").breaksIn(sites.outputs()))
+                    .isEmpty();
         }
     }
 

@@ -57,7 +57,7 @@ class ReleasedLevel11Test {
     @Test
     @Tag("ci")
     void theBackupRestoresAndTheObjectsMountInANewCluster() throws IOException {
-        assertThat(versionsOfCommits()).contains(3);
+        assertThat(versionsOfCommits(directory)).contains(3);
         Shell.run(
                 "rm",
                 "-r",
@@ -92,7 +92,7 @@ class ReleasedLevel11Test {
                 .orElseThrow()[1];
     }
 
-    private List<Integer> versionsOfCommits() throws IOException {
+    static List<Integer> versionsOfCommits(Path directory) throws IOException {
         List<Integer> versions = new ArrayList<>();
         try (Stream<Path> commits = Files.list(directory.resolve("repository/commits"))) {
             for (Path commit : commits.toList()) {

@@ -3,15 +3,22 @@ package io.tidemark.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
 
-/** Nothing that a program written against a release can name has disappeared. */
+/** No name that the last release's manual shows has disappeared. */
 class ReleasedSurfaceTest {
     private static final Path CHECKOUT = Path.of("..");
+
+    @Test
+    void javaSignaturesRemain() throws Exception {
+        assertThat(Release.LAST.surface("java-api").breaksIn(JavaApi.promised()))
+                .isEmpty();
+    }
 
     /** No baseline has this module, because {@code build/install-release} does not build it. */
     @Test
@@ -31,6 +38,37 @@ class ReleasedSurfaceTest {
                         "public TidemarkContainer withSetting(String, String);",
                         "public String getBootstrapServers();",
                         "public String getNetworkBootstrapServers();");
+    }
+
+    @Test
+    void protoFieldsAndMethodsRemain() throws Exception {
+        assertThat(Release.LAST.surface("proto").breaksIn(Declarations.proto(CHECKOUT)))
+                .isEmpty();
+    }
+
+    @Test
+    void commandsAndFlagsRemain() throws IOException {
+        assertThat(Release.LAST.surface("commands").breaksIn(Declarations.commands()))
+                .isEmpty();
+    }
+
+    @Test
+    void settingsRemain() throws IOException {
+        assertThat(Release.LAST.surface("settings").breaksIn(Declarations.settings()))
+                .isEmpty();
+    }
+
+    /** Covers the keys that one healthy node does not print, such as those of the demo or of a lagging replica. */
+    @Test
+    void everyJsonKeyIsStillDeclared() throws Exception {
+        assertThat(Release.LAST.surface("json-keys").breaksIn(JsonKeys.declared(CHECKOUT)))
+                .isEmpty();
+    }
+
+    @Test
+    void metricsRemain() throws IOException {
+        assertThat(Release.LAST.surface("metrics").breaksIn(Declarations.metrics()))
+                .isEmpty();
     }
 
     @Test

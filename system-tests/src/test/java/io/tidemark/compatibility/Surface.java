@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -22,10 +21,6 @@ final class Surface {
 
     SortedSet<String> of(String owner) {
         return owners.computeIfAbsent(owner, unused -> new TreeSet<>());
-    }
-
-    Set<String> owners() {
-        return owners.keySet();
     }
 
     /** The changes from this surface to {@code current} that break a program. */
