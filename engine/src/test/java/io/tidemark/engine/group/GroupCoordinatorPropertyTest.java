@@ -18,6 +18,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,11 @@ class GroupCoordinatorPropertyTest {
         }
         world.heal();
         world.checkSettled();
+    }
+
+    @Example
+    void aDelayedJoinDoesNotReviveTheEpochOfAnExpiredMember() {
+        ownersNeverOverlapAndOffsetsNeverGoBack(-5_178_409);
     }
 
     /** Everything, driven by one seed. */
@@ -233,6 +239,23 @@ class GroupCoordinatorPropertyTest {
             return groups;
         }
 
+        /** For each id that has been removed, the group epoch at its last removal. */
+        private Map<String, Integer> epochsOfRemovals() {
+            Map<String, Integer> epochs = new HashMap<>();
+            Groups groups = Groups.NONE;
+            for (GroupRecord record : log) {
+                Group before = groups.group("g");
+                groups = groups.with(record);
+                Group after = groups.group("g");
+                if (after.members().size() < before.members().size()) {
+                    before.members().keySet().stream()
+                            .filter(id -> !after.members().containsKey(id))
+                            .forEach(id -> epochs.put(id, before.groupEpoch()));
+                }
+            }
+            return epochs;
+        }
+
         void check() {
             Group group = replay().group("g");
             SortedSet<PartitionKey> seen = new TreeSet<>();
@@ -245,8 +268,15 @@ class GroupCoordinatorPropertyTest {
                 }
             });
             SortedSet<PartitionKey> read = new TreeSet<>();
+            Map<String, Integer> removals = epochsOfRemovals();
             for (SimulatedMember member : members) {
-                if (group.members().containsKey(member.memberId())) {
+                if (member.memberEpoch() <= removals.getOrDefault(member.memberId(), -1)) {
+                    // It reads until it notices. A delayed copy of its join can register its id again, but not its
+                    // epoch.
+                    assertThat(group.current(member.memberId()).accepts(member.memberEpoch()))
+                            .as("the removed member %s can still commit", member.memberId())
+                            .isFalse();
+                } else {
                     for (PartitionKey key : member.owned()) {
                         assertThat(read.add(key)).as("one reader of %s", key).isTrue();
                     }
