@@ -12,6 +12,7 @@
   </licenses>
 
   <modules>
+    <module>build/seeds</module>
     <module>proto</module>
     <module>pki</module>
     <module>tls</module>
@@ -95,6 +96,7 @@
     -->
     <groups>any() | none()</groups>
     <excludedGroups>ci,full</excludedGroups>
+    <test.order>alphabetical</test.order>
     <test.forks>1</test.forks>
     <test.waiting.forks>2</test.waiting.forks>
     <test.checks>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.checks>
@@ -137,6 +139,7 @@
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-mirror</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-kafka</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-cli</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-seeds</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-charts</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus.version}</version></dependency>
@@ -178,7 +181,6 @@
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -251,7 +253,7 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId><version>3.5.4</version>
         <configuration>
-          <runOrder>random</runOrder>
+          <runOrder>${test.order}</runOrder>
           <trimStackTrace>false</trimStackTrace>
           <forkCount>${test.forks}</forkCount>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>

@@ -19,6 +19,7 @@
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
     <dependency><groupId>tools.profiler</groupId><artifactId>async-profiler</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-seeds</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <finalName>benchmarks</finalName>

@@ -37,6 +37,7 @@
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-pki</artifactId></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-console</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><scope>runtime</scope></dependency>
+    <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-seeds</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>

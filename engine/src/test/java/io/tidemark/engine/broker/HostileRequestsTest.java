@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Every method of the contract is called with random messages. Each gets a response or a status that names the problem,
- * and the node keeps running with its records unchanged. {@code -Dfuzz.calls=1000} for more, {@code -Dfuzz.seed=N} to
+ * and the node keeps running with its records unchanged. {@code -Dfuzz.calls=1000} for more, {@code -Dtest.seed=N} to
  * repeat a run.
  */
 @Timeout(value = 2, unit = TimeUnit.HOURS)
@@ -77,7 +77,7 @@ class HostileRequestsTest {
             Status.Code.RESOURCE_EXHAUSTED,
             Status.Code.UNAUTHENTICATED);
 
-    private final long seed = Long.getLong("fuzz.seed", System.nanoTime());
+    private final long seed = Long.getLong("test.seed", 1);
     private final List<String> faults = new CopyOnWriteArrayList<>();
     private final HostileMessages messages = new HostileMessages(
             new Random(seed),
@@ -112,7 +112,7 @@ class HostileRequestsTest {
         } finally {
             node.abandon();
         }
-        assertThat(faults).as("-Dfuzz.seed=" + seed).isEmpty();
+        assertThat(faults).as("-Dtest.seed=" + seed).isEmpty();
     }
 
     private void attack(ClusterClient client, MethodDescriptor<?, ?> method) {

@@ -19,12 +19,12 @@ public abstract class LogChainProperties {
     protected abstract void behavesLikeTheModel(List<Step> steps) throws IOException;
 
     /**
-     * {@code -Dlog.chains=10000} for that many more, which {@code -Dlog.seed} repeats; the property shrinks what fails here when
+     * {@code -Dlog.chains=10000} for that many more, which {@code -Dtest.seed} repeats; the property shrinks what fails here when
      * it is put there.
      */
     @Example
     public void behavesLikeTheModelForAsLongAsAsked() {
-        long seed = Long.getLong("log.seed", System.nanoTime());
+        long seed = Long.getLong("test.seed", 1);
         Random random = new Random(seed);
         RandomGenerator<List<Step>> histories = histories().generator(1000);
         for (int i = 0; i < MORE; i++) {

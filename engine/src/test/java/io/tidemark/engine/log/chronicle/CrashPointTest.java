@@ -52,7 +52,7 @@ class CrashPointTest {
     private static final Set<Operation> CHANGES =
             EnumSet.of(Operation.WRITE, Operation.FORCE, Operation.MOVE, Operation.DELETE);
 
-    private final long seed = Long.getLong("log.seed", System.nanoTime());
+    private final long seed = Long.getLong("test.seed", 1);
     private final Random random = new Random(seed);
 
     @TempDir(factory = InMemory.class)

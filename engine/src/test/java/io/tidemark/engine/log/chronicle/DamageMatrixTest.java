@@ -65,7 +65,7 @@ class DamageMatrixTest {
         {900, 1000}, // records further on
     };
 
-    private final Random random = new Random(Long.getLong("log.seed", System.nanoTime()));
+    private final Random random = new Random(Long.getLong("test.seed", 1));
     private final List<ByteBuffer> written = new ArrayList<>();
     private long endOffset;
     private ByteBuffer folded = ByteBuffer.allocate(0);

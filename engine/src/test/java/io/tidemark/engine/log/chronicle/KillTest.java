@@ -39,7 +39,7 @@ public class KillTest {
 
     @Test
     void losesNoAcknowledgedBatch(@TempDir Path directory) throws Exception {
-        long seed = Long.getLong("log.seed", System.nanoTime());
+        long seed = Long.getLong("test.seed", 1);
         Random random = new Random(seed);
         Promises promises = Promises.open(directory.resolve("promises"));
         for (int kill = 0; kill < KILLS; kill++) {

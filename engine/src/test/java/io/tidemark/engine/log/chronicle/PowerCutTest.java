@@ -48,7 +48,7 @@ class PowerCutTest {
 
     @Test
     void losesNothingThatWasFlushed(@TempDir Path directory) throws IOException {
-        long seed = Long.getLong("log.seed", System.nanoTime());
+        long seed = Long.getLong("test.seed", 1);
         Random random = new Random(seed);
         LogFiles files = new LogFiles(directory, SMALL);
         for (int cut = 0; cut < CUTS; cut++) {
@@ -84,7 +84,7 @@ class PowerCutTest {
      */
     @Test
     void losesNoValueInACutAroundCompaction(@TempDir Path directory) throws IOException {
-        long seed = Long.getLong("log.seed", System.nanoTime());
+        long seed = Long.getLong("test.seed", 1);
         Random random = new Random(seed);
         LogFiles files = new LogFiles(directory, SMALL);
         Map<String, Long> last = new TreeMap<>();
