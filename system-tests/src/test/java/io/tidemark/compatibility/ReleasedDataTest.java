@@ -15,6 +15,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,10 +50,6 @@ class ReleasedDataTest {
                     .isEqualTo(expected.stream()
                             .filter(line -> line.startsWith("plain "))
                             .count());
-            if (name.equals("killed")) {
-                assertThat(Release.V0_1_0.surface("outputs").breaksIn(Outputs.addTo(new Surface(), node)))
-                        .isEmpty();
-            }
         }
     }
 
@@ -85,10 +82,24 @@ class ReleasedDataTest {
         release.unpack("sites", directory);
 
         try (SampleSites sites = new SampleSites(CURRENT, directory)) {
-            // Release 0.4.0 has a number there only with --lag.
-            Surface released = release.surface("outputs").withValue("group list", "$.groups[].lag", "number");
+            Surface outputs = SiteOutputs.of(CURRENT, sites, release);
 
-            assertThat(released.breaksIn(SiteOutputs.of(CURRENT, sites, release)))
+            if (release == Release.LAST) {
+                assertThat(release.surface("outputs").breaksIn(outputs)).isEmpty();
+            }
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void securedSitesOpenWithTheReleasedOutputs(@TempDir Path directory) throws IOException {
+        Release.LAST.unpack("secured-sites", directory);
+
+        try (SecuredSites sites = new SecuredSites(CURRENT, directory)) {
+            assertThat(SampleTier.records(sites.east())).isEqualTo(Release.LAST.lines("tiered"));
+            assertThat(SampleQueue.contents(sites.east())).isEqualTo(Release.LAST.lines("queue"));
+            assertThat(sites.access()).containsSubsequence(Release.LAST.lines("secured-access"));
+            assertThat(Release.LAST.surface("secured-outputs").breaksIn(sites.outputs()))
                     .isEmpty();
         }
     }

@@ -57,7 +57,7 @@ class ReleasedLevel11Test {
     @Test
     @Tag("ci")
     void theBackupRestoresAndTheObjectsMountInANewCluster() throws IOException {
-        assertThat(versionsOfCommits()).contains(3);
+        assertThat(versionsOfCommits(directory)).contains(3);
         Shell.run(
                 "rm",
                 "-r",
@@ -73,15 +73,6 @@ class ReleasedLevel11Test {
             assertThat(SampleTier.committed(node, SampleTier.TOPIC)).isEqualTo(committed());
             assertThat(SampleQueue.contents(node)).isEqualTo(RELEASE.lines("queue"));
             assertThat(node.run("user list")).contains("alice", "bob");
-        }
-    }
-
-    @Test
-    @Tag("full")
-    void commandsAndMetricsHaveTheReleasedOutputs() throws IOException {
-        try (SecuredSites sites = new SecuredSites(ReleasedDataTest.CURRENT, directory)) {
-            assertThat(RELEASE.surface("secured-outputs").breaksIn(sites.outputs()))
-                    .isEmpty();
         }
     }
 
@@ -101,7 +92,7 @@ class ReleasedLevel11Test {
                 .orElseThrow()[1];
     }
 
-    private List<Integer> versionsOfCommits() throws IOException {
+    static List<Integer> versionsOfCommits(Path directory) throws IOException {
         List<Integer> versions = new ArrayList<>();
         try (Stream<Path> commits = Files.list(directory.resolve("repository/commits"))) {
             for (Path commit : commits.toList()) {
