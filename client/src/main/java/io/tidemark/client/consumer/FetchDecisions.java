@@ -268,7 +268,13 @@ final class FetchDecisions {
                 state.fail(new TidemarkException(
                         answer.getError(), message + ": seek, or set auto.offset.reset", Outcome.NOT_WRITTEN));
             case EARLIEST, LATEST -> {
-                LOG.warn("{}; resetting to {}", message, reset);
+                LOG.warn(
+                        "{}{}; resetting to {}",
+                        message,
+                        asked.fetchOffset() < answer.getLogStartOffset()
+                                ? ": retention or a trim deleted records before they were read"
+                                : "",
+                        reset);
                 state.seekTo(reset);
             }
         }

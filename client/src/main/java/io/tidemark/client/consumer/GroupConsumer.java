@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A background thread sends heartbeats as long as {@link #poll} is called at least every {@code
  * max.poll.interval.ms}. Partitions are revoked and assigned inside {@link #poll}. A newly assigned partition starts at
- * its committed offset, or according to {@code auto.offset.reset} if it has none.
+ * its committed offset, or according to {@code auto.offset.reset} if it has none, which by default is the oldest record.
  *
  * <p>With {@code auto.offset.reset=latest}, a partition that was created after this member subscribed starts at its first
  * record. That includes the partitions of a recreated topic.

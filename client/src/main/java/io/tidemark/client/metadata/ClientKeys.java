@@ -190,7 +190,7 @@ public final class ClientKeys {
     /** Where to start when the consumer has no position or its offset is out of range. */
     public static final ConfigKey<OffsetReset> AUTO_OFFSET_RESET = define(
             "auto.offset.reset",
-            "latest",
+            "earliest",
             oneOf(OffsetReset.class),
             "Where to start when the consumer has no position or its offset is out of range.");
 

@@ -280,6 +280,23 @@ class GrpcConsumerTest extends ConsumerFixture {
     }
 
     @Test
+    void byDefaultAConsumerThatRetentionOvertookReadsTheRemainingRecords() {
+        append(FIRST, Compression.NONE, 0, 10);
+        append(FIRST, Compression.NONE, 10, 20);
+        cluster.withLog(FIRST, log -> {
+            log.trimTo(10);
+            return log;
+        });
+        try (Consumer consumer = Consumer.create(cluster.config())) {
+            consumer.assign(List.of(FIRST));
+            assertThat(consumer.position(FIRST)).isEqualTo(10);
+            consumer.seek(FIRST, 3);
+
+            assertThat(pollUntil(consumer, 10)).isEqualTo(numbers(10, 20));
+        }
+    }
+
+    @Test
     void failsAPositionOutsideTheLogWithoutResetPolicy() {
         append(FIRST, Compression.NONE, 0, 10);
         try (Consumer consumer = Consumer.create(config().with("auto.offset.reset", "none"))) {
