@@ -13,6 +13,8 @@
   <logger name="org.apache.kafka.clients.consumer.internals.ConsumerCoordinator" level="OFF"/>
   <!-- What the client warns of is the command's to say, in one line at its end. -->
   <logger name="io.tidemark.client" level="ERROR"/>
+  <!-- Except that a consumer's position has moved, so that it skips or repeats records. -->
+  <logger name="io.tidemark.client.consumer.FetchDecisions" level="WARN"/>
   <!-- The cloud libraries also log the failures that they throw, including expected ones. -->
   <logger name="com.azure" level="OFF"/>
   <logger name="com.microsoft" level="OFF"/>

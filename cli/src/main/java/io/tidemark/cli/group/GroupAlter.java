@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Examples:",
-            "  tidemark group alter workers --set share.auto.offset.reset=earliest",
+            "  tidemark group alter workers --set share.delivery.count.limit=10",
             "  tidemark group alter workers --remove share.record.lock.duration.ms"
         })
 final class GroupAlter implements Callable<Integer> {

@@ -31,6 +31,11 @@ public final class LogRanges {
         return new LogRanges(consumer.beginningOffsets(partitions), consumer.endOffsets(partitions));
     }
 
+    /** Queries the leaders for the starts only. */
+    public static LogRanges upTo(Consumer consumer, Map<TopicPartition, Long> ends) {
+        return new LogRanges(consumer.beginningOffsets(ends.keySet()), ends);
+    }
+
     /** Returns the end of every partition, at the consumer's isolation level. */
     public Map<TopicPartition, Long> ends() {
         return ends;

@@ -12,13 +12,14 @@ import io.tidemark.cli.terminal.GracefulStop;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.RegistryOptions;
 import io.tidemark.cli.terminal.Session;
+import io.tidemark.cli.terminal.Units;
 import io.tidemark.client.TidemarkException;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
-import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.consumer.Consumer;
 import io.tidemark.client.consumer.ConsumerRecord;
 import io.tidemark.client.consumer.GroupConsumer;
+import io.tidemark.client.consumer.RebalanceListener;
 import io.tidemark.client.consumer.ShareConsumer;
 import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.client.metadata.IsolationLevel;
@@ -111,10 +112,18 @@ public final class Consume implements Callable<Integer> {
     @Option(
             names = "--isolation-level",
             paramLabel = "LEVEL",
-            description =
-                    "read_committed ends before an open transaction and skips aborted ones; read_uncommitted prints"
-                            + " their records too. Default: read_committed.")
+            description = "read_committed waits for open transactions and skips aborted ones; read_uncommitted prints"
+                    + " their records too. Default: read_committed.")
     private @Nullable IsolationLevel isolation;
+
+    @Option(
+            names = "--transaction-wait",
+            paramLabel = "DURATION",
+            converter = Units.SecondsAsMillis.class,
+            description =
+                    "How long to wait for the transactions that were open at the start. The command then prints the"
+                            + " records before them and exits with 3. Default: 90s.")
+    private long transactionWaitMs = 90_000;
 
     @Option(
             names = "--retracted",
@@ -157,15 +166,52 @@ public final class Consume implements Callable<Integer> {
         }
         // Not closed: standard output belongs to the process.
         OutputStream out = new BufferedOutputStream(session.terminal().rawOut(), OUT_BUFFER_SIZE);
-        // If retention overtakes the reader, it continues with the oldest record instead of skipping to the end.
-        Map<String, String> settings = Map.of("auto.offset.reset", "earliest");
-        try (Consumer consumer = session.clients().consumer(config(settings))) {
+        try (Consumer consumer = session.clients().consumer(config(Map.of()))) {
             List<TopicPartition> partitions = partitions(consumer);
-            copy(consumer, seek(consumer, partitions, start), out);
+            if (follow || start.kind() == Position.Kind.LATEST) {
+                Map<TopicPartition, Long> ends = follow ? Map.of() : consumer.endOffsets(partitions);
+                seek(consumer, partitions, start, ends);
+                copy(consumer, ReadGoal.of(ends, follow, maxRecords), out);
+                return ExitCode.OK;
+            }
+            return readToEnd(consumer, partitions, start, out);
         } finally {
             out.flush();
         }
-        return ExitCode.OK;
+    }
+
+    private int readToEnd(Consumer consumer, List<TopicPartition> partitions, Position start, OutputStream out)
+            throws IOException {
+        OpenTransactions open = new OpenTransactions(consumer, writtenEnds(partitions), session.terminal());
+        if (last != null || start.kind() != Position.Kind.EARLIEST) {
+            // These starts may lie among the records that are held back.
+            open.await(transactionWaitMs);
+            seek(consumer, partitions, start, open.readableEnds());
+            copy(consumer, ReadGoal.of(open.readableEnds(), false, maxRecords), out);
+            return open.exitCode();
+        }
+        seek(consumer, partitions, start, open.readableEnds());
+        ReadGoal goal = ReadGoal.of(open.readableEnds(), false, maxRecords);
+        copy(consumer, goal, out);
+        if (open.holdBackRecords() && goal.wantsMore()) {
+            out.flush();
+            if (session.terminal().isOutputGone()) {
+                return ExitCode.OK;
+            }
+            // A poll may have returned records beyond the first goal.
+            open.readableEnds().forEach(consumer::seek);
+            open.await(transactionWaitMs);
+            goal = goal.extendedTo(open.readableEnds());
+            copy(consumer, goal, out);
+        }
+        return goal.wantsMore() ? open.exitCode() : ExitCode.OK;
+    }
+
+    /** The ends of everything that is written, including open transactions. */
+    private Map<TopicPartition, Long> writtenEnds(List<TopicPartition> partitions) {
+        try (Consumer all = session.clients().consumer(config(Map.of()).with("isolation.level", "read_uncommitted"))) {
+            return all.endOffsets(partitions);
+        }
     }
 
     private ClientConfig config(Map<String, String> settings) {
@@ -184,17 +230,20 @@ public final class Consume implements Callable<Integer> {
         }
     }
 
-    /** A member may start before its topic or cluster exists, so neither is an error. */
-    private void warnIfTopicIsMissing() {
+    /** A member may start before its topic or cluster exists, so neither is an error. Returns whether the topic is known to be missing. */
+    private boolean warnIfTopicIsMissing() {
         try (Admin admin = session.clients().admin(cluster.clientConfig(Map.of()))) {
             admin.describeTopics(List.of(topic));
+            return false;
         } catch (TidemarkException e) {
+            boolean isMissing = e.code() == ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION;
             session.terminal()
                     .warn(
-                            e.code() == ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION
+                            isMissing
                                     ? "topic " + topic
                                             + " does not exist; waiting for it to be created (see 'tidemark topic list')"
                                     : e.getMessage() + "; retrying");
+            return isMissing;
         }
     }
 
@@ -206,21 +255,22 @@ public final class Consume implements Callable<Integer> {
             throw CommandException.usage(
                     "with --group, --from must be earliest or latest; see 'tidemark group reset' for other positions");
         }
-        warnIfTopicIsMissing();
+        boolean isMissing = warnIfTopicIsMissing();
         int recordsMax = (int) Math.min(maxRecords, GROUP_POLL_RECORDS);
         Map<String, String> settings = Map.of(
                 "group.id",
                 groupId,
                 "enable.auto.commit",
                 "false",
-                "auto.offset.reset",
-                start.kind() == Position.Kind.LATEST ? "latest" : "earliest",
                 "max.poll.records",
                 String.valueOf(Math.max(1, recordsMax)));
         OutputStream out = new BufferedOutputStream(session.terminal().rawOut(), OUT_BUFFER_SIZE);
         try (GroupConsumer consumer = session.clients().groupConsumer(config(settings))) {
             RecordPrinter printer = RecordPrinter.of(session.terminal(), writer(out), out);
-            new GroupReader(printer, System::nanoTime).copy(consumer, topic, maxRecords);
+            RebalanceListener first = start.kind() == Position.Kind.LATEST && !isMissing
+                    ? new LatestStart(consumer, topic)
+                    : RebalanceListener.NONE;
+            new GroupReader(printer, System::nanoTime).copy(consumer, topic, first, maxRecords);
         } finally {
             out.flush();
         }
@@ -244,9 +294,6 @@ public final class Consume implements Callable<Integer> {
                 String.valueOf(Math.max(1, Math.min(maxRecords, GROUP_POLL_RECORDS)))));
         OutputStream out = new BufferedOutputStream(session.terminal().rawOut(), OUT_BUFFER_SIZE);
         ShareReader reader = new ShareReader(session.terminal(), writer(out), out);
-        try (GroupAdmin admin = session.clients().groups(config)) {
-            reader.explainStart(admin, groupId);
-        }
         // Leaving the group on a signal lets the other members, or a reset, continue at once.
         AtomicBoolean isStopped = new AtomicBoolean();
         GracefulStop stop = new GracefulStop(() -> isStopped.set(true));
@@ -279,13 +326,15 @@ public final class Consume implements Callable<Integer> {
                 new DecodedRecords(decoder, session.terminal()::warn));
     }
 
-    private ReadGoal seek(Consumer consumer, List<TopicPartition> partitions, Position start) {
+    /** {@code --last} counts back from {@code ends}, or from the current ends if that is empty. */
+    private void seek(
+            Consumer consumer, List<TopicPartition> partitions, Position start, Map<TopicPartition, Long> ends) {
         if (last != null) {
-            LogRanges ranges = LogRanges.of(consumer, partitions);
+            LogRanges ranges = ends.isEmpty() ? LogRanges.of(consumer, partitions) : LogRanges.upTo(consumer, ends);
             Map<TopicPartition, Long> offsets = LastRecords.find(consumer, partitions, ranges, last);
             consumer.assign(partitions);
             offsets.forEach(consumer::seek);
-            return ReadGoal.of(ranges.ends(), follow, maxRecords);
+            return;
         }
         consumer.assign(partitions);
         // The first two are resolved lazily, so that --follow can start while a partition is offline.
@@ -295,7 +344,6 @@ public final class Consume implements Callable<Integer> {
             case OFFSET, TIME ->
                 start.resolve(consumer, partitions, session.terminal()).forEach(consumer::seek);
         }
-        return ReadGoal.of(follow ? Map.of() : consumer.endOffsets(partitions), follow, maxRecords);
     }
 
     private List<TopicPartition> partitions(Consumer consumer) {

@@ -31,8 +31,8 @@ final class GroupReader {
     }
 
     /** Runs until {@code recordsMax} records are printed or the output fails. */
-    void copy(GroupConsumer consumer, String topic, long recordsMax) throws IOException {
-        consumer.subscribe(List.of(topic), RebalanceListener.NONE);
+    void copy(GroupConsumer consumer, String topic, RebalanceListener start, long recordsMax) throws IOException {
+        consumer.subscribe(List.of(topic), start);
         long printed = 0;
         while (printed < recordsMax && !isOutputGone) {
             List<ConsumerRecord> polled = consumer.poll(POLL);

@@ -23,6 +23,16 @@ public final class ReadGoal {
         return new ReadGoal(endless ? Map.of() : ends, endless, maxRecords);
     }
 
+    /** Reads the records that are still wanted up to later ends. */
+    ReadGoal extendedTo(Map<TopicPartition, Long> ends) {
+        return new ReadGoal(ends, false, remaining);
+    }
+
+    /** Whether fewer records than the maximum have counted. */
+    boolean wantsMore() {
+        return remaining > 0;
+    }
+
     /** Whether a record that was read counts; counts it. */
     public boolean takes(ConsumerRecord record) {
         Long endOffset = endOffsets.get(new TopicPartition(record.topic(), record.partition()));

@@ -2,15 +2,11 @@
 package io.tidemark.cli.record;
 
 import io.tidemark.cli.terminal.ExitCode;
-import io.tidemark.cli.terminal.Printable;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.client.TidemarkException;
-import io.tidemark.client.admin.GroupAdmin;
 import io.tidemark.client.consumer.Acknowledgement;
 import io.tidemark.client.consumer.ShareConsumer;
 import io.tidemark.client.consumer.ShareRecord;
-import io.tidemark.v1.ErrorCode;
-import io.tidemark.v1.ListGroupConfigsResponse;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
@@ -35,8 +31,6 @@ final class ShareReader {
     /** Well within the shortest lock that a group can have. */
     private static final long RENEW_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
-    private static final String RESET = "share.auto.offset.reset";
-
     private final Terminal terminal;
     private final RecordPrinter output;
     private long printed;
@@ -46,27 +40,6 @@ final class ShareReader {
     ShareReader(Terminal terminal, RecordWriter writer, OutputStream out) {
         this.terminal = terminal;
         this.output = RecordPrinter.of(terminal, writer, out);
-    }
-
-    /** Unlike every other way to consume, a new share group prints none of the existing records by default. */
-    void explainStart(GroupAdmin admin, String groupId) {
-        try {
-            admin.describeGroup(groupId);
-        } catch (TidemarkException e) {
-            if (e.code() == ErrorCode.ERROR_CODE_GROUP_NOT_FOUND && hasDefaultStart(admin, groupId)) {
-                terminal.news(
-                        "share group " + Printable.inline(groupId) + " is new, so it starts at the end of the topic;"
-                                + " to read earlier records, stop it and use 'tidemark group reset'");
-            }
-        }
-    }
-
-    private static boolean hasDefaultStart(GroupAdmin admin, String groupId) {
-        ListGroupConfigsResponse configs = admin.listGroupConfigs();
-        return configs.getSupported()
-                && !configs.getHiddenGroupIdsList().contains(groupId)
-                && configs.getGroupsList().stream()
-                        .noneMatch(group -> group.getGroupId().equals(groupId) && group.containsConfigs(RESET));
     }
 
     /** Runs until {@code recordsMax} records are printed, it is stopped or the output fails. Returns the exit code. */

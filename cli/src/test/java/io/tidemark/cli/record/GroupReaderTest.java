@@ -8,6 +8,7 @@ import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.client.TopicPartition;
 import io.tidemark.client.admin.Admin;
 import io.tidemark.client.consumer.GroupConsumer;
+import io.tidemark.client.consumer.RebalanceListener;
 import io.tidemark.client.producer.Producer;
 import io.tidemark.client.producer.ProducerRecord;
 import io.tidemark.testkit.EmbeddedCluster;
@@ -91,7 +92,7 @@ class GroupReaderTest {
         Terminal terminal = new Terminal(pipe, OutputStream.nullOutputStream(), false, false);
         RecordPrinter printer = new RecordPrinter(terminal, new RecordWriter(pipe, false, null, false), pipe, reader);
         try (GroupConsumer consumer = member(topic)) {
-            new GroupReader(printer, nanos::get).copy(consumer, topic, recordsMax);
+            new GroupReader(printer, nanos::get).copy(consumer, topic, RebalanceListener.NONE, recordsMax);
         }
         return pipe.toString(StandardCharsets.UTF_8);
     }
