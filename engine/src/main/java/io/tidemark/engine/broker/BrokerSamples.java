@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
+import io.tidemark.engine.broker.internal.config.ConfigKey;
 import io.tidemark.engine.group.Group;
+import io.tidemark.engine.group.LogRange;
 import io.tidemark.engine.monitor.GroupSamples;
 import io.tidemark.engine.monitor.LagQueries;
 import io.tidemark.engine.monitor.LagReader;
@@ -18,15 +20,19 @@ import io.tidemark.engine.transport.LagClient;
 import io.tidemark.engine.transport.LagService;
 import io.tidemark.metadata.client.MetadataClient;
 import io.tidemark.metadata.image.BrokerImage;
+import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.v1.ReadLagRequest;
 import io.tidemark.v1.ReadLagResponse;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/** Connects the replica and consumer lag metrics to a broker. The collecting methods block while the broker is stalled. */
+/** Connects the replica and consumer lag metrics, and the expiry of offsets that follows the lag, to a broker. The collecting methods block while the broker is stalled. */
 final class BrokerSamples implements AutoCloseable {
     private final int brokerId;
     private final int detailLimit;
@@ -50,6 +56,18 @@ final class BrokerSamples implements AutoCloseable {
         shares = broker.groups().part(ShareRequests.class);
         broker.groups().provide(LagQueries.Transport.class, this::send);
         broker.groups().provide(GroupHost.class, groups);
+        if (broker.config().values().get(ConfigKey.OFFSETS_RETENTION_KEEP_UNREAD)) {
+            groups.keepUnreadOffsets(this::ranges);
+        }
+    }
+
+    private CompletableFuture<Map<PartitionKey, LogRange>> ranges(Set<PartitionKey> keys) {
+        return LagQueries.ranges(metadata.image(), this::send, keys).thenApply(readings -> {
+            Map<PartitionKey, LogRange> ranges = new HashMap<>();
+            readings.forEach((key, reading) ->
+                    ranges.put(key, new LogRange(reading.getLogStartOffset(), reading.getHighWatermark())));
+            return ranges;
+        });
     }
 
     LagService service() {

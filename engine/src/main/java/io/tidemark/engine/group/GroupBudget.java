@@ -16,6 +16,7 @@ import java.util.function.ToLongFunction;
  */
 public final class GroupBudget {
     private static final int SMALL_USER_FRACTION = 64;
+    private static final int RESERVE_FRACTION = 16;
 
     private final int coordinators;
     private final Share share;
@@ -139,6 +140,11 @@ public final class GroupBudget {
         offsets.attribute(user, growth.offsetBytes());
         members.attribute(user, growth.memberBytes() + growth.ownedBytes());
         pending.attribute(user, growth.pendingBytes());
+    }
+
+    /** Whether a user could not add a sixteenth of the limit for offsets. */
+    boolean isShortFor(String user) {
+        return !fits(offsets, user, offsetLimitBytes() / RESERVE_FRACTION, 0, offsetLimitBytes());
     }
 
     boolean isHalfFull() {

@@ -9,6 +9,7 @@ import io.tidemark.engine.group.GroupReply.Described;
 import io.tidemark.engine.group.GroupReply.Failed;
 import io.tidemark.engine.group.GroupRequest.Heartbeat;
 import io.tidemark.engine.group.WaitingHeartbeats.Waiting;
+import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -17,7 +18,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +42,7 @@ public final class GroupCoordinator {
     private final KafkaConsumers kafkaConsumers;
     private final MixedGroups mixed;
     private final ShareGroups shares;
+    private final OffsetExpiry expiry;
     /** KIP-848 members whose regex has been matched against the current topics. */
     private final Set<Sessions.MemberKey> matched = new TreeSet<>();
 
@@ -55,9 +56,6 @@ public final class GroupCoordinator {
     private boolean allowsMigration;
     /** The groups whose members a failed append may still change. */
     private Set<String> inDoubt = Collections.emptySortedSet();
-
-    /** By group, when its topics lost their last reader. A new coordinator starts again, which only delays an expiry. */
-    private Map<String, Map<UUID, Long>> unreadSinceMs = new TreeMap<>();
 
     private boolean hasDeferredAssignments;
     private long nextExpiryMs = Long.MIN_VALUE;
@@ -83,6 +81,7 @@ public final class GroupCoordinator {
         this.mixed = new MixedGroups(settings, membership);
         this.sessions = new Sessions(settings.sessionTimeoutMs());
         this.shares = new ShareGroups(writes, sessions, leaderEpoch);
+        this.expiry = new OffsetExpiry(writes, budget, settings.offsetsRetentionMs());
     }
 
     /** The state was read: all of it committed, and nothing else. */
@@ -111,6 +110,12 @@ public final class GroupCoordinator {
     /** Takes the session timeout of each group from a function. A change applies from the next heartbeat. */
     public GroupCoordinator withSessionTimeouts(ToIntFunction<Group> timeoutMs) {
         sessions.useTimeouts(timeoutMs);
+        return this;
+    }
+
+    /** Whether an offset outlives the retention time while records after it may be unread. */
+    public GroupCoordinator keepingUnreadOffsets(boolean keeps) {
+        expiry.keepUnread(keeps);
         return this;
     }
 
@@ -458,23 +463,20 @@ public final class GroupCoordinator {
     private void expireOffsets(GroupTime time, Consumer<GroupEffect> out) {
         commits.keepOnly(writes.decided());
         carryOut(TransactionalOffsets.expireMarkers(writes.draft(""), writes.decided(), time.wallMs()), time, out);
-        Map<String, Map<UUID, Long>> lastCheck = unreadSinceMs;
-        unreadSinceMs = new TreeMap<>();
-        for (Group group : new ArrayList<>(writes.decided().byId().values())) {
-            GroupDraft draft = writes.draft(group.groupId());
-            Map<UUID, Long> unread = OffsetChanges.unreadSince(
-                    group,
-                    topics,
-                    lastCheck.getOrDefault(group.groupId(), Collections.emptySortedMap()),
-                    time.wallMs());
-            if (!unread.isEmpty()) {
-                unreadSinceMs.put(group.groupId(), unread);
-            }
-            OffsetChanges.expire(draft, topics, unread, settings.offsetsRetentionMs(), time.wallMs());
-            if (budget.isHalfFull()) {
-                OffsetChanges.forgetIfUnused(draft);
-            }
-            carryOut(draft, time, out);
+        expiry.check(
+                topics, time.wallMs(), draft -> carryOut(draft, time, out), line -> out.accept(new Announce(line)));
+    }
+
+    /** The partitions in which overdue offsets await {@link #onRanges}. Each check returns them once, and needs no response. */
+    public Set<PartitionKey> takeWantedRanges() {
+        return expiry.takeWanted();
+    }
+
+    /** The leaders have just reported these ranges. */
+    public void onRanges(Map<PartitionKey, LogRange> ranges, GroupTime time, Consumer<GroupEffect> out) {
+        if (isWritable) {
+            expiry.onRanges(ranges, topics, time.wallMs(), draft -> carryOut(draft, time, out));
+            writes.flush(out);
         }
     }
 

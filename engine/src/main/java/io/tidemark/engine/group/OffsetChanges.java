@@ -16,6 +16,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Commits and removes offsets. */
@@ -167,10 +168,16 @@ final class OffsetChanges {
 
     /**
      * Removes the offsets that no member has used for the retention time (KIP-211), and then the group if nothing is left.
-     * The offsets of held topics are renewed. {@code unreadSinceMs} comes from {@link #unreadSince}.
+     * The offsets of held topics are renewed. {@code unreadSinceMs} comes from {@link #unreadSince}. {@code stays} is
+     * asked about each offset that is due in an existing topic, unless its commit chose the time.
      */
     static void expire(
-            GroupDraft draft, GroupTopics topics, Map<UUID, Long> unreadSinceMs, long retentionMs, long wallMs) {
+            GroupDraft draft,
+            GroupTopics topics,
+            Map<UUID, Long> unreadSinceMs,
+            long retentionMs,
+            long wallMs,
+            Predicate<PartitionKey> stays) {
         Group group = draft.group();
         draft.allowSplit();
         GroupEpoch epoch = group.epoch();
@@ -180,23 +187,22 @@ final class OffsetChanges {
             // A mirror cannot refresh the offsets of a group with members, and a failover needs them.
             boolean awaitsFailover =
                     offset.isMirrored() && group.hasMembers() && topics.known().contains(key.topicId());
-            // A share group that lost its state would start at the log end, and skip records.
+            // A share group that lost its state would skip or repeat records.
             boolean isQueue = group.isShare() && topics.known().contains(key.topicId());
             if (used.contains(key.topicId()) || awaitsFailover || isQueue || group.isPending(key)) {
                 return;
             }
             long idleMs = wallMs
                     - Math.max(unreadSinceMs.getOrDefault(key.topicId(), emptySinceMs), offset.commitTimestampMs());
-            boolean isDue = offset.expireTimestampMs() == CommittedOffset.NO_EXPIRY_TIME
-                    ? idleMs >= retentionMs
-                    : wallMs >= offset.expireTimestampMs();
+            boolean hasOwnTime = offset.expireTimestampMs() != CommittedOffset.NO_EXPIRY_TIME;
+            boolean isDue = hasOwnTime ? wallMs >= offset.expireTimestampMs() : idleMs >= retentionMs;
             if (topics.held().contains(key.topicId()) && (isDue || idleMs >= retentionMs / 2)) {
                 // Merely skipping it would let it expire right after a failover, before its consumers have moved.
                 draft.emit(new GroupRecord.Offset(
                         group.groupId(),
                         key,
                         new CommittedOffset(offset.offset(), offset.leaderEpoch(), offset.metadata(), wallMs)));
-            } else if (isDue) {
+            } else if (isDue && (hasOwnTime || !topics.known().contains(key.topicId()) || !stays.test(key))) {
                 draft.emit(new GroupRecord.Offset(group.groupId(), key, null));
             }
         });

@@ -11,6 +11,7 @@ import io.tidemark.engine.group.GroupSettings;
 import io.tidemark.engine.group.GroupTopics;
 import io.tidemark.engine.group.Groups;
 import io.tidemark.engine.group.KafkaGroupRequest;
+import io.tidemark.engine.group.LogRange;
 import io.tidemark.engine.memory.internal.Budget;
 import io.tidemark.engine.memory.internal.Ledger;
 import io.tidemark.engine.runtime.internal.coordinator.ConsumerTimes;
@@ -31,8 +32,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
@@ -73,6 +76,14 @@ public final class GroupHost implements ImageListener {
     private boolean hasNewAcls;
 
     private volatile Map<String, String> groupDefaults = Map.of();
+    private volatile @Nullable LogRanges logRanges;
+
+    /** Asks the leaders of partitions for their ranges. */
+    @FunctionalInterface
+    public interface LogRanges {
+        /** Must not block. The result lacks the partitions whose leaders did not respond. */
+        CompletableFuture<Map<PartitionKey, LogRange>> find(Set<PartitionKey> keys);
+    }
 
     /**
      * Settings.
@@ -120,6 +131,11 @@ public final class GroupHost implements ImageListener {
         groupDefaults = nodeSettings;
     }
 
+    /** Keeps an offset beyond the retention time while records after it may be unread. Call it before {@link #start}. */
+    public void keepUnreadOffsets(LogRanges ranges) {
+        logRanges = ranges;
+    }
+
     /** The memory of all coordinators on this broker. */
     public GroupBudget budget() {
         return budget;
@@ -161,6 +177,7 @@ public final class GroupHost implements ImageListener {
                         key,
                         leaderEpoch,
                         new GroupCoordinator(leaderEpoch, settings.groups(), topics, budget)
+                                .keepingUnreadOffsets(logRanges != null)
                                 .withSessionTimeouts(this::sessionTimeoutMs)));
     }
 
@@ -175,6 +192,7 @@ public final class GroupHost implements ImageListener {
     private long tick() {
         refreshTopics();
         hosted.values().forEach(HostedGroups::tick);
+        findWantedRanges();
         hosted.forEach((key, groups) -> {
             if (hasWithdrawnFrom(key)) {
                 groups.failWaiting();
@@ -182,6 +200,25 @@ public final class GroupHost implements ImageListener {
         });
         topic.tick(parts.clock().monotonicMs());
         return hosted.values().stream().mapToLong(HostedGroups::nextTickMs).reduce(topic.nextTickMs(), Math::min);
+    }
+
+    /** One round of queries serves all coordinators whose checks fell into this tick. */
+    private void findWantedRanges() {
+        Set<PartitionKey> keys = new TreeSet<>();
+        List<HostedGroups> asking = new ArrayList<>();
+        for (HostedGroups groups : hosted.values()) {
+            Set<PartitionKey> wanted = groups.takeWantedRanges();
+            if (!wanted.isEmpty()) {
+                keys.addAll(wanted);
+                asking.add(groups);
+            }
+        }
+        LogRanges leaders = logRanges;
+        if (leaders != null && !keys.isEmpty()) {
+            var unused = leaders.find(keys).thenAccept(ranges -> parts.thread()
+                    .execute(() ->
+                            asking.stream().filter(hosted::containsValue).forEach(groups -> groups.onRanges(ranges))));
+        }
     }
 
     private void refreshTopics() {

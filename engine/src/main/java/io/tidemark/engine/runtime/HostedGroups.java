@@ -11,6 +11,7 @@ import io.tidemark.engine.group.GroupRequest;
 import io.tidemark.engine.group.GroupTime;
 import io.tidemark.engine.group.GroupTopics;
 import io.tidemark.engine.group.Groups;
+import io.tidemark.engine.group.LogRange;
 import io.tidemark.metadata.image.PartitionKey;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -128,6 +129,14 @@ final class HostedGroups extends HostedCoordinator<GroupRecord, Groups> {
 
     void onTopics(GroupTopics topics) {
         guarded(() -> coordinator.onTopics(topics, now(), effects::add));
+    }
+
+    Set<PartitionKey> takeWantedRanges() {
+        return coordinator.takeWantedRanges();
+    }
+
+    void onRanges(Map<PartitionKey, LogRange> ranges) {
+        guarded(() -> coordinator.onRanges(ranges, now(), effects::add));
     }
 
     /** While a request waits, each tick checks whether the broker has withdrawn from the partition. */

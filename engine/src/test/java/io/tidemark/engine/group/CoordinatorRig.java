@@ -115,6 +115,15 @@ final class CoordinatorRig {
         coordinator.allowMigration();
     }
 
+    GroupCoordinator coordinator() {
+        return coordinator;
+    }
+
+    void ranges(Map<PartitionKey, LogRange> ranges) {
+        coordinator.onRanges(ranges, now(), this::take);
+        commitAll();
+    }
+
     void pass(long ms) {
         nowMs += ms;
         CheckedTicks.tick(coordinator, now(), this::take);

@@ -79,7 +79,8 @@ class MirroredCommitTest {
                             new TreeMap<>()),
                     Map.of(),
                     100,
-                    wallMs);
+                    wallMs,
+                    key -> false);
         }
         GroupTopics promoted = new GroupTopics(
                 new TreeMap<>(),
@@ -89,10 +90,10 @@ class MirroredCommitTest {
                 new TreeMap<>(),
                 new TreeSet<>(),
                 new TreeMap<>());
-        OffsetChanges.expire(draft, promoted, Map.of(), 100, 1_090);
+        OffsetChanges.expire(draft, promoted, Map.of(), 100, 1_090, key -> false);
         assertThat(draft.group().offsets())
                 .containsEntry(KEY, new CommittedOffset(5, CommittedOffset.MIRRORED, "", 1_000));
-        OffsetChanges.expire(draft, promoted, Map.of(), 100, 1_100);
+        OffsetChanges.expire(draft, promoted, Map.of(), 100, 1_100, key -> false);
         assertThat(draft.group().offsets()).isEmpty();
     }
 

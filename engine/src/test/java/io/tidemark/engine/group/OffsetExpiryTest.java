@@ -79,7 +79,7 @@ class OffsetExpiryTest {
 
     private Group expiredAt(long wallMs) {
         GroupDraft draft = new GroupDraft(rig.group(), any -> true);
-        OffsetChanges.expire(draft, TOPICS, Map.of(), DAY_MS, wallMs);
+        OffsetChanges.expire(draft, TOPICS, Map.of(), DAY_MS, wallMs, key -> false);
         return draft.group();
     }
 }

@@ -229,6 +229,12 @@ public final class ConfigKey {
             "10080",
             number(1, Integer.MAX_VALUE),
             "How long the committed offsets of an empty group are retained, in minutes.");
+    public static final Setting<Boolean> OFFSETS_RETENTION_KEEP_UNREAD = ALL.define(
+            "offsets.retention.keep.unread",
+            "true",
+            ValueType.BOOLEAN,
+            "Whether an offset outlives offsets.retention.minutes while its partition has unread records, as far as the"
+                    + " memory for groups allows. With false it expires, as in Kafka.");
     public static final Setting<Long> GROUP_CONSUMER_SESSION_TIMEOUT_MS = ALL.define(
             "group.consumer.session.timeout.ms",
             "45000",
