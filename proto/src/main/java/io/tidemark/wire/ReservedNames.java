@@ -9,6 +9,9 @@ public final class ReservedNames {
     /** The owner of a topic that a failback or resync renamed because it had diverged. */
     public static final String DIVERGED_OWNER = "diverged";
 
+    /** Follows a topic's name in that of the default topic for its dead letters. */
+    public static final String DEAD_LETTER_SUFFIX = ".share-dlq";
+
     /** The prefix of the temporary topics of drills. */
     public static final String DRILL_PREFIX = "tidemark-drill-";
 

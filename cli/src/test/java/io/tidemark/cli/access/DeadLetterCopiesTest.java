@@ -94,6 +94,28 @@ class DeadLetterCopiesTest {
     }
 
     @Test
+    void aStandbyGetsTheDefaultLettersProtectsThemAndContinuesThemAfterAFailover() throws IOException {
+        try (SecuredSite east = new SecuredSite(directory.resolve("east"), 1);
+                SecuredSite west = new SecuredSite(directory.resolve("west"), 1)) {
+            east.admin("topic create jobs --partitions 1");
+            east.admin("produce jobs -f DIR/lines");
+            west.addSource(east, "admin");
+            west.addUser("stranger", "--operation read --topic *", "--deny --operation read --topic jobs");
+            west.admin("mirror create dr --sync-interval 50ms --source " + east.cluster.bootstrapServers());
+            reject(east, 2);
+            west.await("consume jobs.share-dlq", "a\nb\n"::equals);
+            west.await("group describe workers", text -> text.matches("(?s).*jobs-0 +2 +2 .*"));
+            assertThat(west.run("stranger", 1, "consume jobs.share-dlq")).contains("TOPIC_READ");
+
+            west.admin("mirror failover dr --yes --no-fence");
+            west.admin("produce jobs -f DIR/lines");
+            reject(west, 2);
+
+            west.await("consume jobs.share-dlq", "a\nb\na\nb\n"::equals);
+        }
+    }
+
+    @Test
     void aBackupCannotWriteToATopicThatTheClusterAlreadyHad() throws IOException {
         try (SecuredSite site = new SecuredSite(directory.resolve("site"), 1);
                 SecuredSite target = new SecuredSite(directory.resolve("target"), 1)) {

@@ -39,10 +39,7 @@ final class BrokerShares {
                 context.topicSettings(),
                 peers,
                 new MetadataBarrier(context.metadata()),
-                ConfigKey.SHARES.createsDeadLetterTopics(context.config().values())
-                        ? new DeadLetterTopicCreation(
-                                context.admin(), KafkaSettings.defaultReplicationFactor(context.config()))
-                        : null,
+                new DeadLetterTopicCreation(context.admin(), KafkaSettings.defaultReplicationFactor(context.config())),
                 ledger.account(Budget.SHARE, ledger.ceiling(Budget.SHARE))));
         context.groups().provide(ShareRequests.class, requests);
         groups.useGroupDefaults(ConfigKey.GROUP_CONFIGS.values(context.config().values()));

@@ -24,6 +24,13 @@ record Broker(String address, String loginAddress, boolean appliesLate, Runnable
             "sasl.enabled.mechanisms", "SCRAM-SHA-256,SCRAM-SHA-512",
             "super.users", "User:admin;User:ANONYMOUS");
 
+    /** Kafka's values for the settings of groups whose defaults differ. */
+    private static final Map<String, String> KAFKA_GROUP_DEFAULTS = Map.of(
+            "offsets.retention.keep.unread", "false",
+            "group.share.auto.offset.reset", "latest",
+            "group.share.isolation.level", "read_uncommitted",
+            "errors.deadletterqueue.default.topic.enable", "false");
+
     /** A busy machine must not fence the node. Some fetches wait for a heartbeat. */
     static EmbeddedCluster startTidemark(Map<String, String> settings) {
         Map<String, String> all = new TreeMap<>(Map.of(
@@ -32,6 +39,7 @@ record Broker(String address, String loginAddress, boolean appliesLate, Runnable
                 "broker.session.timeout.ms", "60000",
                 "broker.stall.timeout.ms", "0",
                 "broker.heartbeat.interval.ms", "100"));
+        all.putAll(KAFKA_GROUP_DEFAULTS);
         all.putAll(SETTINGS);
         all.putAll(settings);
         return EmbeddedCluster.secure(1, all);

@@ -80,9 +80,10 @@ final class GroupConfigApis {
                     default -> DescribeConfigsResponse.ConfigSource.DEFAULT_CONFIG;
                 };
         boolean isOwn = level.getSource() == ConfigSource.CONFIG_SOURCE_GROUP;
-        // Kafka has a broker setting for each config that is without effect here.
+        // Kafka has a broker setting for each config that has bounds, or that is without effect here.
+        boolean namesSetting = key.bounds() != null || level.getSource() == ConfigSource.CONFIG_SOURCE_NODE;
         String ofNode = key.use() == GroupConfigKey.Use.EFFECTIVE
-                ? Objects.requireNonNullElse(key.nodeDefault(), key.name())
+                ? Objects.requireNonNullElse(namesSetting ? key.nodeDefault() : null, key.name())
                 : "group." + key.name();
         return new DescribeConfigsSynonym()
                 .setName(isOwn ? key.name() : ofNode)

@@ -37,6 +37,13 @@ final class NodeSettings {
             "broker.heartbeat.interval.ms", "1000",
             "broker.session.timeout.ms", "9000");
 
+    /** Kafka's values for the settings of groups whose defaults differ. */
+    private static final Map<String, String> KAFKA_GROUP_DEFAULTS = Map.of(
+            "offsets.retention.keep.unread", "false",
+            "group.share.auto.offset.reset", "latest",
+            "group.share.isolation.level", "read_uncommitted",
+            "errors.deadletterqueue.default.topic.enable", "false");
+
     private NodeSettings() {}
 
     /** Leaves out the settings that Tidemark lacks, and reports and leaves out those whose values it refuses. */
@@ -47,6 +54,7 @@ final class NodeSettings {
         wanted.keySet().removeAll(OF_THE_HARNESS);
         while (true) {
             Map<String, String> all = new TreeMap<>(FOR_A_BUSY_MACHINE);
+            all.putAll(KAFKA_GROUP_DEFAULTS);
             all.putAll(wanted);
             all.putAll(placement);
             try {

@@ -59,10 +59,19 @@ final class AclIndex {
 
     /** Whether the ACLs give a user the permission. */
     boolean grants(RequestContext user, Permission permission, String resource) {
+        if (permission == Permission.TOPIC_CREATE && takesForeignLetters(user, resource)) {
+            return false;
+        }
         return grantsDirectly(user, permission, resource)
                 || (permission == Permission.TOPIC_CREATE
                         && grantsDirectly(user, Permission.CLUSTER_CREATE, Authorizer.CLUSTER))
                 || (permission == Permission.CLUSTER_IDEMPOTENT_WRITE && writesAnyTopic(user));
+    }
+
+    /** The creator of a topic for dead letters chooses how long they are kept, so it must be allowed to alter their source. */
+    private boolean takesForeignLetters(RequestContext user, String topic) {
+        String source = TopicCopy.deadLetterSource(topic);
+        return source != null && !grantsDirectly(user, Permission.TOPIC_ALTER, source);
     }
 
     /** Whether the ACLs of the resource itself give a user the permission. */
@@ -123,6 +132,11 @@ final class AclIndex {
         TopicCopy copy = TopicCopy.of(topic);
         if (copy == null) {
             return own;
+        }
+        String source = copy.scratch() ? TopicCopy.deadLetterSource(topic) : null;
+        if (source != null) {
+            // The name fits both a drill's copy of dead letters and the dead letters of a drill's copy.
+            own = Grant.ofCopy(own, mask(topics, caller, source), true);
         }
         int original = searchTopic(caller, copy.original());
         if (copy.shortened()) {

@@ -244,9 +244,43 @@ class AclAuthorizerTest {
                         "payroll.restoring-1a2b3c4d",
                         "payroll.diverged.12",
                         "payroll.diverged.1.replaced-1a2b3c4d",
+                        "payroll.share-dlq",
+                        "payroll.share-dlq.share-dlq",
+                        "payroll.share-dlq.replaced-1a2b3c4d",
+                        "restore-drill.payroll.share-dlq",
                         "restore-drill.payroll",
                         "restore-drill.payroll.diverged.1"))
                 .allMatch(copy -> authorizer.allows(ALICE, Permission.TOPIC_READ, copy) == readable);
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            ALLOW alice CREATE TOPIC *; ALLOW alice READ TOPIC *,       false
+            ALLOW alice CREATE CLUSTER kafka-cluster,                   false
+            ALLOW alice ALL TOPIC jobs.+,                               false
+            ALLOW alice ALL TOPIC *; DENY alice ALL TOPIC jobs,         false
+            ALLOW alice CREATE TOPIC *; ALLOW alice ALTER TOPIC jobs,   true
+            ALLOW alice ALL TOPIC jobs+,                                true
+            """)
+    void onlyAUserWhoMayAlterATopicCreatesItsDeadLetterTopic(String acls, boolean creates) {
+        authorizer.readyAt(0);
+        apply(new SecurityCommands.AlterAcls(parse(acls), List.of()));
+
+        assertThat(authorizer.allows(ALICE, Permission.TOPIC_CREATE, "jobs.share-dlq"))
+                .isEqualTo(creates);
+    }
+
+    @Test
+    void deadLettersKeepTheDenialsOfASourceWithAnyName() {
+        String longest = "p".repeat(239);
+        authorizer.readyAt(0);
+        apply(new SecurityCommands.AlterAcls(
+                parse("ALLOW alice READ TOPIC *; DENY alice READ TOPIC restore-drill.jobs; DENY alice READ TOPIC "
+                        + longest),
+                List.of()));
+
+        assertThat(List.of("restore-drill.jobs.share-dlq", longest + ".share-dlq"))
+                .noneMatch(letters -> authorizer.allows(ALICE, Permission.TOPIC_READ, letters));
     }
 
     @Test

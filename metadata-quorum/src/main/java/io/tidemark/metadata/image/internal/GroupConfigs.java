@@ -24,7 +24,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The configs of groups, with the names, defaults and bounds of Kafka 4.4. */
+/** The configs of groups, with the names and bounds of Kafka 4.4, and its defaults unless they skip or drop records. */
 public final class GroupConfigs {
     /** The groups that set a config, by id. */
     public static final Table<String, GroupConfigRecord> TABLE =
@@ -97,14 +97,14 @@ public final class GroupConfigs {
             100,
             4_000,
             "Maximum number of a partition's records that a share group has in flight.");
-    public static final GroupConfigKey SHARE_AUTO_OFFSET_RESET = plain(
+    public static final GroupConfigKey SHARE_AUTO_OFFSET_RESET = withNodeDefault(
             "share.auto.offset.reset",
-            "latest",
+            "earliest",
             ValueType.of("latest, earliest, or by_duration: and a duration such as PT1H", GroupConfigs::reset),
             "Where a share group starts in a partition that it has not read before.");
-    public static final GroupConfigKey SHARE_ISOLATION_LEVEL = plain(
+    public static final GroupConfigKey SHARE_ISOLATION_LEVEL = withNodeDefault(
             "share.isolation.level",
-            "read_uncommitted",
+            "read_committed",
             ValueType.oneOf("read_uncommitted", "read_committed"),
             "With read_committed, a share group receives no records of open or aborted transactions.");
     public static final GroupConfigKey SHARE_RENEW_ACKNOWLEDGE_ENABLE = plain(
@@ -116,12 +116,14 @@ public final class GroupConfigs {
             "errors.deadletterqueue.topic.name",
             "",
             ValueType.of("a topic name that does not start with __, or empty", GroupConfigs::topic),
-            "The topic that receives a dead letter for each record that a share group rejects or gives up on; empty for none.");
+            "The topic that receives a dead letter for each record that a share group rejects or gives up on. If it is not set,"
+                    + " the letters go to TOPIC.share-dlq; if it is set to the empty string, there are none.");
     public static final GroupConfigKey DEAD_LETTER_COPY_RECORD = plain(
             "errors.deadletterqueue.copy.record.enable",
             "false",
             ValueType.BOOLEAN,
-            "Whether a dead letter has the record's key and value, or only the headers that identify it.");
+            "Whether a dead letter has the record's key and value, or only the headers that identify it. If it is not set,"
+                    + " the letters in TOPIC.share-dlq have them.");
 
     static {
         for (String kind : List.of("consumer", "share", "streams")) {
@@ -179,7 +181,7 @@ public final class GroupConfigs {
     /**
      * A group's configs on one node.
      *
-     * @param nodeSettings the node's explicit settings; with none, Kafka's defaults apply
+     * @param nodeSettings the node's explicit settings; with none, the built-in defaults apply
      */
     public record InForce(GroupConfigRecord stored, Map<String, String> nodeSettings) {
         public String text(GroupConfigKey key) {
@@ -303,6 +305,15 @@ public final class GroupConfigs {
                 Use.EFFECTIVE,
                 kind + rest,
                 new Bounds(kind + ".min" + rest, min, kind + ".max" + rest, max)));
+    }
+
+    private static GroupConfigKey withNodeDefault(String name, String usual, ValueType<?> type, String documentation) {
+        return add(new GroupConfigKey(
+                new Setting<>(name, usual, type, documentation),
+                GroupConfigKey.Type.STRING,
+                Use.EFFECTIVE,
+                "group." + name,
+                null));
     }
 
     private static GroupConfigKey plain(String name, String usual, ValueType<?> type, String documentation) {

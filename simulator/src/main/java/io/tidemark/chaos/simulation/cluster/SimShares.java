@@ -30,13 +30,16 @@ public final class SimShares {
     public static final int LOCK_MS = 1_200;
     public static final int DELIVERY_LIMIT = 3;
 
+    /** With a start that skips records, a leader must make sure that it has the group's current config. */
+    private static final Map<String, String> STARTS_AT_LATEST = Map.of("group.share.auto.offset.reset", "latest");
+
     private SimShares() {}
 
     static ShareRequests start(SimBroker broker, GroupHost groups, TransactionPeers peers) {
         Prng prng = broker.machine().prng();
         SimRequests requests = broker.requests();
         ShareRequests shares = new ShareRequests(new ShareParts(
-                new ShareNodeSettings(100, 100, "dlq.", SimShares::settingsOf),
+                new ShareNodeSettings(100, 100, "dlq.", false, false, SimShares::settingsOf),
                 broker.node(),
                 new CoordinatorThread(
                         new SimThread(broker, () -> prng.between(20, 300)),
@@ -48,7 +51,7 @@ public final class SimShares {
                 requests.topics(),
                 peers,
                 new MetadataBarrier(broker.metadata()),
-                null,
+                (author, name, configs) -> "is created by the run",
                 new Account(1 << 20)));
         shares.start();
         return shares;
@@ -59,7 +62,8 @@ public final class SimShares {
         return new ShareSettings(
                 groupId.equals(LONE)
                         ? ShareSettings.Start.EARLIEST
-                        : ShareNodeSettings.inForce(image, groupId, Map.of()).start(),
+                        : ShareNodeSettings.inForce(image, groupId, STARTS_AT_LATEST, false)
+                                .start(),
                 isCareful,
                 LOCK_MS,
                 DELIVERY_LIMIT,

@@ -7,7 +7,6 @@ import io.tidemark.metadata.image.internal.GroupConfigs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 
 /** The node's defaults and bounds for the configs of groups, with Kafka's names. */
@@ -16,14 +15,16 @@ public final class GroupConfigKeys {
 
     GroupConfigKeys(Settings all) {
         for (GroupConfigKey key : GroupConfigs.keys()) {
-            GroupConfigKey.Bounds bounds = key.bounds();
-            if (bounds != null) {
+            if (key.nodeDefault() != null) {
                 define(
                         all,
-                        Objects.requireNonNull(key.nodeDefault()),
+                        key.nodeDefault(),
                         key.defaultOn(Map.of()),
                         key,
                         key.setting().documentation() + " A group can override it.");
+            }
+            GroupConfigKey.Bounds bounds = key.bounds();
+            if (bounds != null) {
                 define(
                         all,
                         bounds.minName(),

@@ -2,6 +2,7 @@
 package io.tidemark.engine.group.internal.share;
 
 import io.tidemark.v1.DeadLetterAuthor;
+import io.tidemark.wire.ReservedNames;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,10 +23,6 @@ public record ShareSettings(
         int heartbeatIntervalMs,
         @Nullable DeadLetterTopic deadLetters) {
 
-    /** Kafka's defaults. */
-    public static final ShareSettings DEFAULTS =
-            new ShareSettings(Start.LATEST, false, 30_000, 5, 2_000, true, 5_000, null);
-
     /** The first record that is at most so old. */
     public record Start(long ageMs) {
         public static final Start EARLIEST = new Start(Long.MAX_VALUE);
@@ -35,10 +32,26 @@ public record ShareSettings(
     /**
      * Where a group's dead letters go.
      *
+     * @param name empty for the default, which is one topic for each topic that the group reads
      * @param copiesRecords whether a dead letter has the record's key and value
      * @param authors the users whose rights the writes need, and the last one's quota; empty for the cluster's own
      * @param isMirrored whether a link has copied the configs, perhaps without the topic
      */
     public record DeadLetterTopic(
-            String name, boolean copiesRecords, List<DeadLetterAuthor> authors, boolean isMirrored) {}
+            String name, boolean copiesRecords, List<DeadLetterAuthor> authors, boolean isMirrored) {
+
+        /** The brokers write these letters with their own rights, because only the source's readers can read them. */
+        public static DeadLetterTopic byDefault(boolean copiesRecords) {
+            return new DeadLetterTopic("", copiesRecords, List.of(), false);
+        }
+
+        public boolean isDefault() {
+            return name.isEmpty();
+        }
+
+        /** The topic for the letters of a source topic. */
+        public String nameFor(String source) {
+            return isDefault() ? source + ReservedNames.DEAD_LETTER_SUFFIX : name;
+        }
+    }
 }

@@ -18,14 +18,19 @@ final class DeadLetterBatch {
     private final ShareId id;
     private final String sourceTopic;
     private final int maxBytes;
+    private final boolean keepsAll;
     private final List<Record> records = new ArrayList<>();
     private int bytes = MARGIN_BYTES;
 
     /** A record that awaits its dead letter. */
     record Letter(long offset, boolean isRejected, int deliveryCount) {}
 
-    /** {@code maxBytes} is the dead-letter topic's limit for a batch. */
-    DeadLetterBatch(ShareId id, String sourceTopic, int maxBytes) {
+    /**
+     * @param maxBytes the dead-letter topic's limit for a batch
+     * @param keepsAll whether a copy has the record's own headers, and is written whatever its size; Kafka's has and is not
+     */
+    DeadLetterBatch(ShareId id, String sourceTopic, int maxBytes, boolean keepsAll) {
+        this.keepsAll = keepsAll;
         this.id = id;
         this.sourceTopic = sourceTopic;
         this.maxBytes = maxBytes;
@@ -36,7 +41,7 @@ final class DeadLetterBatch {
     }
 
     /**
-     * Adds a letter unless the batch is full. A copy that the topic would refuse for its size is left out.
+     * Adds a letter unless the batch is full.
      *
      * @param source the record to copy; null for the headers alone
      */
@@ -59,9 +64,10 @@ final class DeadLetterBatch {
                         .clearOffset()
                         .clearTimestampMs()
                         .clearHeaders()
+                        .addAllHeaders(keepsAll ? source.getHeadersList() : List.of())
                         .mergeFrom(headers)
                         .build();
-        if (record.getSerializedSize() + 2 * MARGIN_BYTES > maxBytes) {
+        if (!keepsAll && record.getSerializedSize() + 2 * MARGIN_BYTES > maxBytes) {
             record = headers;
         }
         bytes += record.getSerializedSize() + MARGIN_BYTES;

@@ -22,6 +22,10 @@ import org.jspecify.annotations.Nullable;
 record DeadLetterObstacles(ShareParts parts, boolean audits) {
     static final String ENABLE = "errors.deadletterqueue.group.enable";
 
+    private static final int TOPIC_NAME_MAX_CHARS = 249;
+    private static final String NOT_WRITABLE =
+            " is read-only, a mirror or being restored; make it writable, or choose another topic";
+
     /** The cause and its remedy; null if there is none. {@code sources} are the topics that the group reads. */
     @Nullable
     String find(DeadLetterTopic config, Collection<String> sources) {
@@ -44,9 +48,25 @@ record DeadLetterObstacles(ShareParts parts, boolean audits) {
         } else if (target != null) {
             return unsuitable(config, name, target);
         }
-        return parts.creation() == null
+        return !parts.settings().createsNamedTopics()
                 ? name + " does not exist; create it with " + ENABLE + "=true"
                 : denial(config, Permission.TOPIC_CREATE, config.name());
+    }
+
+    /** As {@link #find}, for the default topic of a source. It needs no config of its own, since its name reserves it. */
+    @Nullable
+    String findInDefault(String topic) {
+        String name = "topic \"" + topic + "\"";
+        TopicImage target = parts.image().topic(topic);
+        if (topic.length() > TOPIC_NAME_MAX_CHARS) {
+            return name + " would have more than " + TOPIC_NAME_MAX_CHARS + " characters; set "
+                    + GroupConfigs.DEAD_LETTER_TOPIC.name() + " with 'tidemark group alter'";
+        } else if (target != null && parts.topics().compaction(target) != null) {
+            return name + " is compacted, and so would lose letters; set cleanup.policy=delete on it";
+        } else if (target != null && target.state() != TopicState.TOPIC_STATE_WRITABLE) {
+            return name + NOT_WRITABLE;
+        }
+        return null;
     }
 
     private @Nullable String unsuitable(DeadLetterTopic config, String name, TopicImage target) {
@@ -57,7 +77,7 @@ record DeadLetterObstacles(ShareParts parts, boolean audits) {
         } else if (!config.copiesRecords() && parts.topics().compaction(target) != null) {
             return name + " is compacted, and so refuses letters without a key; set cleanup.policy=delete on it";
         } else if (target.state() != TopicState.TOPIC_STATE_WRITABLE && !isStandby) {
-            return name + " is read-only, a mirror or being restored; make it writable, or choose another topic";
+            return name + NOT_WRITABLE;
         }
         return null;
     }

@@ -13,6 +13,7 @@ import io.tidemark.metadata.image.PartitionImage;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.GroupConfigs;
+import io.tidemark.security.FairShare;
 import io.tidemark.v1.DeadLetterProblem;
 import io.tidemark.v1.GroupConfigRecord;
 import io.tidemark.v1.ShareState;
@@ -42,7 +43,7 @@ final class DeadLetterSurvey {
     private long dueMs;
     private int nextResumed;
 
-    private record Waiting(GroupConfigRecord row, PartitionKey key, int leader) {}
+    private record Waiting(String groupId, String user, PartitionKey key, int leader) {}
 
     DeadLetterSurvey(ShareParts parts, PeerCalls peers) {
         this.parts = parts;
@@ -82,7 +83,9 @@ final class DeadLetterSurvey {
             String groupId, SortedSet<String> sources, Predicate<String> showsSource) {
         DeadLetterTopic config = parts.settingsOf(groupId).deadLetters();
         sources.removeIf(showsSource.negate());
-        String obstacle = config == null ? null : new DeadLetterObstacles(parts, false).find(config, sources);
+        String obstacle = config == null || config.isDefault()
+                ? null
+                : new DeadLetterObstacles(parts, false).find(config, sources);
         return config == null || obstacle == null
                 ? null
                 : DeadLetterProblem.newBuilder()
@@ -116,7 +119,7 @@ final class DeadLetterSurvey {
     void tick(long nowMs) {
         if (nowMs >= dueMs) {
             dueMs = nowMs + INTERVAL_MS;
-            if (configured().findAny().isPresent()) {
+            if (parts.settings().hasDefaultTopics() || configured().findAny().isPresent()) {
                 var unused = parts.groups().committed().thenAccept(coordinated -> parts.thread()
                         .execute(() -> resume(coordinated)));
             }
@@ -126,19 +129,21 @@ final class DeadLetterSurvey {
     private void resume(List<Groups> coordinated) {
         ClusterImage image = parts.image();
         List<Waiting> waiting = new ArrayList<>();
-        configured().forEach(row -> find(coordinated, row.getGroupId())
-                .forEach(group -> group.offsets().forEach((key, offset) -> {
-                    PartitionImage partition = image.partition(key);
-                    if (hasDeadLetters(offset.share()) && partition != null && isActive(image, key)) {
-                        waiting.add(new Waiting(row, key, partition.leader()));
-                    }
-                })));
+        coordinated.forEach(
+                groups -> groups.byId().values().stream().filter(Group::isShare).forEach(group -> group.offsets()
+                        .forEach((key, offset) -> {
+                            PartitionImage partition = image.partition(key);
+                            if (hasDeadLetters(offset.share()) && partition != null && isActive(image, key)) {
+                                String user = groups.users().getOrDefault(group.groupId(), FairShare.EXEMPT);
+                                waiting.add(new Waiting(group.groupId(), user, key, partition.leader()));
+                            }
+                        })));
         for (int sent = 0; sent < Math.min(waiting.size(), RESUMED_MAX); sent++) {
             nextResumed = (nextResumed + 1) % waiting.size();
             Waiting next = waiting.get(nextResumed);
             ShareStateCall.Builder call = ShareStateCall.newBuilder()
-                    .setGroupId(next.row().getGroupId())
-                    .setUser(next.row().getUser())
+                    .setGroupId(next.groupId())
+                    .setUser(next.user())
                     .setTopicId(WireIds.toWire(next.key().topicId()))
                     .setPartition(next.key().partition());
             peers.send(

@@ -13,7 +13,9 @@ import io.tidemark.engine.request.RequestContext;
 import io.tidemark.engine.request.WireIds;
 import io.tidemark.engine.request.internal.share.DeadLetterBatch.Letter;
 import io.tidemark.engine.transaction.Results;
+import io.tidemark.metadata.control.TopicConfigs;
 import io.tidemark.metadata.image.TopicImage;
+import io.tidemark.security.FairShare;
 import io.tidemark.v1.Acks;
 import io.tidemark.v1.DeadLetterAuthor;
 import io.tidemark.v1.ErrorCode;
@@ -48,6 +50,10 @@ final class DeadLetters {
     private static final Map<String, String> CREATED_CONFIGS =
             Map.of(DeadLetterObstacles.ENABLE, "true", "cleanup.policy", "delete");
 
+    /** Leaves room for the headers of a letter, and for a record that was compressed in its source. */
+    private static final Map<String, String> DEFAULT_CONFIGS =
+            Map.of("cleanup.policy", "delete", "max.message.bytes", String.valueOf(TopicConfigs.batchLimitBytes(0)));
+
     private static final int LETTERS_MAX = 256;
     private static final int LETTER_BYTES = 1_536;
     private static final int READ_BYTES = 256 << 10;
@@ -59,12 +65,13 @@ final class DeadLetters {
     private final PeerCalls peers;
     private final FetchRequests reads;
     private final ShareId id;
+    private final String user;
     private final Attempts attempts;
     private final MemoryPool.Lease lease;
     private FetchRequests.Fetch read = () -> {};
     private String problem = "";
 
-    /** Whose produce quota the current batch uses, and who creates its topic; null for the cluster itself. */
+    /** Whose produce quota the current batch uses, and who creates a topic that the group names; null for the cluster itself. */
     private @Nullable RequestContext payer;
 
     /** Letters below this offset are written one at a time, because the topic has refused one of them. */
@@ -76,7 +83,9 @@ final class DeadLetters {
     /** Whether the log has deleted the records that the current batch should copy. */
     private boolean lacksCopies;
 
-    DeadLetters(ShareParts parts, PeerCalls peers, FetchRequests reads, ShareId id, Runnable onProgress) {
+    /** {@code user} pays for the letters in a default topic. */
+    DeadLetters(ShareParts parts, PeerCalls peers, FetchRequests reads, ShareId id, String user, Runnable onProgress) {
+        this.user = user;
         this.parts = parts;
         this.peers = peers;
         this.reads = reads;
@@ -114,10 +123,9 @@ final class DeadLetters {
             finish(partition, letters, ShareTotals.Kind.DEAD_LETTER_DROPPED);
             return;
         }
-        List<DeadLetterAuthor> authors = config.authors();
-        payer = authors.isEmpty() ? null : DeadLetterObstacles.contextOf(authors.get(authors.size() - 1));
+        payer = payerOf(config);
         TopicImage source = parts.image().topics().get(id.key().topicId());
-        TopicImage target = parts.image().topic(config.name());
+        TopicImage target = source == null ? null : parts.image().topic(config.nameFor(source.name()));
         String obstacle = source == null ? null : obstacle(config, source, target);
         if (obstacle != null) {
             report("dead letters are waiting: " + obstacle);
@@ -127,13 +135,22 @@ final class DeadLetters {
             problem = "dead letters are waiting for the produce quota of " + payer.principal();
         } else if (source != null && target != null && lease.tryHold((long) LETTER_BYTES * letters.size())) {
             DeadLetterBatch batch =
-                    new DeadLetterBatch(id, source.name(), parts.topics().maxMessageBytes(target));
+                    new DeadLetterBatch(id, source.name(), parts.topics().maxMessageBytes(target), config.isDefault());
             if (config.copiesRecords()) {
                 copy(partition, letters, batch, target);
             } else {
                 write(partition, fill(batch, letters, Map.of()), batch, target);
             }
         }
+    }
+
+    private @Nullable RequestContext payerOf(DeadLetterTopic config) {
+        if (config.isDefault() && !user.equals(FairShare.EXEMPT)) {
+            return DeadLetterObstacles.contextOf(
+                    DeadLetterAuthor.newBuilder().setUser(user).build());
+        }
+        List<DeadLetterAuthor> authors = config.authors();
+        return authors.isEmpty() ? null : DeadLetterObstacles.contextOf(authors.get(authors.size() - 1));
     }
 
     private List<Letter> due(SharePartition partition, List<ShareRange> committed) {
@@ -151,13 +168,16 @@ final class DeadLetters {
     }
 
     private @Nullable String obstacle(DeadLetterTopic config, TopicImage source, @Nullable TopicImage target) {
-        String obstacle = new DeadLetterObstacles(parts, true).find(config, List.of(source.name()));
-        ShareParts.TopicCreation creation = parts.creation();
-        if (obstacle == null && target == null && creation != null) {
-            RequestContext creator = payer == null ? RequestContext.LOCAL : payer;
-            return "topic \"" + config.name() + "\" " + creation.request(creator, config.name(), CREATED_CONFIGS);
+        DeadLetterObstacles obstacles = new DeadLetterObstacles(parts, true);
+        String name = config.nameFor(source.name());
+        String obstacle =
+                config.isDefault() ? obstacles.findInDefault(name) : obstacles.find(config, List.of(source.name()));
+        if (obstacle != null || target != null) {
+            return obstacle;
         }
-        return obstacle;
+        RequestContext creator = payer == null || config.isDefault() ? RequestContext.LOCAL : payer;
+        return "topic \"" + name + "\" "
+                + parts.creation().request(creator, name, config.isDefault() ? DEFAULT_CONFIGS : CREATED_CONFIGS);
     }
 
     /** A record that is gone or corrupt gets a letter without a copy. */

@@ -83,7 +83,7 @@ final class HostedShare {
         int leaderEpoch = topic.partitions().get(id.key().partition()).leaderEpoch();
         this.keeper = new StateKeeper(parts, peers, id, user, leaderEpoch, this::onStored);
         this.log = new LogWatch(parts, reads, id.key(), this::wakeReaders);
-        this.deadLetters = new DeadLetters(parts, peers, reads, id, this::onChanged);
+        this.deadLetters = new DeadLetters(parts, peers, reads, id, user, this::onChanged);
         this.usedMs = parts.nowMs();
     }
 

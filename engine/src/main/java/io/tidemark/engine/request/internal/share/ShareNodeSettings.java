@@ -3,26 +3,32 @@ package io.tidemark.engine.request.internal.share;
 
 import io.tidemark.engine.group.internal.share.ShareSettings;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.internal.GroupConfigs;
 import java.util.Map;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node's settings for all share groups.
  *
  * @param deadLetterPrefix what the name of a dead-letter topic must start with
+ * @param createsNamedTopics whether a missing dead-letter topic that a group names is created
+ * @param hasDefaultTopics whether groups that name no dead-letter topic have the default ones
  * @param groups the configs in force for a group id
  */
 public record ShareNodeSettings(
         int maxMembers,
         int maxSessions,
         String deadLetterPrefix,
+        boolean createsNamedTopics,
+        boolean hasDefaultTopics,
         BiFunction<ClusterImage, String, ShareSettings> groups) {
 
     /** Reads a group's configs from the metadata. {@code defaults} are the node's explicit settings. */
-    public static ShareSettings inForce(ClusterImage image, String groupId, Map<String, String> defaults) {
+    public static ShareSettings inForce(
+            ClusterImage image, String groupId, Map<String, String> defaults, boolean hasDefaultTopics) {
         GroupConfigs.InForce configs = GroupConfigs.inForce(image, groupId, defaults);
-        String deadLetterTopic = configs.text(GroupConfigs.DEAD_LETTER_TOPIC);
         return new ShareSettings(
                 start(configs.text(GroupConfigs.SHARE_AUTO_OFFSET_RESET)),
                 configs.text(GroupConfigs.SHARE_ISOLATION_LEVEL).equals("read_committed"),
@@ -32,13 +38,28 @@ public record ShareNodeSettings(
                 configs.flag(GroupConfigs.SHARE_RENEW_ACKNOWLEDGE_ENABLE),
                 configs.heartbeatIntervalMs(
                         GroupConfigs.SHARE_HEARTBEAT_INTERVAL_MS, GroupConfigs.SHARE_SESSION_TIMEOUT_MS),
-                deadLetterTopic.isEmpty()
-                        ? null
-                        : new ShareSettings.DeadLetterTopic(
-                                deadLetterTopic,
-                                configs.flag(GroupConfigs.DEAD_LETTER_COPY_RECORD),
-                                GroupConfigs.authorsOf(image, configs.stored()),
-                                !configs.stored().getMirror().isEmpty()));
+                deadLetters(image, configs, hasDefaultTopics));
+    }
+
+    private static ShareSettings.@Nullable DeadLetterTopic deadLetters(
+            ClusterImage image, GroupConfigs.InForce configs, boolean hasDefaultTopics) {
+        String name = configs.text(GroupConfigs.DEAD_LETTER_TOPIC);
+        boolean copies = configs.flag(GroupConfigs.DEAD_LETTER_COPY_RECORD);
+        if (!name.isEmpty()) {
+            return new ShareSettings.DeadLetterTopic(
+                    name,
+                    copies,
+                    GroupConfigs.authorsOf(image, configs.stored()),
+                    !configs.stored().getMirror().isEmpty());
+        }
+        // An older node would serve the letters to users who cannot read their source.
+        boolean isDefault = hasDefaultTopics
+                && image.featureLevel() >= FeatureLevel.SAFE_DEFAULTS
+                && !configs.stored().containsConfigs(GroupConfigs.DEAD_LETTER_TOPIC.name());
+        return isDefault
+                ? ShareSettings.DeadLetterTopic.byDefault(
+                        copies || !configs.stored().containsConfigs(GroupConfigs.DEAD_LETTER_COPY_RECORD.name()))
+                : null;
     }
 
     private static ShareSettings.Start start(String reset) {

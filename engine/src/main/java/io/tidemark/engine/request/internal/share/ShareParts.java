@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param peers carries calls to the {@link ShareRequests#serve} of other brokers
  * @param barrier finds out how far the metadata has to reach to be current
- * @param creation null unless missing dead-letter topics are created
  * @param memory the account of {@code Budget.SHARE}
  */
 public record ShareParts(
@@ -41,7 +40,7 @@ public record ShareParts(
         TopicSettings topics,
         TransactionPeers peers,
         MetadataBarrier barrier,
-        @Nullable TopicCreation creation,
+        TopicCreation creation,
         Account memory) {
 
     private static final String LIMIT = "memory for share groups";
