@@ -43,7 +43,7 @@ public enum FindingCode {
     TOPIC_SINGLE_RACK(Severity.WARNING),
     /** A topic allows unclean leader elections. */
     TOPIC_UNCLEAN_ELECTION_ENABLED(Severity.WARNING),
-    /** A producer wrote with acks=0 or acks=1 in the last hour. */
+    /** A producer wrote with acks=0, or with acks=1 to an unflushed topic, in the last hour. */
     TOPIC_WRITTEN_WITHOUT_ACKS_ALL(Severity.WARNING),
     /** Which failures a topic tolerates. */
     TOPIC_FAULT_TOLERANCE(Severity.INFO),

@@ -35,11 +35,16 @@ final class AutomaticUpgrade {
         }
         VoterFeatures.Supported supported = poll == null ? null : poll.join();
         poll = voters.ask(members, POLL_MS);
-        return supported != null
+        boolean isDue = supported != null
                 && timer.isDue(
                         supported.withBrokers(image),
                         supported.problem(FeatureLevel.LATEST) == null
                                 && members.stream().allMatch(voter -> supported.levels().containsKey(voter.nodeId())),
                         nowMs);
+        if (isDue) {
+            // A refusal is logged once in each delay, and not at every poll.
+            timer.reset();
+        }
+        return isDue;
     }
 }
