@@ -51,7 +51,7 @@ class ConfigSourceTest {
                             "segment.bytes=4294967296 NODE",
                             "max.message.bytes=2000000 NODE",
                             "min.insync.replicas=1 NODE",
-                            "durability=replicated DEFAULT");
+                            "durability=flushed DEFAULT");
 
             assertThat(admin.createTopic(CreateTopicRequest.newBuilder()
                                     .setName("t")

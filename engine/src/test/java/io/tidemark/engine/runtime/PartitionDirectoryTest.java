@@ -312,7 +312,7 @@ class PartitionDirectoryTest {
         PartitionImage[] partitions = new PartitionImage[200];
         Arrays.fill(partitions, TestCluster.partition(1, 0, 0, List.of(1)));
         follow(TestCluster.image(
-                5, TestCluster.topic(partitions).withConfigs(new TreeMap<>(Map.of("retention.ms", "1")))));
+                5, TestCluster.topic(partitions).withConfigs(new TreeMap<>(Map.of("retention.ms", "1", "durability", "replicated")))));
         PartitionShard shard = directory.shardFor(KEY);
         for (PartitionHost host : shard.hosts()) {
             produce(host.key(), 1);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.runtime;
+import java.util.Map;
 
 import io.tidemark.metadata.image.BrokerImage;
 import io.tidemark.metadata.image.ClusterImage;
@@ -102,13 +103,12 @@ public final class TestCluster {
     }
 
     static TopicImage flushedTopic(PartitionImage... partitions) {
-        TreeMap<String, String> configs = new TreeMap<>();
-        configs.put("durability", "flushed");
-        return new TopicImage(TOPIC_ID, "orders", List.of(partitions), configs);
+        return new TopicImage(TOPIC_ID, "orders", List.of(partitions), new TreeMap<>());
     }
 
+    /** An unflushed topic, whose writes complete without a flusher thread. */
     public static TopicImage topic(PartitionImage... partitions) {
-        return new TopicImage(TOPIC_ID, "orders", List.of(partitions), new TreeMap<>());
+        return flushedTopic(partitions).withConfigs(new TreeMap<>(Map.of("durability", "replicated")));
     }
 
     public static ClusterImage image(long index, TopicImage... topics) {

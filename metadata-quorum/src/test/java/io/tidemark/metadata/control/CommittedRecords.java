@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.metadata.control;
+import java.util.UUID;
+import java.util.HashSet;
+import java.util.Set;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,8 +27,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class CommittedRecords {
     private final Map<PartitionKey, SortedSet<Integer>> holders = new TreeMap<>();
+    /** The topics that have committed records without an fsync, which a power failure can take. */
+    private final Set<UUID> everUnflushed = new HashSet<>();
 
     void onStep(ClusterImage before, ClusterCommand command, boolean done, ClusterImage after) {
+        after.topics().keySet().stream()
+                .filter(id -> TopicConfigs.of(after, id).durability() != Durability.FLUSHED)
+                .forEach(everUnflushed::add);
         if (done && command instanceof RegisterBroker registration) {
             lose(before, registration);
         }
@@ -65,7 +73,7 @@ final class CommittedRecords {
             return;
         }
         holders.forEach((key, held) -> {
-            if (registration.lossy() || registration.uncleanPartitions().contains(key)) {
+            if ((registration.lossy() && everUnflushed.contains(key.topicId())) || registration.uncleanPartitions().contains(key)) {
                 held.remove(registration.brokerId());
             }
         });

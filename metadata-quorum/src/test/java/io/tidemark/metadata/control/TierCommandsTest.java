@@ -259,7 +259,7 @@ class TierCommandsTest {
                 ForgetTiers.newBuilder().addTopicIds(Uuids.toBytes(TOPIC)).build());
 
         cluster.ok(forget);
-        cluster.ok(new ClusterCommand.DeleteTopic(TOPIC));
+        cluster.ok(new ClusterCommand.DeleteTopic(TOPIC, 0L));
         assertThat(cluster.image.rows(Tiers.TABLE)).hasSize(1);
 
         cluster.ok(forget);

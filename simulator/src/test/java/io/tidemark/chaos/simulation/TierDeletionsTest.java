@@ -54,7 +54,7 @@ class TierDeletionsTest {
         cluster.await("there is a head", () -> orders.objects().stream().anyMatch(key -> key.endsWith("/head")));
         cluster.store.deny(key -> key.endsWith("/head"));
 
-        cluster.submit(new ClusterCommand.DeleteTopic(orders.key.topicId()));
+        cluster.submit(new ClusterCommand.DeleteTopic(orders.key.topicId(), 0L));
 
         cluster.await("only the head is left", () -> orders.objects().size() == 1);
         assertThat(failures()).extracting(TierDeletionFailure::getTopic).containsExactly("");
@@ -69,7 +69,7 @@ class TierDeletionsTest {
         cluster.store.put(Heartbeat.sharedKey(Tiers.id(cluster.image())), new byte[1]);
         cluster.await("the objects are shared", () -> Tiers.isShared(Tiers.identity(cluster.image())));
 
-        cluster.submit(new ClusterCommand.DeleteTopic(orders.key.topicId()));
+        cluster.submit(new ClusterCommand.DeleteTopic(orders.key.topicId(), 0L));
 
         cluster.await("the report", () -> !failures().isEmpty());
         assertThat(failures().get(0).getReason()).contains("/shared");

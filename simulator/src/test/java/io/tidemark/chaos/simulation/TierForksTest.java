@@ -40,7 +40,7 @@ class TierForksTest {
         List<String> objects = kept.objects();
         startCopy(true);
 
-        copy.submit(new ClusterCommand.DeleteTopic(copied.key.topicId()));
+        copy.submit(new ClusterCommand.DeleteTopic(copied.key.topicId(), 0L));
         copy.pass(SWEEPS_MS);
 
         assertThat(kept.objects()).containsAll(objects);
@@ -75,7 +75,7 @@ class TierForksTest {
         original.store.setFailureChance(1);
         copy.store.setFailureChance(1);
         startCopy(true);
-        copy.submit(new ClusterCommand.DeleteTopic(copied.key.topicId()));
+        copy.submit(new ClusterCommand.DeleteTopic(copied.key.topicId(), 0L));
         copy.pass(SWEEPS_MS);
 
         copy.store.setFailureChance(0);
@@ -156,7 +156,7 @@ class TierForksTest {
         List<String> objects = kept.objects();
         startCopy(true);
 
-        copy.submit(new ClusterCommand.DeleteTopic(copied.key.topicId()));
+        copy.submit(new ClusterCommand.DeleteTopic(copied.key.topicId(), 0L));
         copy.pass(SWEEPS_MS);
 
         assertThat(kept.objects()).containsAll(objects);

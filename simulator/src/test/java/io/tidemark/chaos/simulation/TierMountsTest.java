@@ -38,7 +38,7 @@ class TierMountsTest {
                 .build();
         assertThat(cluster.submit(new TierCommands.Adopt(adoption)).message()).isEmpty();
 
-        cluster.submit(new ClusterCommand.DeleteTopic(mount.key.topicId()));
+        cluster.submit(new ClusterCommand.DeleteTopic(mount.key.topicId(), 0L));
 
         cluster.await("the row is gone", () -> cluster.image().rows(Tiers.TABLE).isEmpty());
     }

@@ -87,7 +87,7 @@ class TierOldDisksTest {
     @Test
     void aDeletionOnTheOldDisksPurgesNoLaterUpload() {
         List<String> objects = loseAt(60);
-        old.submit(new ClusterCommand.DeleteTopic(orders.key.topicId()));
+        old.submit(new ClusterCommand.DeleteTopic(orders.key.topicId(), 0L));
         old.store.share(lost.store);
 
         confirmThatNoCopyRuns();
@@ -128,7 +128,7 @@ class TierOldDisksTest {
         if (end.equals("off")) {
             setTiering(false);
         } else if (end.equals("deleted")) {
-            old.submit(new ClusterCommand.DeleteTopic(orders.key.topicId()));
+            old.submit(new ClusterCommand.DeleteTopic(orders.key.topicId(), 0L));
         }
         old.store.setFailureChance(0);
         confirmThatNoCopyRuns();

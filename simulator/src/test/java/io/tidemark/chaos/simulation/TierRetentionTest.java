@@ -122,7 +122,7 @@ class TierRetentionTest {
         cluster.stage.machines().get(0).crash(false, 8_000);
         cluster.await("the broker is fenced", () -> old.metadata().leader() > 0);
 
-        cluster.submit(new ClusterCommand.DeleteTopic(old.key.topicId()));
+        cluster.submit(new ClusterCommand.DeleteTopic(old.key.topicId(), 0L));
         Partition orders = cluster.tiered("orders", EAGER);
         orders.tierUntil(30);
 

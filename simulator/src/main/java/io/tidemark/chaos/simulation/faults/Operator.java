@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.chaos.simulation.faults;
+import io.tidemark.metadata.control.TopicConfigs;
 
 import io.tidemark.chaos.simulation.cluster.Machine;
 import io.tidemark.chaos.simulation.cluster.Prng;
@@ -60,7 +61,9 @@ public final class Operator {
             case LEAD -> lead(topic, fault);
             case MAINTENANCE -> new Maintenance(stage, this::submit).run(fault, topic, target());
             default -> {
-                submit(new DeleteTopic(topic.topicId()));
+                boolean hasGrace = TopicConfigs.of(stage.quorum().image(), topic.topicId()).isSet(TopicConfigs.DELETE_GRACE_MS);
+                // The default would outlast the run, so that no log would be deleted.
+                submit(new DeleteTopic(topic.topicId(), hasGrace ? null : 0L));
                 stage.world().after(fault.forMs() * 1000, null, World.FAULT, () -> createTopic(fault.a()));
             }
         }
@@ -184,8 +187,8 @@ public final class Operator {
         SimulationConfig config = stage.config();
         SortedMap<String, String> configs = new TreeMap<>();
         configs.put("min.insync.replicas", Integer.toString(config.minIsr()));
-        if (config.flushed() && number == config.topics() - 1) {
-            configs.put("durability", "flushed");
+        if (!config.flushed() || number != config.topics() - 1) {
+            configs.put("durability", "replicated");
         }
         if (config.unclean() && number == 0) {
             configs.put("unclean.leader.election.enable", "true");

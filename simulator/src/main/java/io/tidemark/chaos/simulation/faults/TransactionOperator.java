@@ -54,12 +54,13 @@ public final class TransactionOperator {
             configs.put("segment.ms", prng.pick(List.of("300", "2000")));
             configs.put("delete.retention.ms", prng.pick(List.of("0", "2000")));
         }
+        configs.put("durability", "replicated");
         if (prng.chance(0.06) && !stage.quorum().spansSites()) {
             lossy.add(name);
             configs.put("min.insync.replicas", "1");
             configs.put("unclean.leader.election.enable", "true");
         } else if (prng.chance(0.3)) {
-            configs.put("durability", "flushed");
+            configs.remove("durability");
         }
         return new CreateTopic(name, prng.uuid(), partitions, stage.replicationFactor(), configs, List.of());
     }
