@@ -13,6 +13,8 @@ services:
       TIDEMARK_LISTENERS: INSIDE://0.0.0.0:19092,OUTSIDE://0.0.0.0:9092
       TIDEMARK_ADVERTISED_LISTENERS: INSIDE://tidemark:19092,OUTSIDE://localhost:9092
       TIDEMARK_INTER_BROKER_LISTENER_NAME: INSIDE
+      # No TLS or logins, so the port is published on loopback only.
+      TIDEMARK_INSECURE: "true"
       TIDEMARK_AUTO_CREATE_TOPICS_ENABLE: "true"
       TIDEMARK_JVM_OPTIONS: ${TIDEMARK_JVM_OPTIONS:-}
     ports: ["127.0.0.1:9092:9092"]

@@ -64,8 +64,10 @@ podSecurityContext:
 
 # Encrypts every port, requires a login and enforces ACLs, with the super user "admin".
 tls:
-  enabled: false
-  # If false, create the Secrets RELEASE-node-ID and RELEASE-admin yourself.
+  # Unset: a new release gets TLS with certificates that the chart issues, and an installed one keeps its mode.
+  # true:  you provide the certificates, with cert-manager or as the Secrets RELEASE-node-ID and RELEASE-admin.
+  # false: anyone who reaches a pod has full access.
+  enabled: null
   certManager: false
 
 # A listener for clients outside Kubernetes, with one Service per pod.

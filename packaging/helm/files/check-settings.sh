@@ -8,7 +8,7 @@ set -euo pipefail
 if [ "$2" = true ] && [ -f "$INSTALLED/node.properties" ]; then
     both=$(cat "$INSTALLED/node.properties" - <<< "$1")
     if [ "$(grep -c '^ssl\.ca\.location=' <<< "$both")" = 1 ] && ! grep -q '^ssl\.node\.mode=accept' <<< "$both"; then
-        echo "changing tls.enabled in one step would split the cluster;" \
+        echo "changing tls.enabled in one step would split the cluster; if the release has no TLS, set tls.enabled=false, or" \
             "follow docs/operations/securing-a-cluster.md, with its settings under settings" >&2
         exit 1
     fi

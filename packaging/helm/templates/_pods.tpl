@@ -28,7 +28,7 @@ ssl.key.location=/etc/tidemark/client/admin.key
 {{- define "tidemark.toolMetadata" -}}
 {{- $values := (first .).Values -}}
 {{- $own := dict -}}
-{{- if $values.tls.enabled -}}
+{{- if include "tidemark.tls" (first .) -}}
   {{- $_ := set $own "tidemark/client" (include "tidemark.clientProperties" .) -}}
 {{- end -}}
 labels: {{ include "tidemark.labels" . | fromYaml | toJson }}
@@ -39,7 +39,7 @@ annotations: {{ merge $own (default dict $values.toolPodAnnotations) | toJson }}
 {{- define "tidemark.tool" -}}
 {{- $values := (first .).Values -}}
 {{- $env := last . -}}
-{{- if $values.tls.enabled -}}
+{{- if include "tidemark.tls" (first .) -}}
   {{- $env = append $env (dict "name" "TIDEMARK_CLIENT_CONFIG" "value" "/etc/tidemark/client/client.properties") -}}
 {{- end -}}
 {{ include "tidemark.container" (first .) }}
@@ -49,7 +49,7 @@ env: {{ toJson . }}
 {{- end }}
 volumeMounts:
   - {name: tmp, mountPath: /tmp}
-  {{- if $values.tls.enabled }}
+  {{- if include "tidemark.tls" (first .) }}
   - {name: client, mountPath: /etc/tidemark/client, readOnly: true}
   {{- end }}
 {{- end }}
@@ -57,7 +57,7 @@ volumeMounts:
 {{/* The Secrets are optional because Argo CD runs upgrade hooks before the first installation too. */}}
 {{- define "tidemark.toolVolumes" -}}
 - {name: tmp, emptyDir: {}}
-{{- if .Values.tls.enabled }}
+{{- if include "tidemark.tls" . }}
 - name: client
   projected:
     sources:

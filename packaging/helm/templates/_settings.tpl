@@ -35,7 +35,7 @@ quorum.auto.replace: "true"
 metrics.kafka.names.enable: "true"
 kafka.offsets.format.enable: "true"
 {{- end }}
-{{- if $values.tls.enabled }}
+{{- if include "tidemark.tls" (first .) }}
 ssl.certificate.location: /etc/tidemark/tls/node-{{ last . }}.crt
 ssl.key.location: /etc/tidemark/tls/node-{{ last . }}.key
 ssl.ca.location: /etc/tidemark/tls/node-{{ last . }}-ca.crt

@@ -41,15 +41,13 @@ spec:
   privateKey: {algorithm: ECDSA, size: 256, encoding: PKCS8, rotationPolicy: Always}
   issuerRef: {name: {{ $release }}-client-ca}
 {{- range $id := until (int .Values.replicas) }}
-{{- $names := list (include "tidemark.host" (list $ $id)) $release (print $release "." $.Release.Namespace)
-  (print $release "." $.Release.Namespace ".svc") (print $release "." (include "tidemark.domain" $)) }}
+{{- $names := list }}
 {{- $addresses := list }}
-{{- if and $.Values.external.enabled (not $.Values.external.tlsSecret) }}
-  {{- $external := include "tidemark.externalHost" (list $ $id) }}
-  {{- if regexMatch "^[0-9.]+$" $external }}
-    {{- $addresses = list $external }}
+{{- range include "tidemark.certifiedHosts" (list $ $id) | splitList "," }}
+  {{- if regexMatch "^[0-9.]+$" . }}
+    {{- $addresses = append $addresses . }}
   {{- else }}
-    {{- $names = append $names $external }}
+    {{- $names = append $names . }}
   {{- end }}
 {{- end }}
 ---

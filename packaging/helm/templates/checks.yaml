@@ -1,5 +1,6 @@
 {{- /* The rules that values.schema.json cannot express. This file renders no resource. */}}
 {{- $v := .Values }}
+{{- $tls := include "tidemark.tls" . }}
 {{- if not $v.image }}
   {{- fail "image is not set; build one as docs/operations/containers.md describes, push it to your registry and pass --set image=NAME:TAG" }}
 {{- end }}
@@ -15,7 +16,7 @@
 {{- if not (dig "limits" "memory" "" $v.resources) }}
   {{- fail "resources.limits.memory is not set, so a node would size its heap from the whole host; set it" }}
 {{- end }}
-{{- if and $v.tls.certManager (not $v.tls.enabled) }}
+{{- if and $v.tls.certManager (not $tls) }}
   {{- fail "tls.certManager has no effect without TLS; set tls.enabled=true" }}
 {{- end }}
 
@@ -59,10 +60,10 @@
   {{- if and $v.external.sourceRanges (ne $v.external.type "LoadBalancer") }}
     {{- fail "external.sourceRanges cannot restrict a NodePort; remove it and use a firewall" }}
   {{- end }}
-  {{- if and $v.external.tlsSecret (not $v.tls.enabled) }}
+  {{- if and $v.external.tlsSecret (not $tls) }}
     {{- fail "external.tlsSecret needs TLS between the nodes too; set tls.enabled=true" }}
   {{- end }}
-  {{- if not (or $v.tls.enabled $v.external.allowPlaintext) }}
+  {{- if not (or $tls $v.external.allowPlaintext) }}
     {{- fail "external access without TLS gives everyone full access; set tls.enabled=true, or accept that with external.allowPlaintext=true" }}
   {{- end }}
 {{- end }}

@@ -14,7 +14,7 @@ Only a tool that has asked a cluster knows the kinds of its API. Any other canno
 {{- if and (.Capabilities.APIVersions.Has "v1/ConfigMap") (not (hasKey $maps .Release.Name)) }}
   {{- $_ := set $maps .Release.Name $copy }}
 {{- end }}
-{{- if .Values.tls.enabled }}
+{{- if include "tidemark.tls" . }}
   {{- $_ := set $copy "client.properties" (include "tidemark.clientProperties" .) }}
 {{- end }}
 {{- if eq .Values.rackFrom "node" }}

@@ -5,6 +5,9 @@
   {{- $fixed = append $fixed (print $name "=" $value) }}
 {{- end }}
 {{- $env := list (dict "name" "FIXED" "value" (join "\n" $fixed)) (dict "name" "INSTALLED" "value" "/etc/tidemark/fixed") }}
+{{- if not (include "tidemark.tls" .) }}
+  {{- $env = append $env (dict "name" "TIDEMARK_INSECURE" "value" "true") }}
+{{- end }}
 {{- /* Only such a tool, like Argo CD, updates the copy of the settings every time; see configmap.yaml. */}}
 {{- $compares := and (.Capabilities.APIVersions.Has "v1/ConfigMap") (include "tidemark.mounted" . | fromJson | empty) }}
 {{- $check := list (.Files.Get "files/check-settings.sh") "check-settings.sh" (include "tidemark.properties" (list . 0)) $compares }}

@@ -93,6 +93,10 @@ spec:
             - name: TIDEMARK_BROKER_RACK
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
             {{- end }}
+            {{- if not (include "tidemark.tls" .) }}
+            # A variable, because the image of 0.5.0 would refuse the key in a file.
+            - {name: TIDEMARK_INSECURE, value: "true"}
+            {{- end }}
             {{- with .Values.jvmOptions }}
             - {name: TIDEMARK_JVM_OPTIONS, value: {{ quote . }}}
             {{- end }}
@@ -122,7 +126,7 @@ spec:
             - {name: data, mountPath: /var/lib/tidemark}
             - {name: tmp, mountPath: /tmp}
             - {name: config, mountPath: /etc/tidemark/config, readOnly: true}
-            {{- if .Values.tls.enabled }}
+            {{- if include "tidemark.tls" . }}
             - {name: tls, mountPath: /etc/tidemark/tls, readOnly: true}
             {{- end }}
             {{- range .Values.extraVolumeMounts }}
@@ -140,7 +144,7 @@ spec:
         {{- range .Values.extraVolumes }}
         - {{ toJson . }}
         {{- end }}
-        {{- if .Values.tls.enabled }}
+        {{- if include "tidemark.tls" . }}
         # All pods share one template, so each mounts the Secrets of every possible node.
         - name: tls
           projected:

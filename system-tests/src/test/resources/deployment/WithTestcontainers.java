@@ -16,6 +16,11 @@ class WithTestcontainers {
                 var tidemark = new TidemarkContainer("localhost/tidemark").withSetting("num.partitions", "4");
                 var reader = new GenericContainer<>("localhost/tidemark")) {
             tidemark.withNetwork(network).start();
+            tidemark.getContainerInfo().getNetworkSettings().getPorts().getBindings().forEach((port, bindings) -> {
+                if (bindings != null && bindings.length > 0) {
+                    System.out.println("published on: " + bindings[0].getHostIp());
+                }
+            });
 
             Map<String, Object> config = Map.of("bootstrap.servers", tidemark.getBootstrapServers());
             try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {

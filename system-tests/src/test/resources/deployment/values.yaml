@@ -1,6 +1,7 @@
 # Five nodes, Kubernetes and the clients share as few as two cores.
 image: localhost/tidemark:latest
 imagePullPolicy: Never
+tls: {enabled: false}
 onePodPerHost: false
 maxReplicas: 6
 storage: {size: 1Gi}

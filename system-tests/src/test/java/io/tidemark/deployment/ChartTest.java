@@ -41,11 +41,10 @@ class ChartTest {
             toolResources.limits.memory=500000000                         | toolResources.requests.memory is 512Mi
             settings.node.id=4                                            | the chart sets node.id itself
             settings.super.users={a,b}                                    | super.users is a list
-            tls.certManager=true                                          | set tls.enabled=true
+            tls.certManager=true,tls.enabled=false                        | set tls.enabled=true
             tier.url=/var/lib/tidemark/tier                               | a store that all pods share
             external.enabled=true                                         | external.host is not set
             external.enabled=true,external.host=k                         | external.host needs {id}
-            external.enabled=true,external.host=k,external.type=NodePort  | gives everyone full access
             backup.enabled=true,backup.repository=/tmp/b,backup.claim=c   | must outlive its pod
             backup.drill.enabled=true                                     | set backup.enabled=true
             backup.prune.enabled=true                                     | backup.prune.keep is not set
@@ -60,6 +59,38 @@ class ChartTest {
 
         assertThat(result.exitCode()).isNotZero();
         assertThat(result.output()).contains(explanation);
+    }
+
+    @Test
+    void externalAccessWithoutTlsNeedsItsOwnConsent() throws Exception {
+        String values = "tls.enabled=false,external.enabled=true,external.host=k,external.type=NodePort";
+
+        assertThat(template("--set", values).output()).contains("gives everyone full access");
+    }
+
+    @Test
+    void aNewReleaseIsSecuredWithCertificatesThatItIssues(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("node.properties"), properties(0));
+
+        NodeConfig.load(file, Map.of(), Map.of()).checkExposure();
+        assertThat(template().output()).doesNotContain("TIDEMARK_INSECURE", "insecure=");
+        assertThat(render("issuer"))
+                .contains(
+                        Release.host(2) + ",tm,",
+                        "resourceNames: [\"tm-ca\",\"tm-admin\",\"tm-node-0\",\"tm-node-1\",\"tm-node-2\"]");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"tls.enabled=true", "tls.enabled=false", "tls.certManager=true"})
+    void anExplicitChoiceOfTlsKeepsTheChartFromIssuingCertificates(String values) throws Exception {
+        assertThat(template("--set", values).output()).contains("StatefulSet").doesNotContain("issue-certificates");
+    }
+
+    @Test
+    void aReleaseWithoutTlsAcceptsTheRiskInAWayThatOlderImagesIgnore() throws Exception {
+        assertThat(render("statefulset", "--set", "tls.enabled=false")).contains("TIDEMARK_INSECURE");
+        assertThat(render("hooks", "--set", "tls.enabled=false")).contains("TIDEMARK_INSECURE");
+        assertThat(properties(0, "--set", "tls.enabled=false")).doesNotContain("insecure");
     }
 
     @Test

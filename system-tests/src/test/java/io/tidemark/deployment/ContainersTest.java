@@ -26,7 +26,7 @@ class ContainersTest {
     private static final String NODE = "--env TIDEMARK_NODE_ID=1 --env TIDEMARK_CLUSTER_ID=first"
             + " --env TIDEMARK_FORMAT_IF_EMPTY=true --env TIDEMARK_ADVERTISED_LISTENERS=localhost:9092"
             + " --env TIDEMARK_CONTROLLER_QUORUM_VOTERS=1@localhost:9093:9092 --memory 1g"
-            + " --volume data:/var/lib/tidemark";
+            + " --env TIDEMARK_INSECURE=true --volume data:/var/lib/tidemark";
 
     private static @Nullable Sandbox shared;
     private final Sandbox sandbox = Objects.requireNonNull(shared);
@@ -174,7 +174,7 @@ class ContainersTest {
                 java -Duser.home="$HOME" -cp "$TEST_CLASS_PATH:$module/classes:$module/dependency/*" "$SCRIPTS/WithTestcontainers.java"
                 """);
 
-        assertThat(output).contains("partitions: 4", "another container read: hello");
+        assertThat(output).contains("published on: 127.0.0.1", "partitions: 4", "another container read: hello");
     }
 
     private void compose(String file, String arguments) {

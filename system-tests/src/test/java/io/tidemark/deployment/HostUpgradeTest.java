@@ -29,6 +29,11 @@ class HostUpgradeTest {
             installRelease(sandbox);
             Workload client = new Workload(sandbox, "kafka " + SERVERS, 3);
 
+            assertThat(sandbox.refused(
+                            on(1, "version=next\n" + step("--keep-old-files") + "\n" + step("broker can-stop"))))
+                    .contains("insecure=true");
+            sandbox.run(on(1, "rm -r /opt/tidemark-next; bash /opt/tidemark/packaging/probe /in-sync"));
+
             // Even "bash -e" continues after a refused stop, because that is not the last command of its list.
             sandbox.refused(on(1, "version=next\n" + step("mv -T") + "\n" + step("ln -sfT")));
             sandbox.run(on(1, "test -d /opt/tidemark/lib; test ! -L /opt/tidemark"));
@@ -75,6 +80,9 @@ class HostUpgradeTest {
     }
 
     private static void switchTo(Sandbox sandbox, int host, String version, String... steps) throws IOException {
+        // The release refuses the key that its successor asks for.
+        String edit = version.equals("next") ? "$ a insecure=true" : "/^insecure=/d";
+        sandbox.run(on(host, "sed -i '" + edit + "' /etc/tidemark/node.properties"));
         for (String text : steps) {
             sandbox.run(on(host, "version=%s id=%d servers=%s\n%s".formatted(version, host, SERVERS, step(text))));
         }

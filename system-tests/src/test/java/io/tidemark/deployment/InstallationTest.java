@@ -57,7 +57,7 @@ class InstallationTest {
             on(sandbox, host, step("mkdir"));
             on(sandbox, host, """
                     sed -i -e 's/^node.id=.*/node.id=%1$d/' -e 's/^cluster.id=/&%2$s/' \\
-                        -e '/^advertised.listeners=/s/node1/node%1$d/' /etc/tidemark/node.properties
+                        -e '/^advertised.listeners=/s/node1/node%1$d/' -e 's/^#insecure=/insecure=/' /etc/tidemark/node.properties
                     """.formatted(host, clusterId));
             on(sandbox, host, step("tidemark format"));
             on(sandbox, host, step("systemctl"));

@@ -22,6 +22,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes of a release, on a real control plane whose six hosts in three zones run no pod and therefore no hook. */
 @Tag("full")
@@ -44,7 +46,7 @@ class KubernetesChangesTest {
         shared.run("""
                 bash "$SCRIPTS/kubernetes.sh" no-node
                 ln -s "$ROOT/packaging" packaging
-                printf '%s\\n' 'image: tidemark' 'replicas: 4' 'storage: {size: 1024Mi, className: fast}' > values.yaml
+                printf '%s\\n' 'image: tidemark' 'replicas: 4' 'tls: {enabled: false}' 'storage: {size: 1024Mi, className: fast}' > values.yaml
                 for host in a1 a2 b1 b2 c1 c2; do cat <<END
                 ---
                 apiVersion: v1
@@ -131,6 +133,49 @@ class KubernetesChangesTest {
 
         assertThat(resources()).isEqualTo(before);
         sandbox.run(helm(CHART, "--reuse-values --set storage.size=1Gi"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anInstalledReleaseKeepsItsTlsModeWithoutAValue(boolean tls) {
+        sandbox.run(helm(CHART, "--set image=tidemark,tls.enabled=" + tls));
+        String template = "kubectl get statefulset tm --output jsonpath='{.spec.template}'";
+        String before = sandbox.run(template);
+
+        sandbox.run(helm(CHART, "--reset-values --set image=tidemark"));
+
+        assertThat(sandbox.run(template)).isEqualTo(before);
+        assertThat(before.contains("TIDEMARK_INSECURE")).isNotEqualTo(tls);
+    }
+
+    /** No pod runs here, so the test runs the hook's script with the hook's account. */
+    @Test
+    void theIssuerStoresCertificatesAndNeverReplacesItsAuthorities() {
+        String issue =
+                "PATH=$DISTRIBUTION:$PATH KUBERNETES_SERVICE_HOST=10.77.0.1 KUBERNETES_SERVICE_PORT=6443 ACCOUNT=$PWD/account"
+                        + " MOUNTS=$PWD/mounts bash packaging/helm/files/issue-certificates.sh tm ";
+        sandbox.run("""
+                rm -rf account mounts; mkdir -p account mounts/ca mounts/client
+                kubectl config view --minify --output jsonpath='{..namespace}' > account/namespace
+                kubectl config view --flatten --output jsonpath='{..certificate-authority-data}' | base64 -d > account/ca.crt
+                helm template tm packaging/helm --set image=tidemark --show-only templates/issuer.yaml | kubectl apply --filename -
+                kubectl create token tm-issue-certificates > account/token
+                touch mounts/client/admin.crt
+                """);
+        assertThat(sandbox.run(issue + "a; kubectl get secrets --output name; rm mounts/client/admin.crt"))
+                .contains("did not issue")
+                .doesNotContain("secret/");
+
+        sandbox.run(issue + "a");
+        assertThat(sandbox.refused(issue + "a")).contains("cannot store the Secret tm-ca");
+        assertThat(sandbox.run("""
+                secret() { kubectl get secret "tm-$1" --output "go-template={{index .data \\"$2\\" | base64decode}}"; }
+                for file in {node,client}-ca.{crt,key}; do secret ca $file > mounts/ca/$file; done
+                %s a b,10.0.0.1
+                secret admin tls.crt | openssl verify -CAfile mounts/ca/client-ca.crt
+                secret node-1 tls.crt | openssl verify -CAfile mounts/ca/node-ca.crt
+                secret node-1 tls.crt | openssl x509 -noout -ext subjectAltName
+                """.formatted(issue))).contains("DNS:b", "10.0.0.1", "tidemark://node/1");
     }
 
     @Test

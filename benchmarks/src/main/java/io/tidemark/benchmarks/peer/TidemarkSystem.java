@@ -373,6 +373,9 @@ public final class TidemarkSystem implements LogSystem {
         store.ifPresent(slow -> settings.put("remote.log.storage.url", slow.tidemarkUrl()));
         settings.putAll(encryption.tidemarkNode(nodeId));
         if (!Systems.isRelease(name)) {
+            if (!machine.host().startsWith("127.")) {
+                settings.put("insecure", "true");
+            }
             settings.putAll(options.setup().tidemarkSettings());
         }
         return PropertiesText.of(settings);

@@ -106,6 +106,10 @@ public record NodePlan(
     Map<String, String> listeners(ClusterSetup setup) {
         Map<String, String> values = new TreeMap<>();
         values.put("advertised.listeners", address());
+        if (!host.startsWith("127.")) {
+            // Only the run's own network namespaces reach that address.
+            values.put("insecure", "true");
+        }
         if (setup.hasKafka()) {
             values.put("kafka.listener", host + ":" + ports.kafka());
             values.put("kafka.advertised.listener", kafkaAddress());

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.server;
 
+import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
+import io.tidemark.engine.broker.ConfigException;
 import io.tidemark.engine.broker.NodeConfig;
 import java.util.SortedMap;
 import java.util.concurrent.Callable;
@@ -30,6 +32,11 @@ final class ConfigPrint implements Callable<Integer> {
     @Override
     public Integer call() {
         NodeConfig loaded = config.load();
+        try {
+            loaded.checkExposure();
+        } catch (ConfigException open) {
+            throw CommandException.usage(String.valueOf(open.getMessage()));
+        }
         loaded.warnings().forEach(session.terminal()::warn);
         SortedMap<String, String> effective = loaded.effective();
         if (output.isJson()) {

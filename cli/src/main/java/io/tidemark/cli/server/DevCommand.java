@@ -41,8 +41,9 @@ public final class DevCommand implements Callable<Integer> {
     @Option(
             names = "--bind",
             paramLabel = "HOST",
-            description = "Address to listen on. With 0.0.0.0, clients are directed to localhost unless"
-                    + " advertised.listeners is set. Default: 127.0.0.1.")
+            description =
+                    "Address to listen on. Beyond loopback it needs --set insecure=true. With 0.0.0.0, clients are"
+                            + " directed to localhost unless advertised.listeners is set. Default: 127.0.0.1.")
     private @Nullable String bind;
 
     @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A node setting; may be repeated.")

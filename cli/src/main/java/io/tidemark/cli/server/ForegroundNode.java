@@ -41,7 +41,9 @@ final class ForegroundNode {
         long deadlineNs = System.nanoTime() + ADDRESS_FILE_WAIT.toNanos();
         for (boolean first = true; ; first = false) {
             try {
-                return source.load();
+                NodeConfig config = source.load();
+                config.checkExposure();
+                return config;
             } catch (ConfigException invalid) {
                 if (!invalid.isIncomplete() || System.nanoTime() - deadlineNs > 0) {
                     throw CommandException.usage(String.valueOf(invalid.getMessage()));

@@ -77,6 +77,11 @@ public final class Node {
 
     /** Starts a node; a fault that shows later goes to {@code fatal}, which must see to it that the node ends. */
     public static Node start(NodeConfig config, FatalListener fatal) throws StartupException {
+        try {
+            config.checkExposure();
+        } catch (ConfigException open) {
+            throw new StartupException(String.valueOf(open.getMessage()), open);
+        }
         Node node = new Node(config, fatal);
         LOG.info(
                 "Node {} of cluster {} listens on {}",

@@ -175,6 +175,17 @@ public final class NodeConfig {
                         + "add it there or set process.roles=broker");
     }
 
+    /**
+     * Refuses to listen beyond loopback without TLS, logins and ACLs, unless {@code insecure} is set. Loading does not check
+     * this, because it resolves host names, and tools that only open the data directory listen nowhere.
+     */
+    public void checkExposure() throws ConfigException {
+        Optional<String> refusal = new Exposure(this).refusal();
+        if (refusal.isPresent()) {
+            throw new ConfigException(refusal.get());
+        }
+    }
+
     private static void require(boolean condition, String fault) throws ConfigException {
         if (!condition) {
             throw new ConfigException(fault);

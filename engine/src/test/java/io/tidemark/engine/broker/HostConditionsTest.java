@@ -41,8 +41,13 @@ class HostConditionsTest {
     })
     void anAddressThatCannotBeBoundNamesItsSettingAndTheCause(String setting, String host, String cause)
             throws Exception {
-        NodeConfig config =
-                config(Map.of(setting, host + ":" + ports.get(2), "advertised.listeners", "127.0.0.1:" + ports.get(0)));
+        NodeConfig config = config(Map.of(
+                setting,
+                host + ":" + ports.get(2),
+                "advertised.listeners",
+                "127.0.0.1:" + ports.get(0),
+                "insecure",
+                "true"));
 
         assertThatThrownBy(() -> Node.start(config, (reason, failure) -> {}))
                 .isInstanceOf(StartupException.class)

@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class TlsSettingsTest {
     private static NodeConfig config(Map<String, String> settings) throws ConfigException {
@@ -37,16 +34,5 @@ class TlsSettingsTest {
                         Node.start(config(Map.of("ssl.certificate.location", "node.pem", "ssl.ca.location", "ca.crt"))))
                 .isInstanceOf(StartupException.class)
                 .hasMessageContaining("node.pem does not exist");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"listeners", "controller.listener", "kafka.listener"})
-    void aNodeWithoutTlsWarnsOnlyIfItListensBeyondLoopback(String listener) throws ConfigException {
-        assertThat(new SecurityPosture(config(Map.of(listener, "localhost:9000")), null).warning())
-                .isEmpty();
-        assertThat(new SecurityPosture(config(Map.of(listener, "192.0.2.1:9000")), null)
-                        .warning()
-                        .orElseThrow())
-                .contains("192.0.2.1:9000 without TLS");
     }
 }

@@ -16,6 +16,7 @@ import java.util.Set;
 
 /** The node's settings for ACLs and the audit log. */
 public final class AccessKeys {
+    public final Setting<Boolean> insecure;
     private final Setting<String> mode;
     private final Setting<Optional<Set<Principal>>> superUsers;
     private final Setting<Optional<Set<Principal>>> exporters;
@@ -24,6 +25,11 @@ public final class AccessKeys {
     private final Setting<Long> auditFileCount;
 
     AccessKeys(Settings all) {
+        insecure = all.define(
+                "insecure",
+                "false",
+                ValueType.BOOLEAN,
+                "Whether the node may listen beyond loopback without requiring TLS, logins and ACLs. It turns no protection off.");
         mode = all.define(
                 "authorizer.mode",
                 "off",

@@ -111,7 +111,7 @@ public final class TlsKeys {
     }
 
     /** Whether only a node certificate lets a caller act as a node. */
-    boolean authenticatesNodes(NodeValues config) {
+    public boolean authenticatesNodes(NodeValues config) {
         return isEnabled(config) && mode(config) == TlsMode.REQUIRE;
     }
 
