@@ -14,6 +14,7 @@ import io.tidemark.backup.restore.plan.TopicPlan;
 import io.tidemark.backup.source.TopicIds;
 import io.tidemark.record.BatchRecords;
 import io.tidemark.v1.GroupOffsetKey;
+import io.tidemark.v1.GroupOffsetValue;
 import io.tidemark.v1.GroupRecordKey;
 import java.nio.ByteBuffer;
 import java.util.Base64;
@@ -34,7 +35,9 @@ final class LaterCommits {
     private final Catalog catalog;
     private final Map<ByteString, TopicPlan> topics = new HashMap<>();
     private final Set<ByteString> deleted = new HashSet<>();
-    private final Set<GroupOffsetKey> offsets = new HashSet<>();
+
+    /** For each offset, whether it is a share group's. */
+    private final Map<GroupOffsetKey, Boolean> offsets = new HashMap<>();
 
     /** The offsets of a deleted topic go with it, so the replay must begin before that. */
     private long snapshotMs = Long.MAX_VALUE;
@@ -72,8 +75,8 @@ final class LaterCommits {
             return;
         }
         replay(backup, timelines);
-        offsets.forEach(key -> readers.add(
-                key.getGroupId(), Objects.requireNonNull(topics.get(key.getTopicId())), key.getPartition()));
+        offsets.forEach((key, isShare) -> readers.add(
+                key.getGroupId(), Objects.requireNonNull(topics.get(key.getTopicId())), key.getPartition(), isShare));
     }
 
     private void replay(BackupContents backup, Set<Integer> timelines) {
@@ -83,28 +86,33 @@ final class LaterCommits {
         Base64.Decoder base64 = Base64.getDecoder();
         snapshot.parts().stream()
                 .filter(part -> starts.getOrDefault(part.timelineId(), -1L) == part.endOffset())
-                .forEach(
-                        part -> part.offsets().keySet().forEach(key -> put(ByteBuffer.wrap(base64.decode(key)), true)));
+                .forEach(part -> part.offsets()
+                        .forEach((key, value) ->
+                                put(ByteBuffer.wrap(base64.decode(key)), ByteBuffer.wrap(base64.decode(value)))));
         log.read(
                 log.packs(),
                 chunk -> chunk.endOffset() > starts.getOrDefault(chunk.timelineId(), Long.MAX_VALUE),
                 (chunk, batches) -> batches.forEach(arrived ->
-                        BatchRecords.of(arrived.batch()).forEach(record -> put(record.key(), record.value() != null))));
+                        BatchRecords.of(arrived.batch()).forEach(record -> put(record.key(), record.value()))));
     }
 
-    private void put(@Nullable ByteBuffer keyBytes, boolean isSet) {
+    private void put(@Nullable ByteBuffer keyBytes, @Nullable ByteBuffer value) {
         GroupOffsetKey key;
+        boolean isShare;
         try {
             // Other kinds of record yield the default key, which names no topic.
             key = keyBytes == null
                     ? GroupOffsetKey.getDefaultInstance()
                     : GroupRecordKey.parseFrom(keyBytes).getOffset();
+            isShare = value != null
+                    && topics.containsKey(key.getTopicId())
+                    && GroupOffsetValue.parseFrom(value).hasShare();
         } catch (InvalidProtocolBufferException e) {
             throw new BackupException(
                     BackupException.Kind.CORRUPT, "Cannot decode a record of " + TopicSettings.GROUP_OFFSETS + ".", e);
         }
-        if (isSet && topics.containsKey(key.getTopicId())) {
-            offsets.add(key);
+        if (value != null && topics.containsKey(key.getTopicId())) {
+            offsets.put(key, isShare);
         } else if (!deleted.contains(key.getTopicId())) {
             offsets.remove(key);
         }

@@ -20,12 +20,15 @@ import io.tidemark.text.internal.Warnings;
 import io.tidemark.v1.CommittedOffset;
 import io.tidemark.v1.DescribeGroupResponse;
 import io.tidemark.v1.ErrorCode;
+import io.tidemark.v1.GroupListing;
 import io.tidemark.v1.PlanWarning;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -37,23 +40,30 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The groups that read a restored partition and get no offset in it, because they had committed none by the restored time. Such a
- * group starts where its client's settings say, which by default skips every restored record.
+ * The groups that read a restored partition, but had committed no offset in it by the restored time. Kafka's clients would by default
+ * skip every restored record, so a consumer group gets the partition's first offset. The groups that cannot get one are named.
  */
 final class MissingOffsets {
     private static final int GROUPS_SHOWN = 50;
 
     /** Receives a group that reads a partition of a restored topic. */
     interface Readers {
-        void add(String group, TopicPlan topic, int partition);
+        void add(String group, TopicPlan topic, int partition, boolean isShare);
     }
 
     private final RestorePlan plan;
     private final RestoreOptions options;
     private final SortedMap<String, SortedSet<TopicPartition>> missing = new TreeMap<>();
     private final List<PlanWarning> warnings = new ArrayList<>();
+    private final SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> offsets;
 
-    MissingOffsets(RestorePlan plan, RestoreOptions options) {
+    /** The groups that cannot take a plain commit: share groups, and those with members. */
+    private final Set<String> barred = new HashSet<>();
+
+    MissingOffsets(RestorePlan plan, RestoreOptions options, Set<String> activeGroups) {
+        this.offsets = new TreeMap<>(plan.groups());
+        barred.addAll(activeGroups);
+        barred.addAll(plan.shareStates().keySet());
         this.plan = plan;
         this.options = options;
     }
@@ -73,7 +83,7 @@ final class MissingOffsets {
                 .anyMatch(topic -> topic.versionAt(plan.timeMs()).settings().groupsHidden() != null);
         if (!skipsGroups && !lacksAll) {
             try {
-                new LaterCommits(backup.catalog(), inPlace).forEach(backup, plan.timeMs(), this::add);
+                new LaterCommits(backup.catalog(), inPlace).forEach(backup, plan.timeMs(), this::addLater);
             } catch (BackupException e) {
                 warnings.add(Warnings.accepted(WarningCode.GROUPS_UNKNOWN.of(
                         "Groups that first committed after the restored time may get no offsets, and the backup's later"
@@ -83,8 +93,35 @@ final class MissingOffsets {
         if (target instanceof GroupTarget cluster) {
             findInTarget(cluster.groupAdmin(), inPlace);
         }
+        if (!skipsGroups) {
+            startAtFirstRecords(inPlace);
+        }
         describe().forEach(warning -> warnings.add(Warnings.errorIf(!skipsGroups, warning)));
         warnOfUnreadPartitions(inPlace);
+    }
+
+    private void startAtFirstRecords(List<TopicPlan> topics) {
+        Map<String, TopicPlan> byName = new HashMap<>();
+        topics.forEach(topic -> byName.put(topic.destination().name(), topic));
+        List<String> started =
+                missing.keySet().stream().filter(id -> !barred.contains(id)).toList();
+        for (String group : started) {
+            SortedMap<TopicPartition, OffsetAndMetadata> all = new TreeMap<>(offsetsOf(group));
+            for (TopicPartition partition : Objects.requireNonNull(missing.remove(group))) {
+                TopicPlan topic = Objects.requireNonNull(byName.get(partition.topic()));
+                all.put(
+                        partition,
+                        new OffsetAndMetadata(
+                                topic.partitions().get(partition.partition()).startOffset()));
+            }
+            offsets.put(group, all);
+        }
+        if (!started.isEmpty()) {
+            warnings.add(WarningCode.GROUP_STARTS_AT_BEGINNING.of(
+                    started,
+                    "These groups start at the oldest restored record where they had not committed by the restored time: "
+                            + Names.brief(started) + ". 'tidemark group reset' sets another position."));
+        }
     }
 
     /** A group has offsets by topic id, so it also has them in a topic that was deleted or is about to be replaced. */
@@ -97,7 +134,20 @@ final class MissingOffsets {
         boolean replaces = topics.stream().anyMatch(topic -> topic.destination().replaced() != null);
         String unknown = "The restore cannot name all groups that it leaves without offsets";
         try {
-            admin.listGroups().forEach(group -> addReader(admin, group.getGroupId(), byId));
+            Set<String> listed = new HashSet<>();
+            for (GroupListing group : admin.listGroups()) {
+                listed.add(group.getGroupId());
+                if (group.getProtocol().equals("share")) {
+                    barred.add(group.getGroupId());
+                }
+                addReader(admin, group.getGroupId(), byId);
+            }
+            if (!listed.containsAll(missing.keySet()) && admin.hidesGroups()) {
+                // This user may lack the right to commit for them.
+                missing.keySet().stream()
+                        .filter(id -> !listed.contains(id) && !offsets.containsKey(id))
+                        .forEach(barred::add);
+            }
             if (replaces && admin.hidesGroups()) {
                 String text = unknown + ", because this user lacks Describe on some groups. Check the offsets of"
                         + " the topics' groups before they start.";
@@ -135,6 +185,13 @@ final class MissingOffsets {
                                 topic -> assigned.getPartitionsList().forEach(number -> add(groupId, topic, number))));
     }
 
+    private void addLater(String group, TopicPlan topic, int number, boolean isShare) {
+        if (isShare) {
+            barred.add(group);
+        }
+        add(group, topic, number);
+    }
+
     private void add(String group, TopicPlan topic, int number) {
         TopicPartition partition = new TopicPartition(topic.destination().name(), number);
         if (number >= 0
@@ -145,7 +202,7 @@ final class MissingOffsets {
     }
 
     private SortedMap<TopicPartition, OffsetAndMetadata> offsetsOf(String group) {
-        return plan.groups().getOrDefault(group, Collections.emptySortedMap());
+        return offsets.getOrDefault(group, Collections.emptySortedMap());
     }
 
     private List<PlanWarning> describe() {
@@ -172,16 +229,16 @@ final class MissingOffsets {
     private void warnOfUnreadPartitions(List<TopicPlan> topics) {
         List<String> unread = new ArrayList<>();
         Set<String> groups = new TreeSet<>();
-        plan.groups().forEach((group, offsets) -> {
+        plan.groups().forEach((group, restored) -> {
             Set<String> read =
-                    offsets.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
+                    restored.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
             Set<TopicPartition> named = missing.getOrDefault(group, Collections.emptySortedSet());
             // A share group reads the other partitions of its topics from their beginning.
             topics.stream()
                     .filter(topic -> read.contains(topic.destination().name())
                             && !plan.shareStates().containsKey(group))
                     .flatMap(MissingOffsets::withRecords)
-                    .filter(partition -> !offsets.containsKey(partition) && !named.contains(partition))
+                    .filter(partition -> !offsetsOf(group).containsKey(partition) && !named.contains(partition))
                     .limit(GROUPS_SHOWN)
                     .forEach(partition -> {
                         groups.add(group);
@@ -203,6 +260,11 @@ final class MissingOffsets {
                 .filter(number -> topic.partitions().get(number).startOffset()
                         < topic.partitions().get(number).endOffset())
                 .mapToObj(number -> new TopicPartition(topic.destination().name(), number));
+    }
+
+    /** The plan's offsets, and the first offsets that {@link #find} has added. */
+    SortedMap<String, SortedMap<TopicPartition, OffsetAndMetadata>> offsets() {
+        return Collections.unmodifiableSortedMap(offsets);
     }
 
     SortedMap<String, SortedSet<TopicPartition>> byGroup() {

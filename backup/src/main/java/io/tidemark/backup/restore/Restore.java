@@ -107,7 +107,7 @@ public final class Restore {
             refusals = FencedNames.refusals(planned.pending(), cluster);
         }
         this.backup = contents.lastSelected();
-        this.missing = new MissingOffsets(planned, options);
+        this.missing = new MissingOffsets(planned, options, state.activeGroups());
         if (refusals.isEmpty()) {
             missing.find(backup, target);
         }
@@ -118,7 +118,7 @@ public final class Restore {
         this.plan = new RestorePlan(
                 planned.timeMs(),
                 planned.topics(),
-                planned.groups(),
+                missing.offsets(),
                 refusals,
                 Stream.of(
                                 planned.findings(),

@@ -237,6 +237,6 @@ class GroupSnapshotTest {
         Repository repository = Repository.open(new HookedStore(source.store, calls::add), null);
         Restore.prepare(repository, target, RestoreOptions.defaults().withTime(timeMs))
                 .run();
-        assertThat(target.views()).as("at %d", timeMs).isEqualTo(expected);
+        SourceModel.assertRestored(target, expected, states.tailMap(timeMs + 1).values(), "at " + timeMs);
     }
 }

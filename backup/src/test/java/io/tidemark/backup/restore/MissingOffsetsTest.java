@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tidemark.backup.restore.plan.RestoreOptions;
 import io.tidemark.backup.restore.plan.RestorePlan;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A restore into a new cluster knows from the backup which groups read its topics later. */
@@ -20,7 +22,7 @@ class MissingOffsetsTest {
     }
 
     @Test
-    void groupsThatCommitOnlyLaterAreNamedWithTheirPartitions() {
+    void groupsThatCommitOnlyLaterStartAtTheRestoredRecords() {
         orders.commit("billing", 1, 1);
         orders.commit("audit", 0, 1);
         orders.commit("audit", 1, 1);
@@ -29,32 +31,36 @@ class MissingOffsetsTest {
         orders.commit("deleted", 0, -1);
         source.backUp();
 
-        assertThat(plan(earlier).omissions())
-                .satisfiesExactly(
-                        text -> assertThat(text).startsWith("Group audit gets no offset in orders-0, orders-1,"),
-                        text -> assertThat(text).startsWith("Group billing gets no offset in orders-1,"));
+        assertThat(offsets(plan(earlier)))
+                .containsExactly("audit orders-0 0", "audit orders-1 0", "billing orders-0 1", "billing orders-1 0");
+        assertThat(plan(earlier).omissions()).isEmpty();
+        assertThat(plan(earlier).warnings())
+                .filteredOn(text -> text.contains("billing"))
+                .singleElement()
+                .asString()
+                .contains("audit, billing", "oldest restored record");
         assertThat(plan(RestoreOptions.defaults()).warnings()).isEmpty();
     }
 
     @Test
-    void theGroupsOfADeletedTopicAreNamedAlthoughTheirOffsetsWentWithIt() {
+    void theGroupsOfADeletedTopicGetOffsetsAlthoughTheirOffsetsWentWithIt() {
         source.backUp();
         orders.commit("audit", 0, 1);
         orders.delete();
         orders.commit("audit", 0, -1);
         source.backUp();
 
-        assertThat(plan(earlier).omissions()).singleElement().asString().contains("audit", "orders-0");
+        assertThat(offsets(plan(earlier))).contains("audit orders-0 0");
     }
 
     @Test
-    void theGroupsOfALaterTopicOfThatNameAreNamed() {
+    void theGroupsOfALaterTopicOfThatNameGetOffsets() {
         source.backUp();
         orders.name = "aside";
         source.create("orders", 2).commit("audit", 1, 0);
         source.backUp();
 
-        assertThat(plan(earlier).omissions()).singleElement().asString().contains("audit", "orders-1");
+        assertThat(offsets(plan(earlier))).contains("audit orders-1 0");
     }
 
     @Test
@@ -74,6 +80,15 @@ class MissingOffsetsTest {
         assertThat(plan(earlier.withScratchPrefix("drill.")).warnings()).isEmpty();
         assertThat(plan(earlier.with(RestoreOptions.Flag.SKIP_GROUPS)).omissions())
                 .isEmpty();
+        assertThat(offsets(plan(earlier.with(RestoreOptions.Flag.SKIP_GROUPS)))).isEmpty();
+    }
+
+    private static List<String> offsets(RestorePlan plan) {
+        List<String> lines = new ArrayList<>();
+        plan.groups()
+                .forEach((group, offsets) -> offsets.forEach(
+                        (partition, offset) -> lines.add(group + " " + partition + " " + offset.offset())));
+        return lines;
     }
 
     private RestorePlan plan(RestoreOptions options) {

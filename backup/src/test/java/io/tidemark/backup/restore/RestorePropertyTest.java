@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -54,7 +55,11 @@ class RestorePropertyTest {
                             target,
                             RestoreOptions.defaults().withTime(timeMs))
                     .run();
-            assertThat(target.views()).as("seed %d at %d", seed, timeMs).isEqualTo(states.get(timeMs));
+            SourceModel.assertRestored(
+                    target,
+                    Objects.requireNonNull(states.get(timeMs)),
+                    states.tailMap(timeMs + 1).values(),
+                    "seed " + seed + " at " + timeMs);
         }
     }
 
@@ -80,7 +85,8 @@ class RestorePropertyTest {
                     repository, target, RestoreOptions.defaults().withTime(timeMs));
             if (restore.plan().problems().isEmpty() || timeMs.equals(states.lastKey())) {
                 restore.run();
-                assertThat(target.views()).as("seed %d at %d", seed, timeMs).isEqualTo(views);
+                SourceModel.assertRestored(
+                        target, views, states.tailMap(timeMs + 1).values(), "seed " + seed + " at " + timeMs);
             }
         });
     }

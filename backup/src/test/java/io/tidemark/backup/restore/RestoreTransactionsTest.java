@@ -55,10 +55,11 @@ class RestoreTransactionsTest extends TransactionalSource {
                             .filter(key -> key.getValue() <= atMs)
                             .map(Map.Entry::getKey)
                             .toList());
+            // Before its first commit, the group starts at the beginning.
             assertThat(offsets(target))
-                    .containsExactlyElementsOf(offsetsByTime.headMap(timeMs, true).descendingMap().values().stream()
-                            .limit(1)
-                            .toList());
+                    .containsExactly(offsetsByTime.headMap(timeMs, true).descendingMap().values().stream()
+                            .findFirst()
+                            .orElse(0L));
         }
     }
 
@@ -151,7 +152,7 @@ class RestoreTransactionsTest extends TransactionalSource {
         source.backUp();
 
         assertThat(offsets(restore(RestoreOptions.defaults().withTime(commitMs - 1))))
-                .isEmpty();
+                .containsExactly(0L);
         assertThat(offsets(restore(RestoreOptions.defaults().withTime(commitMs))))
                 .containsExactly(1L);
     }

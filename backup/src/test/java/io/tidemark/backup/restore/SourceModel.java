@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.backup.restore;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.tidemark.backup.catalog.ArrivedBatch;
 import io.tidemark.backup.catalog.TopicSettings;
 import io.tidemark.backup.repository.Repository;
@@ -24,6 +26,7 @@ import io.tidemark.v1.TopicDescription;
 import io.tidemark.v1.TopicLifetimes;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +57,33 @@ final class SourceModel implements BackupSource {
     private long clockMs = 1_800_000_000_000L;
 
     /** What clients can see of a topic. Group offsets are keyed by "group/partition". */
-    record View(Map<String, String> configs, List<List<String>> partitions, Map<String, Long> offsets) {}
+    record View(Map<String, String> configs, List<List<String>> partitions, Map<String, Long> offsets) {
+        /** Adds the log start for each of these offsets that is absent. */
+        View startingAlso(Stream<String> keys) {
+            Map<String, Long> all = new TreeMap<>(offsets);
+            keys.forEach(key -> {
+                String range = partitions
+                        .get(Integer.parseInt(key.substring(key.indexOf('/') + 1)))
+                        .get(0);
+                all.putIfAbsent(key, Long.parseLong(range.substring(1, range.indexOf(','))));
+            });
+            return new View(configs, partitions, all);
+        }
+    }
+
+    /** Asserts that a restore gave this state. Only a group that commits in a later one may also start at a log start. */
+    static void assertRestored(
+            TargetModel target, Map<String, View> state, Collection<Map<String, View>> later, String label) {
+        Set<String> readers = later.stream()
+                .flatMap(views -> views.values().stream())
+                .flatMap(view -> view.offsets().keySet().stream())
+                .collect(Collectors.toSet());
+        Map<String, View> actual = target.views();
+        Map<String, View> expected = new TreeMap<>(state);
+        expected.replaceAll((name, view) -> view.startingAlso(
+                actual.getOrDefault(name, view).offsets().keySet().stream().filter(readers::contains)));
+        assertThat(actual).as(label).isEqualTo(expected);
+    }
 
     static final class Log {
         final List<ArrivedBatch> batches = new ArrayList<>();

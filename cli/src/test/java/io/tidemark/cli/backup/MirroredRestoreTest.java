@@ -174,17 +174,19 @@ class MirroredRestoreTest {
         String restore = "backup restore --repo DIR/repo --replace";
 
         assertThat(run(east, 0, restore + " -o json").out())
-                .containsPattern("groupsWithoutOffsets[^]]*helpers[^]]*readers");
+                .containsPattern("groupsWithoutOffsets[^]]*helpers")
+                .doesNotContainPattern("groupsWithoutOffsets[^]]*readers");
         assertThat(run(east, 0, restore + " --skip-groups").err()).contains("Group workers gets no offset");
         CommandRun restored = run(east, 3, restore + " --yes");
 
         assertThat(restored.out())
-                .contains(
-                        "Incomplete: Group readers gets no offset in jobs-0",
-                        "Incomplete: Group helpers gets no offset in jobs-0")
+                .contains("Incomplete: Group helpers gets no offset in jobs-0")
                 .containsPattern("Incomplete: The groups workers have a dead-letter topic .* dlq.jobs")
                 .doesNotContain("Group workers");
         assertThat(restored.out() + restored.err()).doesNotContain("mirror", "rights");
+        assertThat(run(east, 0, "consume jobs --group readers --from latest --max 1")
+                        .out())
+                .startsWith("good");
     }
 
     @Test

@@ -261,7 +261,9 @@ public enum WarningCode {
     PARTIAL_RECORDS_MISSING(WARNING_SEVERITY_WARNING),
 
     // ## Groups in a restore
-    /** The group had not committed in a partition by the restored time. [Give it a position](../operations/restore.md#groups-without-offsets). A warning with {@code --skip-groups}. */
+    /** Groups had not committed in a partition by the restored time, and get its first offset. */
+    GROUP_STARTS_AT_BEGINNING(WARNING_SEVERITY_WARNING),
+    /** The group had not committed in a partition by the restored time, and the restore cannot set its offset. [Give it a position](../operations/restore.md#groups-without-offsets). A warning with {@code --skip-groups}. */
     GROUP_WITHOUT_OFFSET(WARNING_SEVERITY_ERROR),
     /** The restore cannot name all groups that it leaves without offsets. An error only if ACLs hide groups from a restore with {@code --replace}. */
     GROUPS_UNKNOWN(WARNING_SEVERITY_ERROR),
