@@ -25,7 +25,7 @@ record Broker(String address, String loginAddress, boolean appliesLate, Runnable
             "super.users", "User:admin;User:ANONYMOUS");
 
     /** Kafka's values for the settings of groups whose defaults differ. */
-    private static final Map<String, String> KAFKA_GROUP_DEFAULTS = Map.of(
+    static final Map<String, String> KAFKA_GROUP_DEFAULTS = Map.of(
             "offsets.retention.keep.unread", "false",
             "group.share.auto.offset.reset", "latest",
             "group.share.isolation.level", "read_uncommitted",

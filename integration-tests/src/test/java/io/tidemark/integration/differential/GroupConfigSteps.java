@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.integration.differential;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -9,9 +10,14 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.message.ListConfigResourcesResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.DescribeConfigsResponse.ConfigSource;
 
 /** Changes, describes and lists the configs of a group that has no members. */
 final class GroupConfigSteps {
@@ -101,14 +107,34 @@ final class GroupConfigSteps {
             }
         }
         topics.awaitApplied();
-        client.call(new DescribeConfigsRequestData()
+        DescribeConfigsRequestData describe = new DescribeConfigsRequestData()
                 .setIncludeSynonyms(dice.oneIn(2))
                 .setResources(List.of(new DescribeConfigsResource()
                         .setResourceType(GROUP)
                         .setResourceName(dice.mostly(group, ""))
-                        .setConfigurationKeys(List.copyOf(names)))));
+                        .setConfigurationKeys(List.copyOf(names))));
+        client.<DescribeConfigsResponseData>call(
+                describe, client.version(ApiKeys.DESCRIBE_CONFIGS), response -> response.results().stream()
+                        .flatMap(result -> result.configs().stream())
+                        .filter(config -> Broker.KAFKA_GROUP_DEFAULTS.containsKey("group." + config.name()))
+                        .forEach(GroupConfigSteps::showAsBuiltIn));
         list(group, dice);
         client.ask(replacement(group, Map.of()));
+    }
+
+    /** Tidemark gets Kafka's built-in default from a broker setting, and says so. */
+    private static void showAsBuiltIn(DescribeConfigsResourceResult config) {
+        byte ofBroker = ConfigSource.STATIC_BROKER_CONFIG.id();
+        if (config.configSource() == ofBroker) {
+            config.setConfigSource(ConfigSource.DEFAULT_CONFIG.id());
+        }
+        List<DescribeConfigsSynonym> synonyms = new ArrayList<>(config.synonyms());
+        int last = synonyms.size() - 1;
+        if (last > 0 && synonyms.get(last - 1).source() == ofBroker) {
+            synonyms.get(last).setValue(synonyms.get(last - 1).value());
+            synonyms.remove(last - 1);
+            config.setSynonyms(synonyms);
+        }
     }
 
     private void list(String group, Dice dice) {

@@ -153,8 +153,8 @@ class KafkaShareGroupsTest {
     }
 
     @Test
-    void aNewGroupStartsAtTheEndAndAWaitingFetchGetsTheNextRecord() throws Exception {
-        ShareClients.write(producer, topic, 0, 3);
+    void aNewGroupWithLatestStartsAtTheEndAndAWaitingFetchGetsTheNextRecord() throws Exception {
+        prepare(3, "share.auto.offset.reset", "latest");
         ShareSocket member = join("m");
         member.send(member.request(10, 30_000));
         try (GroupAdmin groups = GroupAdmin.create(cluster.clientConfig())) {

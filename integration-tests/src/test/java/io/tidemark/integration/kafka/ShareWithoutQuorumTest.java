@@ -26,11 +26,12 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(180)
 class ShareWithoutQuorumTest {
     @Test
-    void aNewGroupStartsAtTheEndAndConfirmsAcceptsWhileTheQuorumIsDown() throws Exception {
+    void aNewGroupWithLatestStartsAtTheEndAndConfirmsAcceptsWhileTheQuorumIsDown() throws Exception {
         try (EmbeddedCluster cluster = EmbeddedCluster.builder()
                         .brokers(2)
                         .voters(1)
                         .set("offsets.topic.num.partitions", "1")
+                        .set("group.share.auto.offset.reset", "latest")
                         .start();
                 Admin admin = Admin.create(Map.of("bootstrap.servers", cluster.kafkaBootstrap()));
                 GroupAdmin groups = GroupAdmin.create(cluster.clientConfig());
