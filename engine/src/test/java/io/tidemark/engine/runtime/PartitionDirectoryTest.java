@@ -453,7 +453,7 @@ class PartitionDirectoryTest {
                         TestCluster.TOPIC_ID,
                         "orders",
                         List.of(TestCluster.partition(1, 0, 1, List.of(1))),
-                        new TreeMap<>(Map.of("unclean.leader.election.enable", "true")))));
+                        new TreeMap<>(Map.of("unclean.leader.election.enable", "true", "durability", "replicated")))));
         clock.advance(1_000);
         produce(-1);
         run();
