@@ -98,21 +98,21 @@ final class LaterCommits {
 
     private void put(@Nullable ByteBuffer keyBytes, @Nullable ByteBuffer value) {
         GroupOffsetKey key;
-        boolean isShare;
+        GroupOffsetValue committed;
         try {
             // Other kinds of record yield the default key, which names no topic.
             key = keyBytes == null
                     ? GroupOffsetKey.getDefaultInstance()
                     : GroupRecordKey.parseFrom(keyBytes).getOffset();
-            isShare = value != null
-                    && topics.containsKey(key.getTopicId())
-                    && GroupOffsetValue.parseFrom(value).hasShare();
+            committed =
+                    value != null && topics.containsKey(key.getTopicId()) ? GroupOffsetValue.parseFrom(value) : null;
         } catch (InvalidProtocolBufferException e) {
             throw new BackupException(
                     BackupException.Kind.CORRUPT, "Cannot decode a record of " + TopicSettings.GROUP_OFFSETS + ".", e);
         }
-        if (value != null && topics.containsKey(key.getTopicId())) {
-            offsets.put(key, isShare);
+        // Kafka clients can commit a negative offset, which is no position.
+        if (committed != null && committed.getOffset() >= 0) {
+            offsets.put(key, committed.hasShare());
         } else if (!deleted.contains(key.getTopicId())) {
             offsets.remove(key);
         }
