@@ -85,7 +85,8 @@ class TopicChangesUnderAGroupTest {
 
     /** A member with default settings that has a position in its first topic. */
     private static GroupConsumer join(String... topics) {
-        GroupConsumer member = GroupConsumer.create(CLUSTER.clientConfig().with("group.id", topics[0]));
+        GroupConsumer member = GroupConsumer.create(
+                CLUSTER.clientConfig().with("group.id", topics[0]).with("auto.offset.reset", "latest"));
         member.subscribe(List.of(topics), RebalanceListener.NONE);
         while (member.assignment().isEmpty()) {
             assertThat(member.poll(POLL)).isEmpty();
