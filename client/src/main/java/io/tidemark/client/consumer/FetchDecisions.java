@@ -261,20 +261,17 @@ final class FetchDecisions {
             state.backOff(nowMs);
             return;
         }
-        String message = "offset " + asked.fetchOffset() + " of " + state.partition
-                + " is outside the log, which spans " + answer.getLogStartOffset() + " to " + answer.getHighWatermark();
+        String message = "offset " + asked.fetchOffset() + " of " + state.partition + " is outside the log, "
+                + (asked.fetchOffset() < answer.getLogStartOffset()
+                        ? "which starts at " + answer.getLogStartOffset()
+                                + ", so records were deleted before they were read"
+                        : "which has not reached it");
         switch (reset) {
             case NONE ->
                 state.fail(new TidemarkException(
                         answer.getError(), message + ": seek, or set auto.offset.reset", Outcome.NOT_WRITTEN));
             case EARLIEST, LATEST -> {
-                LOG.warn(
-                        "{}{}; resetting to {}",
-                        message,
-                        asked.fetchOffset() < answer.getLogStartOffset()
-                                ? ": retention or a trim deleted records before they were read"
-                                : "",
-                        reset);
+                LOG.warn("{}; resetting to {}", message, reset);
                 state.seekTo(reset);
             }
         }
