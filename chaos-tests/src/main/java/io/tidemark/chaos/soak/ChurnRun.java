@@ -32,6 +32,8 @@ final class ChurnRun {
     /** Shortens expiry times from days to a minute, so that a run reaches the steady state. */
     private static final Map<String, String> SETTINGS = Map.ofEntries(
             Map.entry("offsets.retention.minutes", "1"),
+            // The abandoned groups of the lasting topic always have unread records.
+            Map.entry("offsets.retention.keep.unread", "false"),
             Map.entry("producer.id.expiration.ms", "60000"),
             Map.entry("transactional.id.expiration.ms", "60000"),
             Map.entry("log.retention.check.interval.ms", "5000"),
