@@ -91,9 +91,14 @@ public final class TopicAccess {
 
     /**
      * Finds a partition for an operation on its records. A caller that may not describe the topic learns neither whether it
-     * exists nor the name behind an id.
+     * exists nor the name behind an id. A deleted topic is unknown, also during its grace period.
      */
     public Resolved resolve(RequestContext context, Permission permission, PartitionRef wanted) {
+        return resolve(context, permission, wanted, false);
+    }
+
+    /** With {@code findsDeleted}, an id also finds a topic in its grace period. */
+    public Resolved resolve(RequestContext context, Permission permission, PartitionRef wanted, boolean findsDeleted) {
         String name = wanted.topic();
         UUID id = WireIds.fromWire(wanted.topicId());
         if (!wanted.topicId().isEmpty() && id == null) {
@@ -101,7 +106,8 @@ public final class TopicAccess {
         }
         boolean byId = id != null && name.isEmpty();
         ClusterImage current = image.get();
-        TopicImage topic = byId ? current.topics().get(id) : current.topic(name);
+        TopicImage found = byId ? current.topics().get(id) : current.topic(name);
+        TopicImage topic = found != null && found.isDeleted() && !findsDeleted ? null : found;
         String checked = topic == null ? name : topic.name();
         Refusal denied = byId && topic == null ? null : check(context, permission, checked);
         // Clients retry an unknown id, so a caller that can see the topic must get the denial.

@@ -118,6 +118,7 @@ class KafkaFileReadsTest {
             consumer.send(KafkaSocket.frame(VERSION, fetchAll("stalled", 0)));
             DataClients.await(() -> isBeingSent(segment));
 
+            admin.alterConfigs("stalled", Map.of("delete.grace.ms", "0"), List.of());
             admin.deleteTopic("stalled");
             DataClients.await(() -> !Files.exists(segment));
             FetchResponseData response = consumer.receive(VERSION, new FetchResponseData());

@@ -33,6 +33,7 @@ class KafkaConfigCopiesTest {
         try (LinkSite source = new LinkSite(1);
                 LinkSite target = new LinkSite(1);
                 Admin kafka = Admin.create(Map.of("bootstrap.servers", source.cluster.bootstrapServers()))) {
+            source.admin.alterConfigs("", Map.of("durability", "replicated"), List.of());
             kafka.createTopics(List.of(new NewTopic("orders", 1, (short) 1).configs(CONFIGS)))
                     .all()
                     .get();

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.request.admin;
-import io.tidemark.metadata.image.FeatureLevel;
 
 import com.google.protobuf.Message;
 import io.tidemark.engine.log.DiskHeadroom;
@@ -16,6 +15,7 @@ import io.tidemark.metadata.command.CommandAnswer;
 import io.tidemark.metadata.control.ConfigNotes;
 import io.tidemark.metadata.control.RackSpread;
 import io.tidemark.metadata.image.ClusterImage;
+import io.tidemark.metadata.image.FeatureLevel;
 import io.tidemark.metadata.image.PartitionKey;
 import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.TopicStates;
@@ -142,7 +142,10 @@ public final class TopicRequests {
     /** Deletes a topic, named by name or id. */
     public CompletionStage<DeleteTopicResponse> deleteTopic(RequestContext context, DeleteTopicRequest request) {
         TopicAccess.Resolved target = topics.resolve(
-                context, Permission.TOPIC_DELETE, new PartitionRef(request.getName(), request.getTopicId(), 0));
+                context,
+                Permission.TOPIC_DELETE,
+                new PartitionRef(request.getName(), request.getTopicId(), 0),
+                request.hasGraceMs());
         if (target.error() == ErrorCode.ERROR_CODE_NOT_AUTHORIZED) {
             throw RejectedRequestException.denied(target.message());
         }
@@ -190,7 +193,10 @@ public final class TopicRequests {
     private CompletionStage<CommandAnswer> undelete(RequestContext context, UndeleteTopicRequest request) {
         ClusterImage image = backend.metadata().image();
         List<TopicImage> found = TopicChanges.deleted(image, request.getName(), request.getTopicId());
-        if (found.isEmpty() || authorizer.check(context, Permission.TOPIC_CREATE, found.get(0).name()) != null) {
+        if (found.isEmpty()
+                || authorizer.check(
+                                context, Permission.TOPIC_CREATE, found.get(0).name())
+                        != null) {
             return AdminBackend.refuse(
                     ErrorCode.ERROR_CODE_UNKNOWN_TOPIC_OR_PARTITION,
                     "no such deleted topic; a topic can be restored only within its delete.grace.ms");
@@ -322,8 +328,7 @@ public final class TopicRequests {
             } else {
                 repeated += seen.add(name) ? 0 : topic.partitions().size();
                 ControlLimits.check(repeated, ControlLimits.ENTRIES_MAX, "partitions in repeated topics");
-                var described =
-                        Descriptions.of(topic, rackBroken, ConfigNotes.of(topic, image, limits));
+                var described = Descriptions.of(topic, rackBroken, ConfigNotes.of(topic, image, limits));
                 response.addTopics(Descriptions.withMove(
                         Descriptions.withTiers(described, topic, image), image, context.network()));
             }
