@@ -106,6 +106,9 @@ public final class Restore {
         if (refusals.isEmpty() && options.scratchPrefix().isEmpty() && target instanceof ClusterTarget cluster) {
             refusals = FencedNames.refusals(planned.pending(), cluster);
         }
+        if (refusals.isEmpty() && !options.has(Flag.AGAIN)) {
+            refusals = RepeatedRestore.refusals(planned.pending(), state, target);
+        }
         this.backup = contents.lastSelected();
         this.missing = new MissingOffsets(planned, options, state.activeGroups());
         if (refusals.isEmpty()) {

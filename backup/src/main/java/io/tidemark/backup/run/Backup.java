@@ -96,7 +96,7 @@ public final class Backup implements AutoCloseable {
         ClusterReport report =
                 outages.outlast(() -> new ClusterReport(source, store.location(), topics.keySet(), options.listener));
         try {
-            Repository repository = open(outages, clusterId, report, continuously);
+            Repository repository = open(outages, clusterId, report);
             try (BackupLoop loop = new BackupLoop(
                     source,
                     new Recorder(takeRole(repository), options, outages),
@@ -199,18 +199,18 @@ public final class Backup implements AutoCloseable {
                 .forEach(options.listener::onFinding);
     }
 
-    private Repository open(Outages outages, String clusterId, ClusterReport report, boolean continuously) {
+    private Repository open(Outages outages, String clusterId, ClusterReport report) {
         ObjectStore store = new RetryingStore(this.store, outages);
         boolean isNew = store.find(Layout.CONFIG).isEmpty();
-        // A supervisor restarts a backup that has lost its volume, which must not continue in the mount point.
+        // A backup that has lost its volume must not continue in the mount point.
         if (isNew
-                && continuously
+                && !options.startsAgain
                 && report.knowsLocation()
                 && store.list("", null, 1).entries().isEmpty()) {
             throw new BackupException(
                     BackupException.Kind.NOT_A_REPOSITORY,
                     "The cluster was backed up to " + store.location() + " before, but the location is empty now."
-                            + " Mount the repository, or create a new one by running the backup once without --follow.");
+                            + " Mount the repository. To create a new one there, run the backup once with --start-again.");
         }
         Repository repository = options.create
                 ? Repository.openOrCreate(store, options.passphrase, clusterId, options.singleWriter)

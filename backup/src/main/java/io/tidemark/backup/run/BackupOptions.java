@@ -27,6 +27,7 @@ public final class BackupOptions {
     boolean takeOver;
     boolean singleWriter;
     boolean create = true;
+    boolean startsAgain;
     boolean acceptsHiddenGroups;
     boolean includesUsers;
     boolean includesQuotas;
@@ -114,6 +115,11 @@ public final class BackupOptions {
         return copy(copy -> copy.create = ifEmpty);
     }
 
+    /** Whether to create a repository in an empty location that the cluster was backed up to before, instead of failing. */
+    public BackupOptions withStartAgain(boolean ifEmptied) {
+        return copy(copy -> copy.startsAgain = ifEmptied);
+    }
+
     public BackupOptions withListener(BackupListener receiver) {
         return copy(copy -> copy.listener = receiver);
     }
@@ -140,6 +146,7 @@ public final class BackupOptions {
         copy.takeOver = takeOver;
         copy.singleWriter = singleWriter;
         copy.create = create;
+        copy.startsAgain = startsAgain;
         copy.acceptsHiddenGroups = acceptsHiddenGroups;
         copy.includesUsers = includesUsers;
         copy.includesQuotas = includesQuotas;

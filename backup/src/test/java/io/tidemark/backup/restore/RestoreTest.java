@@ -394,4 +394,19 @@ class RestoreTest {
         assertThat(target.topics).containsExactly(target.topic(RestoreDrill.PREFIX + "mine"));
         assertThat(target.groups).isEmpty();
     }
+
+    @ParameterizedTest
+    @ValueSource(longs = {2, -1})
+    void aRepeatDoesNotReplaceATopicThatMayHaveBeenWrittenSince(long end) {
+        orders.write(0, 1);
+        source.backUp();
+        RestoreOptions replace = LATEST.with(Flag.REPLACE);
+        restore(replace);
+        restore(replace);
+        target.reportedEnd = (name, restoredEnd) -> end;
+
+        assertRefused(replace, "orders", "already restored", "--again");
+
+        assertThat(restore(replace.with(Flag.AGAIN)).topics()).hasSize(1);
+    }
 }

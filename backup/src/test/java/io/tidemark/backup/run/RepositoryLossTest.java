@@ -140,20 +140,22 @@ class RepositoryLossTest {
     }
 
     @Test
-    void aRestartedFollowDoesNotReplaceAnUnmountedRepositoryButASingleRunSaysThatItDoes() {
+    void anUnmountedRepositoryIsReplacedOnlyOnRequest() {
         backUpThreeTimes();
         inflict(Loss.EMPTIED);
 
         try (Backup backup = Backup.create(source, store, observed(progress -> fail("it must not start")))) {
-            Stored.assertFails(BackupException.Kind.NOT_A_REPOSITORY, "without --follow", backup::follow);
+            Stored.assertFails(BackupException.Kind.NOT_A_REPOSITORY, "--start-again", backup::follow);
         }
-        Stored.assertFails(
-                BackupException.Kind.NOT_A_REPOSITORY,
-                "There is no backup repository",
-                () -> source.backUp(store, ModelSource.QUICK.withCreate(false)));
+        for (int run = 0; run < 2; run++) {
+            Stored.assertFails(
+                    BackupException.Kind.NOT_A_REPOSITORY,
+                    "--start-again",
+                    () -> source.backUp(store, ModelSource.QUICK));
+        }
         assertThat(Stored.keys(store, "")).isEmpty();
 
-        source.backUp(store, observed(progress -> {}));
+        source.backUp(store, observed(progress -> {}).withStartAgain(true));
         assertThat(created).containsExactly(store.location());
         assertThat(warnings).singleElement().asString().contains("not mounted");
     }

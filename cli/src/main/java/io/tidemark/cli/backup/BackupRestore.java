@@ -87,6 +87,12 @@ final class BackupRestore implements Callable<Integer> {
             description = "Rename an existing topic aside, read-only, once its replacement is verified.")
     private boolean replaces;
 
+    @Option(
+            names = "--again",
+            description =
+                    "With --replace, also replace a topic that the same restore has finished and that was written since.")
+    private boolean again;
+
     @Option(names = "--allow-gaps", description = "Restore what the backup has, even if records are missing.")
     private boolean allowsGaps;
 
@@ -176,6 +182,7 @@ final class BackupRestore implements Callable<Integer> {
             throw CommandException.usage(String.valueOf(e.getMessage()));
         }
         options = replaces ? options.with(Flag.REPLACE) : options;
+        options = again ? options.with(Flag.AGAIN) : options;
         options = allowsGaps ? options.with(Flag.ALLOW_GAPS) : options;
         options = fromTier ? options.with(Flag.FROM_TIER) : options;
         options = oldClusterStopped ? options.with(Flag.OLD_CLUSTER_STOPPED) : options;

@@ -103,8 +103,13 @@ final class BackupRun implements Callable<Integer> {
             description = "Accept a store without conditional writes. Only one backup or prune may then run at a time.")
     private boolean singleWriter;
 
-    @Option(names = "--no-create", description = "Fail if the location is empty, as an unmounted volume is.")
+    @Option(names = "--no-create", description = "Fail if the location is empty, even on its first use.")
     private boolean noCreate;
+
+    @Option(
+            names = "--start-again",
+            description = "Create a new repository in a location that this cluster has used and that is empty now.")
+    private boolean startsAgain;
 
     @Option(
             names = "--allow-hidden-groups",
@@ -162,6 +167,7 @@ final class BackupRun implements Callable<Integer> {
                     .withTakeOver(takeOver)
                     .withSingleWriter(singleWriter)
                     .withCreate(!noCreate)
+                    .withStartAgain(startsAgain)
                     .withListener(new Display(bar));
         } catch (IllegalArgumentException e) {
             throw CommandException.usage(String.valueOf(e.getMessage()));

@@ -294,7 +294,7 @@ public enum WarningCode {
     SETTINGS_DIFFER(WARNING_SEVERITY_WARNING),
     /** The topic was read-only, and is restored so. */
     RESTORED_READ_ONLY(WARNING_SEVERITY_WARNING),
-    /** The topic was already restored to this point. Pass {@code --replace} to restore it again. */
+    /** The topic was already restored to this point. Pass {@code --replace --again} to restore it again. */
     ALREADY_RESTORED(WARNING_SEVERITY_WARNING),
     /** The topic belongs to another unfinished restore. Delete it if that was abandoned. */
     OTHER_RESTORE_UNFINISHED(WARNING_SEVERITY_WARNING),
@@ -314,6 +314,8 @@ public enum WarningCode {
     // ## Refusals of a restore
     /** Pass {@code --rename} to restore beside the topic, or {@code --replace} to rename it aside. */
     TOPIC_EXISTS(WARNING_SEVERITY_ERROR),
+    /** The same restore has finished these topics, and clients may have written since. Pass {@code --again} to discard that too. */
+    WRITTEN_SINCE_RESTORE(WARNING_SEVERITY_ERROR),
     /** Two topics would have the same name, or names that differ only in '.' and '_'. Pass {@code --rename}. */
     NAME_COLLISION(WARNING_SEVERITY_ERROR),
     /** The topic belongs to an unfinished restore with other contents. Resume that one, or delete the topic. */

@@ -32,4 +32,12 @@ public record Destination(
 
     /** An existing topic, its owner, and the name under which it is kept. */
     public record Replaced(UUID topicId, String owner, String newName) {}
+
+    /** Whether the topic to replace is the result of an earlier run of the same restore. */
+    public boolean replacesOwnResult() {
+        return replaced != null
+                && RestoreOwner.parse(replaced.owner())
+                        .map(RestoreOwner::content)
+                        .equals(RestoreOwner.parse(owner).map(RestoreOwner::content));
+    }
 }

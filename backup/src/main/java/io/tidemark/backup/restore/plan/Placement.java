@@ -138,7 +138,7 @@ final class Placement {
                         WarningCode.ALREADY_RESTORED.of(
                                 name,
                                 "Topic " + name
-                                        + " was already restored to this point and may have changed since. Pass --replace to restore it again."));
+                                        + " was already restored to this point and may have changed since. Pass --replace --again to restore it again."));
                 return continued(Action.DONE, name, holder, null);
             }
             replaced = replace(sourceName, name, holder);

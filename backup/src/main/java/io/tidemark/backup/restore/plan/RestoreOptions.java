@@ -27,6 +27,8 @@ public final class RestoreOptions {
     public enum Flag {
         /** Renames an existing topic aside and makes it read-only once its replacement is verified. */
         REPLACE,
+        /** With {@link #REPLACE}, also replaces a topic that the same restore has finished and that was written since. */
+        AGAIN,
         /** Restores what the backup has, even if records of the requested time are missing. */
         ALLOW_GAPS,
         /** Allows {@link TimeBasis#RECORD_TIME} on compacted topics, where it can lose keys or revive deleted ones. */

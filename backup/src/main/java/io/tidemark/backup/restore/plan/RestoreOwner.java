@@ -31,7 +31,11 @@ public record RestoreOwner(UUID content, OptionalLong latestPointMs) {
     }
 
     static Optional<RestoreOwner> of(TopicDescription topic) {
-        Matcher form = FORM.matcher(topic.getStatus().getOwner());
+        return parse(topic.getStatus().getOwner());
+    }
+
+    static Optional<RestoreOwner> parse(String text) {
+        Matcher form = FORM.matcher(text);
         if (!form.matches()) {
             return Optional.empty();
         }
