@@ -73,12 +73,11 @@ public final class ClusterAccess {
         return locate(servers, directory, own, Map.of());
     }
 
-    /** Another user of a cluster that a command has found. Of the command's own settings it inherits only a missing CA. */
+    /** Another user of a cluster that a command has found. Of the command's own settings it inherits only the CA and the cluster's id. */
     public static ClusterAccess ofUser(Path file, ClientConfig cluster) {
         Map<String, String> own = new TreeMap<>(ClientFile.read(file));
-        String authority = cluster.values().get(ClientKeys.SSL_CA.name());
-        if (authority != null) {
-            own.putIfAbsent(ClientKeys.SSL_CA.name(), authority);
+        for (String name : List.of(ClientKeys.SSL_CA.name(), ClientKeys.CLUSTER_ID.name())) {
+            own.computeIfAbsent(name, cluster.values()::get);
         }
         return new ClusterAccess(Objects.requireNonNull(cluster.values().get(SERVERS)), own, Map.of());
     }
@@ -91,20 +90,25 @@ public final class ClusterAccess {
         String given = servers == null && directory == null ? own.get(SERVERS) : servers;
         Path local = ClusterDirectory.resolve(directory);
         boolean exists = Files.exists(ClusterDirectory.file(local));
-        if (given != null) {
-            boolean isLocal = directory != null
-                    && exists
-                    && addresses(ClusterDirectory.bootstrapOf(local)).containsAll(addresses(given));
-            return new ClusterAccess(given, isLocal ? withCredentials(local, own) : own, overrides);
+        if (given != null && directory == null) {
+            return new ClusterAccess(given, own, overrides);
         }
-        if (exists) {
-            return new ClusterAccess(ClusterDirectory.bootstrapOf(local), withCredentials(local, own), overrides);
+        if (!exists && ClusterDirectory.isNamed(directory)) {
+            throw CommandException.failed(local + (directory == null ? " ($" + ClusterDirectory.ENVIRONMENT + ")" : "")
+                    + " contains no cluster: check the name, or create one with 'tidemark cluster start --dir " + local
+                    + "'");
         }
-        if (directory != null) {
-            throw CommandException.failed(directory
-                    + " contains no cluster: create one with 'tidemark cluster start --dir " + directory + "'");
+        if (!exists) {
+            return new ClusterAccess(DEFAULT_BOOTSTRAP, own, overrides);
         }
-        return new ClusterAccess(DEFAULT_BOOTSTRAP, own, overrides);
+        String listed = ClusterDirectory.bootstrapOf(local);
+        boolean isLocal = given == null || addresses(listed).containsAll(addresses(given));
+        Map<String, String> settings = new TreeMap<>(isLocal ? withCredentials(local, own) : own);
+        // Another cluster may have taken the addresses of a stopped one.
+        if (!Boolean.parseBoolean(own.get(ClientKeys.FOLLOW_REDIRECTS.name()))) {
+            settings.putIfAbsent(ClientKeys.CLUSTER_ID.name(), ClusterDirectory.idOf(local));
+        }
+        return new ClusterAccess(given == null ? listed : given, settings, overrides);
     }
 
     boolean isSet(String name) {

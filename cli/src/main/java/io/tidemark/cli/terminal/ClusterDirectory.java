@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.cli.terminal;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
@@ -30,6 +31,11 @@ public final class ClusterDirectory {
         return Path.of(named == null || named.isEmpty() ? DEFAULT_NAME : named);
     }
 
+    /** Whether an option or the environment names a directory. */
+    static boolean isNamed(@Nullable Path given) {
+        return given != null || !System.getenv().getOrDefault(ENVIRONMENT, "").isEmpty();
+    }
+
     /** The file that describes the cluster. */
     public static Path file(Path directory) {
         return directory.resolve("cluster.json");
@@ -49,11 +55,19 @@ public final class ClusterDirectory {
 
     /** Where clients find the cluster: host:port, comma separated. */
     public static String bootstrapOf(Path directory) {
-        JsonObject cluster = read(directory);
-        if (!cluster.has("bootstrap")) {
-            throw CommandException.failed(file(directory) + " has no bootstrap address");
+        return field(directory, "bootstrap");
+    }
+
+    static String idOf(Path directory) {
+        return field(directory, "clusterId");
+    }
+
+    private static String field(Path directory, String name) {
+        JsonElement value = read(directory).get(name);
+        if (value == null || !value.isJsonPrimitive()) {
+            throw CommandException.failed(file(directory) + " has no " + name + "; restore the file");
         }
-        return cluster.get("bootstrap").getAsString();
+        return value.getAsString();
     }
 
     /** The client settings that a secured cluster keeps for its administrator; empty if it has none. */

@@ -19,7 +19,9 @@ class ClusterAccessTest {
 
     ClusterAccessTest(@TempDir Path directory) throws IOException {
         this.directory = directory;
-        Files.writeString(ClusterDirectory.file(directory), "{\"bootstrap\": \"127.0.0.1:1,127.0.0.1:2\"}");
+        Files.writeString(
+                ClusterDirectory.file(directory),
+                "{\"clusterId\": \"east\", \"bootstrap\": \"127.0.0.1:1,127.0.0.1:2\"}");
         Files.writeString(directory.resolve("client.properties"), "sasl.username=admin\nsasl.password=hunter2");
     }
 

@@ -32,6 +32,13 @@ public final class ClientKeys {
     public static final ConfigKey<String> CLIENT_ID =
             define("client.id", "", ValueType.TEXT, "Name of this client for quotas, the audit log and thread names.");
 
+    /** The only cluster that may serve the client; empty for any. */
+    public static final ConfigKey<String> CLUSTER_ID = define(
+            "cluster.id",
+            "",
+            ValueType.TEXT,
+            "If set, the nodes of any other cluster refuse this client, also after a failover or a switchover.");
+
     /** Acknowledgement that a write waits for: none (0), the leader (1) or all in-sync replicas (all). */
     public static final ConfigKey<Acks> ACKS = define(
             "acks",

@@ -24,6 +24,7 @@ import io.tidemark.client.security.RejectionFilter;
 import io.tidemark.names.internal.PeerChannels;
 import io.tidemark.socket.SocketSizes;
 import io.tidemark.wire.ClientIdHeader;
+import io.tidemark.wire.ClusterIdHeader;
 import io.tidemark.wire.internal.FollowerHeader;
 import java.util.HashMap;
 import java.util.List;
@@ -99,6 +100,7 @@ public final class Connections implements AutoCloseable {
         if (config.get(ClientKeys.FOLLOW_REDIRECTS)) {
             FollowerHeader.addTo(headers);
         }
+        ClusterIdHeader.addTo(headers, config.get(ClientKeys.CLUSTER_ID));
         ClientInterceptor following = MetadataUtils.newAttachHeadersInterceptor(headers);
         return new Connections(
                 config.get(ClientKeys.CLIENT_ID),

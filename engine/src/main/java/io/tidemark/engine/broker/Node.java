@@ -15,6 +15,7 @@ import io.tidemark.engine.request.Authorizer;
 import io.tidemark.engine.runtime.Clock;
 import io.tidemark.engine.runtime.FatalListener;
 import io.tidemark.engine.runtime.ProducerFold;
+import io.tidemark.engine.transport.ClusterCheck;
 import io.tidemark.engine.transport.ErrorCounter;
 import io.tidemark.engine.transport.EventLoops;
 import io.tidemark.engine.transport.GrpcServer;
@@ -278,7 +279,7 @@ public final class Node {
                         .addAllShareRefusals(refusals.recent())
                         .build())))
                 .withDirect(quorum == null ? List.of(startForwarder()) : quorum.services())
-                .observedBy(new ErrorCounter(pages.metrics()));
+                .observedBy(new ClusterCheck(directory.clusterId()), new ErrorCounter(pages.metrics()));
         loops.listeners().resolveWith(metadata::image);
 
         Endpoint address = config.listener();

@@ -72,9 +72,9 @@ public final class GrpcServer implements AutoCloseable {
             this(direct, pooled, List.of());
         }
 
-        /** With this observer. */
-        public Services observedBy(ServerInterceptor observer) {
-            return new Services(direct, pooled, List.of(observer));
+        /** With these observers, of which the last runs first. */
+        public Services observedBy(ServerInterceptor... interceptors) {
+            return new Services(direct, pooled, List.of(interceptors));
         }
 
         /** With more services that never block. */
