@@ -86,7 +86,7 @@ class LiveCommandsTest {
             producer.send(ProducerRecord.of("held", null, "open".getBytes(StandardCharsets.UTF_8)))
                     .join();
 
-            assertThat(run(0, "consume held").out()).isEqualTo("0\n1\n");
+            assertThat(run(3, "consume held --transaction-wait 0").out()).isEqualTo("0\n1\n");
             assertThat(run(0, "consume held --isolation-level read_uncommitted").out())
                     .isEqualTo("0\n1\nopen\n");
             awaitOutput("topic offsets held -o json", "\"highWatermark\": 3", "\"lastStableOffset\": 2");

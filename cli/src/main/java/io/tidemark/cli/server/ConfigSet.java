@@ -3,10 +3,13 @@ package io.tidemark.cli.server;
 
 import io.tidemark.cli.terminal.ClusterOptions;
 import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.terminal.ConsentOptions;
 import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
+import io.tidemark.cli.topic.CleanupPlan;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.metadata.control.ReplicationThrottles;
 import io.tidemark.metadata.control.internal.StoredLimits;
 import java.util.ArrayList;
@@ -23,11 +26,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "set",
         description =
-                "Change topic configs, of one topic or as the cluster-wide default, or the brokers' limits on connections and on the tier's traffic.",
+                "Change topic configs, of one topic or as the cluster-wide default, or the brokers' limits on connections and on the tier's traffic."
+                        + " A change that deletes records needs --yes.",
         footer = {
             "",
             "Examples:",
-            "  tidemark config set --topic orders retention.ms=60000",
+            "  tidemark config set --topic orders retention.ms=3d",
             "  tidemark config set min.insync.replicas=2 --remove retention.bytes",
             "  tidemark config set --broker 1 max.connections.per.ip=200"
         })
@@ -41,10 +45,13 @@ final class ConfigSet implements Callable<Integer> {
     private List<String> remove = new ArrayList<>();
 
     @Option(names = "--topic", paramLabel = "NAME", description = "Topic. Default: the cluster-wide defaults.")
-    private String topic = "";
+    private @Nullable String topicName;
 
     @Option(names = "--broker", paramLabel = "ID", description = "Change the limits of this broker only.")
     private @Nullable Integer brokerId;
+
+    @Mixin
+    private ConsentOptions consent = new ConsentOptions();
 
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
@@ -61,13 +68,21 @@ final class ConfigSet implements Callable<Integer> {
         if (set.isEmpty() && remove.isEmpty()) {
             throw CommandException.usage("nothing to change: pass KEY=VALUE or --remove KEY");
         }
+        if ("".equals(topicName)) {
+            throw CommandException.usage("--topic is empty; leave it out to change the cluster's defaults");
+        }
+        String topic = topicName == null ? "" : topicName;
         if (brokerId != null && !topic.isEmpty()) {
             throw CommandException.usage("--broker cannot be combined with --topic");
         }
         Map<String, String> stored = new LinkedHashMap<>();
         set.forEach((name, value) -> stored.put(storedName(name), value));
         List<String> removed = remove.stream().map(this::storedName).toList();
-        try (Admin admin = session.clients().admin(cluster.clientConfig(Map.of()))) {
+        ClientConfig config = cluster.clientConfig(Map.of());
+        try (Admin admin = session.clients().admin(config)) {
+            if (!new CleanupPlan(session, config, admin).allowsConfigs(consent, topic, stored, removed)) {
+                return ExitCode.OK;
+            }
             admin.alterConfigs(topic, stored, removed);
         }
         String whose = brokerId != null ? "broker " + brokerId : topic.isEmpty() ? "the cluster" : "topic " + topic;

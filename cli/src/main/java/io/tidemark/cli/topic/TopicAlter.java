@@ -6,11 +6,13 @@ import io.tidemark.cli.move.MoveText;
 import io.tidemark.cli.move.Planner;
 import io.tidemark.cli.terminal.ClusterOptions;
 import io.tidemark.cli.terminal.CommandException;
+import io.tidemark.cli.terminal.ConsentOptions;
 import io.tidemark.cli.terminal.ExitCode;
 import io.tidemark.cli.terminal.OutputOptions;
 import io.tidemark.cli.terminal.Session;
 import io.tidemark.cli.terminal.Units;
 import io.tidemark.client.admin.Admin;
+import io.tidemark.client.metadata.ClientConfig;
 import io.tidemark.v1.Reassignment;
 import io.tidemark.v1.TopicDescription;
 import java.util.ArrayList;
@@ -26,12 +28,12 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "alter",
-        description = "Change a topic's configs or its replication factor.",
+        description = "Change a topic's configs or its replication factor. A change that deletes records needs --yes.",
         footer = {
             "",
             "Examples:",
             "  tidemark topic alter orders --replication-factor 3 --throttle 20MB",
-            "  tidemark topic alter orders --set retention.ms=60000 --remove segment.bytes"
+            "  tidemark topic alter orders --set retention.ms=3d --remove segment.bytes"
         })
 final class TopicAlter implements Callable<Integer> {
     private final Session session;
@@ -63,6 +65,9 @@ final class TopicAlter implements Callable<Integer> {
     private @Nullable Long throttle;
 
     @Mixin
+    private ConsentOptions consent = new ConsentOptions();
+
+    @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
     @Mixin
@@ -77,13 +82,21 @@ final class TopicAlter implements Callable<Integer> {
         if (throttle != null && (throttle < 1 || replicationFactor == null)) {
             throw CommandException.usage("--throttle must be at least 1 and requires --replication-factor");
         }
+        if (name.isEmpty()) {
+            throw CommandException.usage(
+                    "the topic's name is empty; for the cluster's defaults, use 'tidemark config set'");
+        }
         if (replicationFactor != null) {
             return resize(replicationFactor);
         }
         if (set.isEmpty() && remove.isEmpty()) {
             throw CommandException.usage("nothing to change: pass --set, --remove or --replication-factor");
         }
-        try (Admin admin = session.clients().admin(cluster.clientConfig(Map.of()))) {
+        ClientConfig config = cluster.clientConfig(Map.of());
+        try (Admin admin = session.clients().admin(config)) {
+            if (!new CleanupPlan(session, config, admin).allowsConfigs(consent, name, set, remove)) {
+                return ExitCode.OK;
+            }
             admin.alterConfigs(name, set, remove);
             ConfigWarnings.print(admin, name, set.keySet(), session.terminal());
         }
@@ -112,7 +125,7 @@ final class TopicAlter implements Callable<Integer> {
             }
             List<Reassignment> moves =
                     new Planner(admin.describeCluster(), admin.describeTopics(List.of())).resize(name, factor);
-            if (moves.isEmpty()) {
+            if (moves.isEmpty() || consent.isDryRun()) {
                 MoveText.planned(
                         session.terminal(),
                         output,

@@ -95,7 +95,8 @@ class TopicCommandTest {
     @Test
     void altersConfigsAndDeletes() {
         CommandRun.of(cluster, "topic", "create", "orders", "--config", "segment.bytes=1");
-        CommandRun.of(cluster, "topic", "alter", "orders", "--set", "retention.ms=7", "--remove", "segment.bytes");
+        CommandRun.of(
+                cluster, "topic", "alter", "orders", "--set", "retention.ms=7", "--remove", "segment.bytes", "--yes");
 
         assertThat(cluster.topic("orders").getConfigsMap()).containsOnlyKeys("retention.ms");
         assertThat(CommandRun.of(cluster, "topic", "delete", "orders").out()).isEqualTo("Deleted topic orders.\n");
