@@ -21,5 +21,9 @@
   <logger name="com.azure" level="OFF"/>
   <logger name="com.microsoft" level="OFF"/>
   <logger name="reactor" level="OFF"/>
+  <!-- Below INFO, these print secrets: Raft's frames and S3's session token. -->
+  <logger name="org.apache.ratis.thirdparty.io.grpc.netty" level="WARN"/>
+  <logger name="software.amazon.awssdk.http.auth" level="WARN"/>
+  <logger name="software.amazon.awssdk.auth.signer" level="WARN"/>
   <root level="WARN"><appender-ref ref="STDERR"/></root>
 </configuration>

@@ -20,6 +20,7 @@ public interface NodeDialer {
 
     /** A builder whose transport security is set. */
     default NettyChannelBuilder channelTo(String host, int port) {
+        FrameLogs.disable();
         return secure(PeerChannels.resolving(host, port, NettyChannelBuilder.forAddress(host, port)));
     }
 }

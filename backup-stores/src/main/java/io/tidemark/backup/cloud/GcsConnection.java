@@ -2,6 +2,7 @@
 package io.tidemark.backup.cloud;
 
 import com.google.api.client.http.HttpRequestInitializer;
+import com.google.api.client.http.HttpTransport;
 import com.google.api.client.http.javanet.NetHttpTransport;
 import com.google.api.client.json.gson.GsonFactory;
 import com.google.api.services.storage.Storage;
@@ -12,12 +13,18 @@ import io.tidemark.backup.store.StoreException;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Optional;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 
 /** Builds the Cloud Storage client from a URI's options and the environment. */
 final class GcsConnection {
+    /** Below INFO, it has the headers and bodies of requests, with tokens and keys. Unreferenced, it would lose its filter. */
+    private static final Logger REQUESTS = Logger.getLogger(HttpTransport.class.getName());
+
     private GcsConnection() {}
 
     static Storage open(StoreUri uri) {
+        REQUESTS.setFilter(record -> record.getLevel().intValue() >= Level.INFO.intValue());
         Optional<URI> endpoint = uri.endpoint();
         HttpRequestInitializer credentials = credentials(uri);
         var builder = new Storage.Builder(new NetHttpTransport(), GsonFactory.getDefaultInstance(), request -> {

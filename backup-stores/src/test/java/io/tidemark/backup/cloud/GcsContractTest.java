@@ -3,10 +3,17 @@ package io.tidemark.backup.cloud;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.api.client.http.HttpTransport;
 import io.tidemark.backup.store.CreateProbe;
 import io.tidemark.backup.store.StoreException.Kind;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -34,6 +41,28 @@ class GcsContractTest extends CloudContract {
         FaultyProxy.Fault unconditional =
                 (request, server) -> server.send(request.replace("ifGenerationMatch", "ignored"));
         withFaults("", unsafe -> assertThat(CreateProbe.isAtomic(unsafe)).isFalse(), unconditional, unconditional);
+    }
+
+    /** The library would log the Authorization header, and the requests for tokens with their keys. */
+    @Test
+    void requestsAreNotLoggedAtAnyLevel() {
+        Logger logger = Logger.getLogger(HttpTransport.class.getName());
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        StreamHandler handler = new StreamHandler(log, new SimpleFormatter());
+        handler.setLevel(Level.ALL);
+        logger.setLevel(Level.ALL);
+        logger.addHandler(handler);
+        try {
+            store.createIfAbsent("a", CONTENT);
+        } finally {
+            logger.setLevel(null);
+            logger.removeHandler(handler);
+            handler.close();
+        }
+
+        assertThat(log.toString(StandardCharsets.UTF_8))
+                .doesNotContain("Authorization")
+                .isEmpty();
     }
 
     @Test

@@ -23,6 +23,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.tidemark.client.security.RejectionFilter;
 import io.tidemark.names.internal.PeerChannels;
 import io.tidemark.socket.SocketSizes;
+import io.tidemark.tls.FrameLogs;
 import io.tidemark.wire.ClientIdHeader;
 import io.tidemark.wire.internal.FollowerHeader;
 import java.util.HashMap;
@@ -135,6 +136,7 @@ public final class Connections implements AutoCloseable {
     @SuppressWarnings("deprecation") // Netty 4.1, which Spring Boot 3 pins, has only these event loop groups.
     private Connections(
             String clientId, LongSupplier nowMs, int windowBytes, Function<NodeAddress, NettyChannelBuilder> builders) {
+        FrameLogs.disable();
         ClientInterceptor naming = MetadataUtils.newAttachHeadersInterceptor(ClientIdHeader.of(clientId));
         this.builders = node -> builders.apply(node).intercept(naming);
         this.nowMs = nowMs;

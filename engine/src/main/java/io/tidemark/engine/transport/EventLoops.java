@@ -34,6 +34,7 @@ import io.tidemark.engine.transport.login.Logins;
 import io.tidemark.internal.Descriptors;
 import io.tidemark.metadata.image.Endpoint;
 import io.tidemark.socket.SocketSizes;
+import io.tidemark.tls.FrameLogs;
 import io.tidemark.tls.NodeDialer;
 import io.tidemark.tls.NodeTls;
 import io.tidemark.wire.ConnectionKind;
@@ -165,6 +166,7 @@ public final class EventLoops implements Helpers, AutoCloseable {
     /** A server on this address; its calls run on the network threads by default. */
     NettyServerBuilder serverAt(InetSocketAddress address, int maxMessageBytes) {
         ConnectionObserver observer = logins == null ? ConnectionObserver.NONE : logins.observer();
+        FrameLogs.disable();
         NettyServerBuilder server = NettyServerBuilder.forAddress(address);
         listeners.all().forEach(named -> server.addListenAddress(named.bind()));
         return server.channelFactory(() -> {
