@@ -8,6 +8,7 @@ import io.tidemark.client.metadata.ClientConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -23,6 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code tidemark dev} and the first start of {@code tidemark server}, as real processes. */
 @Timeout(180)
@@ -49,6 +53,45 @@ class DevCommandTest {
             dev.destroyForcibly().waitFor();
         }
         assertThat(temporary).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"dev --bind 0.0.0.0 --port 0", "server --config SAMPLE", "config print --config SAMPLE"})
+    @Tag("ci")
+    void anOpenNodeIsAConfigurationErrorOfTwoLines(String command) {
+        String sample = Path.of("../cli/src/main/distribution/conf/node.properties")
+                .toAbsolutePath()
+                .toString();
+        List<String> words = Stream.of(command.split(" ", -1))
+                .map(word -> word.replace("SAMPLE", sample))
+                .toList();
+
+        Distribution.Ended ended = Distribution.built().run(directory, Map.of(), words);
+
+        assertThat(ended.exitCode()).isEqualTo(2);
+        assertThat(ended.err().lines().filter(line -> line.startsWith("error: ")))
+                .hasSize(2)
+                .last()
+                .asString()
+                .contains("insecure=true");
+    }
+
+    @Test
+    @Tag("ci")
+    void otherUsersGetNoPermissionOnAnyFileOfANode() throws Exception {
+        Process dev = start(Map.of(), "--dir", "data");
+        try {
+            write(awaitAddress(dev));
+        } finally {
+            dev.destroyForcibly().waitFor();
+        }
+
+        try (Stream<Path> written = Files.walk(directory.resolve("data"))) {
+            assertThat(written)
+                    .allSatisfy(path -> assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
+                            .as("%s", path)
+                            .endsWith("---"));
+        }
     }
 
     @Test

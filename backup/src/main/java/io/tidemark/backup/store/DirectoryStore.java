@@ -3,6 +3,7 @@ package io.tidemark.backup.store;
 
 import io.tidemark.backup.store.StoreException.Kind;
 import io.tidemark.disk.DurableFiles;
+import io.tidemark.disk.PrivatePaths;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,9 +18,9 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -67,13 +68,15 @@ public final class DirectoryStore implements ObjectStore {
         Path file = root.resolve(key);
         Path temporary = temporaries.resolve(UUID.randomUUID().toString());
         try {
-            createDirectory(temporaries);
-            createDirectory(parent(file));
+            createDirectory(root, false);
+            boolean isShared = restrict(key);
+            createDirectory(temporaries, isShared);
+            createDirectory(parent(file), isShared);
             if (!swept.getAndSet(true)) {
                 deleteAbandonedFiles();
             }
             try {
-                write(temporary, content);
+                write(temporary, content, isShared);
                 if (replaces) {
                     Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
                 }
@@ -178,23 +181,34 @@ public final class DirectoryStore implements ObjectStore {
         }
     }
 
+    /**
+     * Closes the root to other users or, if that is impossible, the key's entry in it.
+     *
+     * @return whether the root's group has been given access, and so gets it to new files too
+     */
+    private boolean restrict(String key) throws IOException {
+        Path real = root.toRealPath();
+        if (!PrivatePaths.restrict(real)) {
+            PrivatePaths.restrict(real.resolve(key.split("/", 2)[0]));
+        }
+        return PrivatePaths.isSharedWithGroup(real);
+    }
+
     /** Synchronized so that no thread uses a new directory before its entry is durable. */
-    private synchronized void createDirectory(Path directory) throws IOException {
+    private synchronized void createDirectory(Path directory, boolean isShared) throws IOException {
         if (!Files.isDirectory(directory)) {
-            createDirectory(parent(directory));
-            if (directory.equals(root)
-                    && root.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-                Files.createDirectories(
-                        root, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-            } else {
-                Files.createDirectories(directory);
-            }
+            createDirectory(parent(directory), isShared);
+            String permissions = !directory.startsWith(root) ? "rwxrwxrwx" : isShared ? "rwxrwx---" : "rwx------";
+            Files.createDirectories(directory, PrivatePaths.atMost(directory, permissions));
             DurableFiles.forceDirectory(parent(directory));
         }
     }
 
-    private static void write(Path file, byte[] content) throws IOException {
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+    private static void write(Path file, byte[] content, boolean isShared) throws IOException {
+        try (FileChannel channel = FileChannel.open(
+                file,
+                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                PrivatePaths.atMost(file, isShared ? "rw-rw----" : "rw-------"))) {
             int done = 0;
             while (done < content.length) {
                 done += channel.write(ByteBuffer.wrap(content, done, Math.min(TRANSFER_BYTES, content.length - done)));

@@ -41,6 +41,46 @@ class DirectoryStoreTest {
     }
 
     @Test
+    void aWriteClosesAnExistingDirectoryAndGivesOthersNoPermission(@TempDir Path root) throws Exception {
+        Files.setAttribute(root, "unix:mode", 0755);
+
+        ObjectStores.open(root.toString()).createIfAbsent("packs/a/b", new byte[] {1});
+
+        try (var written = Files.walk(root)) {
+            assertThat(written).allSatisfy(path -> assertThat(permissions(path)).endsWith("------"));
+        }
+    }
+
+    @Test
+    void inASharedDirectoryOnlyTheStoresOwnEntriesAreClosed(@TempDir Path root) throws Exception {
+        Files.setAttribute(root, "unix:mode", 01777);
+        for (String name : List.of("packs", "foreign")) {
+            Files.setAttribute(Files.createDirectory(root.resolve(name)), "unix:mode", 0755);
+        }
+
+        ObjectStores.open(root.toString()).createIfAbsent("packs/a", new byte[] {1});
+
+        assertThat(permissions(root)).isEqualTo("rwxrwxrwx");
+        assertThat(permissions(root.resolve("foreign"))).isEqualTo("rwxr-xr-x");
+        assertThat(permissions(root.resolve("packs"))).isEqualTo("rwx------");
+    }
+
+    @Test
+    void aGroupThatWasGivenAccessKeepsIt(@TempDir Path root) throws Exception {
+        Files.setAttribute(root, "unix:mode", 0750);
+        String byUmask = permissions(Files.createFile(root.resolve("probe")));
+
+        ObjectStores.open(root.toString()).createIfAbsent("a", new byte[] {1});
+
+        assertThat(permissions(root)).isEqualTo("rwxr-x---");
+        assertThat(permissions(root.resolve("a"))).isEqualTo(byUmask.substring(0, 6) + "---");
+    }
+
+    private static String permissions(Path path) throws IOException {
+        return PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
+    }
+
+    @Test
     void aPathAndItsFileUriAreTheSameStore(@TempDir Path directory) {
         Path root = directory.resolve("my backups");
         ObjectStores.open(root.toString()).createIfAbsent("a/b", new byte[] {1});

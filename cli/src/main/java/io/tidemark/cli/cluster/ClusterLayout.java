@@ -7,6 +7,7 @@ import io.tidemark.cli.terminal.ClusterDirectory;
 import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.Json;
 import io.tidemark.cli.terminal.PropertiesText;
+import io.tidemark.disk.PrivatePaths;
 import io.tidemark.engine.broker.NodeLayout;
 import io.tidemark.metadata.client.VoterAddress;
 import io.tidemark.metadata.ratis.DirectoryFormat;
@@ -130,6 +131,7 @@ public record ClusterLayout(
             configs.put(node, settings.applyTo(properties(node) + (isSecure ? security.nodeProperties(node) : "")));
         }
         for (LocalNode node : nodes) {
+            PrivatePaths.createDirectory(node.directory());
             Files.createDirectories(node.logFile().getParent());
             Files.writeString(node.configFile(), configs.get(node));
             DirectoryFormat.format(node.dataDirectory(), clusterId, node.nodeId());

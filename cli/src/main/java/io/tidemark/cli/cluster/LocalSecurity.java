@@ -10,7 +10,6 @@ import io.tidemark.pki.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -49,13 +48,9 @@ record LocalSecurity(ClusterLayout layout) {
         return PropertiesText.of(certificates().nodeSettings(node.nodeId()));
     }
 
-    /** Writes the certificates and client settings. The nodes' directories must exist. */
+    /** Writes the certificates and client settings. */
     void create() throws IOException {
         ClusterAuthorities.createLocal(certificates().path(), layout.nodes().size());
-        for (LocalNode node : layout.nodes()) {
-            // It holds records and password verifiers, which ACLs do not protect from other local users.
-            Files.setPosixFilePermissions(node.directory(), PosixFilePermissions.fromString("rwx------"));
-        }
         Locations files = locations();
         Map<String, String> client = certificates().clientSettings(CertificateDirectory.ADMIN);
         Map<String, String> kafka = certificates().kafkaSettings(CertificateDirectory.ADMIN);

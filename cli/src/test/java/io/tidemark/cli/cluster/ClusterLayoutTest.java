@@ -53,6 +53,13 @@ class ClusterLayoutTest {
     }
 
     @Test
+    void otherUsersCannotEnterANodesDirectory() throws IOException {
+        assertThat(PosixFilePermissions.toString(
+                        Files.getPosixFilePermissions(create().node(1).directory())))
+                .isEqualTo("rwx------");
+    }
+
+    @Test
     void twoSitesHaveAVoterEachAndAThirdThatServesNoClients() throws IOException {
         ClusterLayout layout = ClusterLayout.plan(directory, "the-cluster", PortPlan.of(5, 9092, new Random(1)))
                 .acrossTwoSites();

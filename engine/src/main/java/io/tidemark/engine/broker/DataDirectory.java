@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.broker;
 
+import io.tidemark.disk.PrivatePaths;
 import io.tidemark.engine.broker.internal.config.ConfigKey;
 import io.tidemark.internal.FileFaults;
 import io.tidemark.metadata.ratis.DirectoryFormat;
 import io.tidemark.metadata.ratis.FormattedDirectory;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +37,27 @@ final class DataDirectory {
             throw new StartupException(config.dataDirectory() + " belongs to node " + opened.nodeId() + " of cluster "
                     + opened.clusterId() + "; correct log.dirs, node.id or cluster.id");
         }
+        restrict(config.dataDirectory());
         return opened;
+    }
+
+    /** A volume often belongs to root or to everyone, and then only its contents can be closed. */
+    private static void restrict(Path directory) throws StartupException {
+        try {
+            if (!PrivatePaths.restrict(directory.toRealPath())) {
+                try (Stream<Path> entries = Files.list(directory)) {
+                    entries.forEach(PrivatePaths::restrict);
+                }
+                Path topics = directory.resolve("topics");
+                if (Files.exists(topics) && !PrivatePaths.restrict(topics)) {
+                    LOG.warn(
+                            "Failed to close {} to other users; give it to this user, or mount it with mode 0700",
+                            directory);
+                }
+            }
+        } catch (IOException unusable) {
+            throw new StartupException(FileFaults.describe(unusable), unusable);
+        }
     }
 
     private static void format(NodeConfig config) throws IOException {

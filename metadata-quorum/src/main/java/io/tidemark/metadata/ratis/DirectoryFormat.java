@@ -4,6 +4,7 @@ package io.tidemark.metadata.ratis;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.tidemark.disk.DurableFiles;
+import io.tidemark.disk.PrivatePaths;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.AccessDeniedException;
@@ -47,7 +48,8 @@ public final class DirectoryFormat {
                     "the cluster id must have 1 to 64 characters and the node id must not be negative");
         }
         refuseUsed(dir);
-        Files.createDirectories(dir);
+        PrivatePaths.createDirectory(dir);
+        PrivatePaths.restrict(dir.toRealPath());
         DurableFiles.replace(dir.resolve(BOOTSTRAP_FILE), (clusterId + "\n").getBytes(UTF_8));
         String meta = "format.version=" + VERSION + "\ncluster.id=" + clusterId + "\nnode.id=" + nodeId
                 + "\ndirectory.id=" + UUID.randomUUID() + "\n";

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.engine.security.audit;
 
+import io.tidemark.disk.PrivatePaths;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,8 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Set;
 
@@ -25,14 +24,14 @@ import java.util.Set;
 record RotatingFile(Path path, long maxBytes, int fileCount) {
     /** Creates the file if necessary, appends and fsyncs. */
     void append(List<String> lines) throws IOException {
-        Files.createDirectories(path.toAbsolutePath().getParent(), permissions("rwx------"));
+        Files.createDirectories(path.toAbsolutePath().getParent(), PrivatePaths.atMost(path, "rwx------"));
         if (Files.exists(path) && Files.size(path) >= maxBytes) {
             rotate();
         }
         try (FileChannel file = FileChannel.open(
                 path,
                 Set.of(StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
-                permissions("rw-------"))) {
+                PrivatePaths.atMost(path, "rw-------"))) {
             file.position(file.size());
             if (!lines.isEmpty() && endsMidLine(file)) {
                 write(file, "");
@@ -77,11 +76,5 @@ record RotatingFile(Path path, long maxBytes, int fileCount) {
 
     private Path aged(int age) {
         return age == 0 ? path : path.resolveSibling(path.getFileName() + "." + age);
-    }
-
-    private FileAttribute<?>[] permissions(String mode) {
-        return path.getFileSystem().supportedFileAttributeViews().contains("posix")
-                ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))}
-                : new FileAttribute<?>[0];
     }
 }
