@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 final class Exposure {
     private final NodeValues values;
     private final List<Port> ports = new ArrayList<>();
+    private final List<Port> http;
 
     private record Port(Endpoint address, List<String> missing) {}
 
@@ -40,6 +41,12 @@ final class Exposure {
         clientListeners(config)
                 .forEach(listener ->
                         add(listener.bind(), missing(!listener.allowsPlaintext(), listener.requiresLogin())));
+        // Its pages name every topic and group.
+        Endpoint pages = config.metricsListener();
+        http = pages == null || isLoopback(pages)
+                ? List.of()
+                : List.of(new Port(
+                        pages, missing(ConfigKey.TLS.isEnabled(values), config.get(ConfigKey.LOGIN.required))));
     }
 
     private void add(Endpoint address, List<String> missing) {
@@ -79,15 +86,16 @@ final class Exposure {
         }
     }
 
-    /** The addresses beyond loopback, protected or not. */
+    /** The addresses beyond loopback that give access to records, protected or not. */
     List<String> addresses() {
         return ports.stream().map(port -> port.address().toString()).toList();
     }
 
     /** Names the open ports and what they lack, as in "10.0.0.1:9092 without requiring logins or ACLs". */
     Optional<String> gap() {
-        List<Port> open =
-                ports.stream().filter(port -> !port.missing().isEmpty()).toList();
+        List<Port> open = Stream.concat(ports.stream(), http.stream())
+                .filter(port -> !port.missing().isEmpty())
+                .toList();
         if (open.isEmpty()) {
             return Optional.empty();
         }

@@ -46,6 +46,7 @@ class ExposureTest {
                 "listeners=127.0.0.1:9092,CONTROLLER://:9093",
                 "listeners=IN://127.0.0.1:9092,OUT://192.0.2.1:9095 inter.broker.listener.name=IN",
                 "kafka.listener=192.0.2.1:9095",
+                "metrics.listener=0.0.0.0:9094",
                 "controller.listener=0.0.0.0:9093",
                 "controller.quorum.voters=1@192.0.2.1:9093:9092",
                 "listeners=192.0.2.1:9092 process.roles=quorum"
@@ -89,7 +90,7 @@ class ExposureTest {
             strings = {
                 "listeners=localhost:9092",
                 "listeners=[::1]:9092",
-                "metrics.listener=0.0.0.0:9094",
+                "metrics.listener=127.0.0.1:9094",
                 "controller.listener=0.0.0.0:9093 " + TLS,
                 "controller.listener=0.0.0.0:9093 process.roles=broker"
             })
