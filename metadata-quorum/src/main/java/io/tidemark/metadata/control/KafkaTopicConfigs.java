@@ -27,8 +27,7 @@ public final class KafkaTopicConfigs {
     public static final String RETENTION_BASIS = "retention.basis";
 
     /** The feature level of each of {@link #keys} that Kafka does not have. */
-    public static final Map<String, Integer> OWN_LEVELS =
-            Map.of(OffsetGaps.CONFIG, FeatureLevel.OFFSET_GAPS, RETENTION_BASIS, FeatureLevel.SAFE_DEFAULTS);
+    public static final Map<String, Integer> OWN_LEVELS = ownLevels();
 
     private static final String MARK = "kafka:";
 
@@ -152,6 +151,13 @@ public final class KafkaTopicConfigs {
         return featureLevel < FeatureLevel.TIERED_STORAGE
                 && storedName(commandName).equals(Tiers.ENABLE)
                 && "true".equals(value);
+    }
+
+    private static Map<String, Integer> ownLevels() {
+        SortedMap<String, Integer> levels = new TreeMap<>();
+        levels.put(OffsetGaps.CONFIG, FeatureLevel.OFFSET_GAPS);
+        levels.put(RETENTION_BASIS, FeatureLevel.SAFE_DEFAULTS);
+        return Collections.unmodifiableSortedMap(levels);
     }
 
     private static int ownLevel(String name) {

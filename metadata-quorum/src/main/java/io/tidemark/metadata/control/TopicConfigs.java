@@ -16,6 +16,7 @@ import io.tidemark.metadata.image.TopicImage;
 import io.tidemark.metadata.image.internal.Sites;
 import io.tidemark.wire.internal.OffsetGaps;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -269,7 +270,7 @@ public final class TopicConfigs {
     /** Of a topic of the image; the cluster's defaults when the topic is not known. */
     public static TopicConfigs of(ClusterImage image, UUID topicId) {
         TopicImage topic = image.topics().get(topicId);
-        return of(topic == null ? Map.of() : topic.configs(), image);
+        return of(topic == null ? Collections.emptyMap() : topic.configs(), image);
     }
 
     /** The built-in default at a feature level. A leader waits for its followers' fsyncs, so all must agree on the durability. */
