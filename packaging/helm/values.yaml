@@ -38,8 +38,9 @@ scaleDownSeconds: 3600
 # The source of broker.rack.
 #   pod:  the pod's zone label, which Kubernetes 1.35 and newer copy from its node
 #   node: an init container reads the node's label, which needs a ClusterRole
-#   none: no racks
-rackFrom: pod
+#   none: no racks, so one zone can have every replica of a partition
+# Unset means pod. Before Kubernetes 1.35, a release of several pods must set it.
+rackFrom: null
 # The scheduler prefers to spread the voters across zones. If this is true, a voter waits instead of sharing a zone needlessly.
 requireVoterSpread: false
 # Gives each pod the name POD.RELEASE-pods, which Tidemark does not need. Fixed at installation, like storage.

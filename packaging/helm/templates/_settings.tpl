@@ -28,7 +28,6 @@ Helm reads every number as a float, and YAML reads "off" as false.
 {{- define "tidemark.defaultSettings" }}
 {{- $values := (first .).Values }}
 auto.create.topics.enable: "true"
-default.replication.factor: "{{ min 3 (int $values.replicas) }}"
 balancer.mode: balance
 quorum.auto.replace: "true"
 {{- if $values.monitoring.kafkaCompatible }}

@@ -20,6 +20,15 @@
   {{- fail "tls.certManager has no effect without TLS; set tls.enabled=true" }}
 {{- end }}
 
+{{- /* A feature gate labels pods before 1.35 too, but --reuse-values also brings "pod" from the defaults of an older chart. */}}
+{{- if and (gt (int $v.replicas) 1) (semverCompare "<1.35.0-0" .Capabilities.KubeVersion.Version) }}
+  {{- $pod := lookup "v1" "Pod" .Release.Namespace (print .Release.Name "-0") }}
+  {{- $unlabelled := and (dig "spec" "nodeName" "" $pod) (not (dig "metadata" "labels" "topology.kubernetes.io/zone" "" $pod)) }}
+  {{- if or (not $v.rackFrom) (and (eq $v.rackFrom "pod") $unlabelled) }}
+    {{- fail (printf "Kubernetes %s gives pods no zone label, so one zone could have every replica of a partition; set rackFrom=node, which needs a ClusterRole, or rackFrom=none if the hosts are in one zone" .Capabilities.KubeVersion.Version) }}
+  {{- end }}
+{{- end }}
+
 {{- /* Kubernetes may accept such a StatefulSet, and then refuse the pod that replaces a running one. */}}
 {{- range $key, $resources := pick $v "resources" "toolResources" }}
   {{- range $name, $request := $resources.requests }}

@@ -17,7 +17,7 @@ Only a tool that has asked a cluster knows the kinds of its API. Any other canno
 {{- if include "tidemark.tls" . }}
   {{- $_ := set $copy "client.properties" (include "tidemark.clientProperties" .) }}
 {{- end }}
-{{- if eq .Values.rackFrom "node" }}
+{{- if eq (toString .Values.rackFrom) "node" }}
   {{- $_ := set $copy "add-rack.sh" (.Files.Get "files/add-rack.sh") }}
 {{- end }}
 {{- range $id := until (int .Values.replicas) }}

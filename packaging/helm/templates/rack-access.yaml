@@ -1,4 +1,4 @@
-{{- if eq .Values.rackFrom "node" }}
+{{- if eq (toString .Values.rackFrom) "node" }}
 {{- $role := printf "tidemark:%s:%s" .Release.Namespace .Release.Name -}}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

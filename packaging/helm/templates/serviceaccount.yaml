@@ -1,5 +1,5 @@
 {{- $annotations := (.Values.tier).serviceAccountAnnotations }}
-{{- if or (eq .Values.rackFrom "node") $annotations -}}
+{{- if or (eq (toString .Values.rackFrom) "node") $annotations -}}
 apiVersion: v1
 kind: ServiceAccount
 metadata:

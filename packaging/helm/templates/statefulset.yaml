@@ -1,5 +1,5 @@
 {{- $labels := include "tidemark.labels" (list . "node") | fromYaml }}
-{{- $readsNode := eq .Values.rackFrom "node" }}
+{{- $readsNode := eq (toString .Values.rackFrom) "node" }}
 {{- $configPrefix := include "tidemark.configPrefix" . }}
 {{- $voters := list }}
 {{- range $id := until (int .Values.voters) }}
@@ -89,7 +89,7 @@ spec:
           resources: {{ toJson .Values.resources }}
           env:
             - {name: POD_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
-            {{- if eq .Values.rackFrom "pod" }}
+            {{- if eq (default "pod" .Values.rackFrom) "pod" }}
             - name: TIDEMARK_BROKER_RACK
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
             {{- end }}

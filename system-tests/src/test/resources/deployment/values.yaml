@@ -2,6 +2,8 @@
 image: localhost/tidemark:latest
 imagePullPolicy: Never
 tls: {enabled: false}
+# kubernetes.sh turns on the feature gate that labels the pods.
+rackFrom: pod
 onePodPerHost: false
 maxReplicas: 6
 storage: {size: 1Gi}

@@ -232,11 +232,32 @@ class ChartTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1.27.3", "v1.34.1-eks-1", "v1.35.0-gke.1"})
-    void theDefaultsNeedNoRightOutsideTheNamespace(String version) throws Exception {
-        assertThat(template("--kube-version", version).output())
+    @CsvSource({"v1.35.0-gke.1, replicas=3", "1.27.3, 'replicas=1,voters=1'", "v1.34.1-eks-1, rackFrom=pod"})
+    void racksFromThePodNeedNoRightOutsideTheNamespace(String version, String values) throws Exception {
+        assertThat(template("--kube-version", version, "--set", values).output())
                 .contains("TIDEMARK_BROKER_RACK")
                 .doesNotContain("ClusterRole", "automountServiceAccountToken: true");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1.27.3", "v1.34.1-eks-1"})
+    void aKubernetesWithoutZoneLabelsOnPodsNeedsAChoiceOfRacks(String version) throws Exception {
+        Tools.Result refused = template("--kube-version", version);
+
+        assertThat(refused.exitCode()).isNotZero();
+        assertThat(refused.output()).contains("rackFrom=node", "rackFrom=none");
+        assertThat(render("statefulset", "--kube-version", version, "--set", "rackFrom=node"))
+                .contains("add-rack.sh");
+        assertThat(render("statefulset", "--kube-version", version, "--set", "rackFrom=none"))
+                .doesNotContain("add-rack.sh", "TIDEMARK_BROKER_RACK");
+    }
+
+    /** The node's default factor fits the brokers that are present, and lets a topic grow. One that is set does not. */
+    @Test
+    void aSmallReleaseDoesNotFixTheReplicationFactorOfItsTopics() throws Exception {
+        assertThat(properties(0, "--set", "replicas=1,voters=1"))
+                .doesNotContain("replication.factor")
+                .isEqualTo(properties(0, "--set", "replicas=3,voters=1"));
     }
 
     @Test

@@ -46,7 +46,7 @@ class KubernetesChangesTest {
         shared.run("""
                 bash "$SCRIPTS/kubernetes.sh" no-node
                 ln -s "$ROOT/packaging" packaging
-                printf '%s\\n' 'image: tidemark' 'replicas: 4' 'tls: {enabled: false}' 'storage: {size: 1024Mi, className: fast}' > values.yaml
+                printf '%s\\n' 'image: tidemark' 'replicas: 4' 'rackFrom: pod' 'tls: {enabled: false}' 'storage: {size: 1024Mi, className: fast}' > values.yaml
                 for host in a1 a2 b1 b2 c1 c2; do cat <<END
                 ---
                 apiVersion: v1
@@ -138,11 +138,11 @@ class KubernetesChangesTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void anInstalledReleaseKeepsItsTlsModeWithoutAValue(boolean tls) {
-        sandbox.run(helm(CHART, "--set image=tidemark,tls.enabled=" + tls));
+        sandbox.run(helm(CHART, "--set image=tidemark,rackFrom=pod,tls.enabled=" + tls));
         String template = "kubectl get statefulset tm --output jsonpath='{.spec.template}'";
         String before = sandbox.run(template);
 
-        sandbox.run(helm(CHART, "--reset-values --set image=tidemark"));
+        sandbox.run(helm(CHART, "--reset-values --set image=tidemark,rackFrom=pod"));
 
         assertThat(sandbox.run(template)).isEqualTo(before);
         assertThat(before.contains("TIDEMARK_INSECURE")).isNotEqualTo(tls);
@@ -235,6 +235,21 @@ class KubernetesChangesTest {
         assertThat(sandbox.run(pods)).isEqualTo(before);
         assertThat(sandbox.run("kubectl get pvc,statefulset --output jsonpath='{..spec.resources.requests.storage}'"))
                 .isEqualTo("200Gi 200Gi 200Gi 200Gi 200Gi");
+    }
+
+    @Test
+    void reusedValuesCannotLeaveTheBrokersWithoutRacks() throws IOException {
+        createPods("rackFrom=pod", List.of(0));
+        sandbox.run("""
+                kubectl wait pod tm-0 --for condition=PodScheduled --timeout 3m
+                kubectl label pod tm-0 topology.kubernetes.io/zone-
+                """);
+        String upgrade = helm(CHART, "--values values.yaml --dry-run=server");
+
+        assertThat(sandbox.refused(upgrade)).contains("rackFrom=node");
+
+        sandbox.run(upgrade + " --set rackFrom=node");
+        sandbox.run("kubectl label pod tm-0 topology.kubernetes.io/zone=a\n" + upgrade);
     }
 
     @Test
