@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.tidemark.integration.differential;
 
+import io.tidemark.client.admin.Admin;
 import io.tidemark.testkit.EmbeddedCluster;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -31,6 +33,14 @@ record Broker(String address, String loginAddress, boolean appliesLate, Runnable
             "group.share.isolation.level", "read_uncommitted",
             "errors.deadletterqueue.default.topic.enable", "false");
 
+    /** Kafka's values for the settings of topics whose defaults differ. The factor also caps the minimum ISR at 1. */
+    private static final Map<String, String> KAFKA_TOPIC_DEFAULTS =
+            Map.of("delete.grace.ms", "0", "default.replication.factor", "1");
+
+    /** The same for those that are defaults of the cluster. */
+    private static final Map<String, String> KAFKA_CLUSTER_DEFAULTS =
+            Map.of("durability", "replicated", "retention.basis", "timestamp");
+
     /** A busy machine must not fence the node. Some fetches wait for a heartbeat. */
     static EmbeddedCluster startTidemark(Map<String, String> settings) {
         Map<String, String> all = new TreeMap<>(Map.of(
@@ -40,9 +50,17 @@ record Broker(String address, String loginAddress, boolean appliesLate, Runnable
                 "broker.stall.timeout.ms", "0",
                 "broker.heartbeat.interval.ms", "100"));
         all.putAll(KAFKA_GROUP_DEFAULTS);
+        all.putAll(KAFKA_TOPIC_DEFAULTS);
         all.putAll(SETTINGS);
         all.putAll(settings);
-        return EmbeddedCluster.secure(1, all);
+        EmbeddedCluster cluster = EmbeddedCluster.secure(1, all);
+        try (Admin admin = Admin.create(cluster.clientConfig())) {
+            admin.alterConfigs("", KAFKA_CLUSTER_DEFAULTS, List.of());
+        } catch (RuntimeException failed) {
+            cluster.close();
+            throw failed;
+        }
+        return cluster;
     }
 
     static Broker of(EmbeddedCluster tidemark) {

@@ -73,7 +73,11 @@ class TieredDifferentialTest {
                                 "remote.log.storage.url",
                                 directory.resolve("store").toString(),
                                 "log.retention.check.interval.ms",
-                                "100"))) {
+                                "100",
+                                "delete.grace.ms",
+                                "0"));
+                var admin = io.tidemark.client.admin.Admin.create(tidemark.clientConfig())) {
+            admin.alterConfigs("", Map.of("durability", "replicated", "retention.basis", "timestamp"), List.of());
             List<String> actual = observe(tidemark.kafkaBootstrap());
 
             assertThat(actual).containsExactlyElementsOf(observe(kafka.address()));

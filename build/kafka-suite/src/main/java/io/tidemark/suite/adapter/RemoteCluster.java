@@ -67,8 +67,13 @@ final class RemoteCluster {
             host.losePower(id, broker.id());
         }
         broker.onStarted(host.start(id, broker.id(), settings));
-        if (!hasStarted && Boolean.parseBoolean(settings.get(UNCLEAN_ELECTIONS))) {
-            broker.setClusterDefault(UNCLEAN_ELECTIONS, "true");
+        if (!hasStarted) {
+            // Kafka's behaviour, where Tidemark's default differs.
+            broker.setClusterDefault("durability", "replicated");
+            broker.setClusterDefault("retention.basis", "timestamp");
+            if (Boolean.parseBoolean(settings.get(UNCLEAN_ELECTIONS))) {
+                broker.setClusterDefault(UNCLEAN_ELECTIONS, "true");
+            }
         }
         hasStarted = true;
         awaitMetadata();

@@ -37,8 +37,10 @@ final class NodeSettings {
             "broker.heartbeat.interval.ms", "1000",
             "broker.session.timeout.ms", "9000");
 
-    /** Kafka's values for the settings of groups whose defaults differ. */
-    private static final Map<String, String> KAFKA_GROUP_DEFAULTS = Map.of(
+    /** Kafka's behaviour, for the settings that it lacks and whose defaults differ. */
+    private static final Map<String, String> KAFKA_DEFAULTS = Map.of(
+            "delete.grace.ms", "0",
+            "max.broker.partitions", "2147483647",
             "offsets.retention.keep.unread", "false",
             "group.share.auto.offset.reset", "latest",
             "group.share.isolation.level", "read_uncommitted",
@@ -54,7 +56,7 @@ final class NodeSettings {
         wanted.keySet().removeAll(OF_THE_HARNESS);
         while (true) {
             Map<String, String> all = new TreeMap<>(FOR_A_BUSY_MACHINE);
-            all.putAll(KAFKA_GROUP_DEFAULTS);
+            all.putAll(KAFKA_DEFAULTS);
             all.putAll(wanted);
             all.putAll(placement);
             try {
