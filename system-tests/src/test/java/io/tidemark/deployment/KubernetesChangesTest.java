@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class KubernetesChangesTest {
     private static final String CHART = "packaging/helm";
     private static final String RELEASED = "\"$ROOT/target/release-0.3.0/packaging/helm\"";
+    private static final String REFERENCE = "../reference/deployment.md";
     private static final AtomicInteger NAMESPACES = new AtomicInteger();
 
     private static @Nullable Sandbox shared;
@@ -47,6 +48,8 @@ class KubernetesChangesTest {
                 bash "$SCRIPTS/kubernetes.sh" no-node
                 ln -s "$ROOT/packaging" packaging
                 printf '%s\\n' 'image: tidemark' 'replicas: 4' 'rackFrom: pod' 'tls: {enabled: false}' 'storage: {size: 1024Mi, className: fast}' > values.yaml
+                # The released chart sets this itself, and the tests compare its files with the present chart's.
+                echo 'settings: {default.replication.factor: 3}' >> values.yaml
                 for host in a1 a2 b1 b2 c1 c2; do cat <<END
                 ---
                 apiVersion: v1
@@ -108,7 +111,7 @@ class KubernetesChangesTest {
 
     @Test
     void theManualsCommandChangesNoResourceUnlessItCanChangeAll() throws IOException {
-        String command = "version=1.34\n" + Manual.example("kubernetes.md", "--dry-run=server &&");
+        String command = "version=1.34\n" + Manual.example(REFERENCE, "--dry-run=server &&");
         sandbox.run(command);
         String before = resources();
 
@@ -228,8 +231,8 @@ class KubernetesChangesTest {
                 "kubectl get pods --output jsonpath='{.items[*].metadata.uid}{.items[*].metadata.deletionTimestamp}'";
         String before = sandbox.run(pods);
 
-        sandbox.run(Manual.example("kubernetes.md", "kubectl patch"));
-        sandbox.run(Manual.example("kubernetes.md", "--cascade=orphan") + " --no-hooks");
+        sandbox.run(Manual.example(REFERENCE, "kubectl patch"));
+        sandbox.run(Manual.example(REFERENCE, "--cascade=orphan") + " --no-hooks");
 
         sandbox.run("kubectl wait statefulset/tm --for jsonpath='{.status.updatedReplicas}'=4 --timeout 3m");
         assertThat(sandbox.run(pods)).isEqualTo(before);
