@@ -58,6 +58,27 @@ class SecuredKubernetesTest {
         }
     }
 
+    @Test
+    void aReleaseThatSetsNothingAboutTlsServesOnlyItsAdministrator(@TempDir Path directory) throws Exception {
+        try (Release release = new Release("default-kubernetes", directory)) {
+            Sandbox sandbox = release.sandbox;
+            release.startKubernetes();
+            release.apply("--set tls.enabled=null", 3);
+            sandbox.run(Manual.example("kubernetes.md", "secret() {"));
+            String topics = "tidemark topic list --bootstrap-server " + Release.BOOTSTRAP;
+
+            sandbox.run(topics + " --client-config-file admin.properties");
+            assertThat(sandbox.refused(topics + " --client-config ssl.ca.location=node-ca.crt"))
+                    .containsIgnoringCase("authenticat");
+            sandbox.refused(topics);
+            assertThat(sandbox.refused(Release.get("0", "/metrics"))).containsPattern("40[13]");
+
+            // A new pod gets a certificate from the same authorities.
+            release.apply("--set tls.enabled=null,replicas=4", 4);
+            sandbox.run(topics + " --client-config-file admin.properties");
+        }
+    }
+
     /** Each job exits with 0 only if it has passed, and the metrics of all three nodes show that it was recorded. */
     private static void runScheduledJobs(Sandbox sandbox) {
         for (String job : List.of("drill", "prune")) {
