@@ -41,7 +41,7 @@ class SecuredKubernetesTest {
             client.survived("the renewal");
 
             // The hooks of an upgrade log in too.
-            release.apply("--reuse-values", 3);
+            release.apply("--reuse-values --set tls.enabled=true", 3);
             assertThat(client.verify()).containsExactlyInAnyOrderElementsOf(OUTSIDE);
             assertThat(sandbox.run("tidemark broker list --client-config-file certs/user-admin.properties"
                             + " --bootstrap-server " + Release.BOOTSTRAP))
