@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class KubernetesChangesTest {
     private static final String CHART = "packaging/helm";
     private static final String RELEASED = "\"$ROOT/target/release-0.3.0/packaging/helm\"";
+    private static final String REFERENCE = "../reference/deployment.md";
     private static final AtomicInteger NAMESPACES = new AtomicInteger();
 
     private static @Nullable Sandbox shared;
@@ -46,7 +47,9 @@ class KubernetesChangesTest {
         shared.run("""
                 bash "$SCRIPTS/kubernetes.sh" no-node
                 ln -s "$ROOT/packaging" packaging
-                printf '%s\\n' 'image: tidemark' 'replicas: 4' 'tls: {enabled: false}' 'storage: {size: 1024Mi, className: fast}' > values.yaml
+                printf '%s\\n' 'image: tidemark' 'replicas: 4' 'rackFrom: pod' 'tls: {enabled: false}' 'storage: {size: 1024Mi, className: fast}' > values.yaml
+                # The released chart sets this itself, and the tests compare its files with the present chart's.
+                echo 'settings: {default.replication.factor: 3}' >> values.yaml
                 for host in a1 a2 b1 b2 c1 c2; do cat <<END
                 ---
                 apiVersion: v1
@@ -108,7 +111,7 @@ class KubernetesChangesTest {
 
     @Test
     void theManualsCommandChangesNoResourceUnlessItCanChangeAll() throws IOException {
-        String command = "version=1.34\n" + Manual.example("kubernetes.md", "--dry-run=server &&");
+        String command = "version=1.34\n" + Manual.example(REFERENCE, "--dry-run=server &&");
         sandbox.run(command);
         String before = resources();
 
@@ -138,11 +141,11 @@ class KubernetesChangesTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void anInstalledReleaseKeepsItsTlsModeWithoutAValue(boolean tls) {
-        sandbox.run(helm(CHART, "--set image=tidemark,tls.enabled=" + tls));
+        sandbox.run(helm(CHART, "--set image=tidemark,rackFrom=pod,tls.enabled=" + tls));
         String template = "kubectl get statefulset tm --output jsonpath='{.spec.template}'";
         String before = sandbox.run(template);
 
-        sandbox.run(helm(CHART, "--reset-values --set image=tidemark"));
+        sandbox.run(helm(CHART, "--reset-values --set image=tidemark,rackFrom=pod"));
 
         assertThat(sandbox.run(template)).isEqualTo(before);
         assertThat(before.contains("TIDEMARK_INSECURE")).isNotEqualTo(tls);
@@ -228,13 +231,28 @@ class KubernetesChangesTest {
                 "kubectl get pods --output jsonpath='{.items[*].metadata.uid}{.items[*].metadata.deletionTimestamp}'";
         String before = sandbox.run(pods);
 
-        sandbox.run(Manual.example("kubernetes.md", "kubectl patch"));
-        sandbox.run(Manual.example("kubernetes.md", "--cascade=orphan") + " --no-hooks");
+        sandbox.run(Manual.example(REFERENCE, "kubectl patch"));
+        sandbox.run(Manual.example(REFERENCE, "--cascade=orphan") + " --no-hooks");
 
         sandbox.run("kubectl wait statefulset/tm --for jsonpath='{.status.updatedReplicas}'=4 --timeout 3m");
         assertThat(sandbox.run(pods)).isEqualTo(before);
         assertThat(sandbox.run("kubectl get pvc,statefulset --output jsonpath='{..spec.resources.requests.storage}'"))
                 .isEqualTo("200Gi 200Gi 200Gi 200Gi 200Gi");
+    }
+
+    @Test
+    void reusedValuesCannotLeaveTheBrokersWithoutRacks() throws IOException {
+        createPods("rackFrom=pod", List.of(0));
+        sandbox.run("""
+                kubectl wait pod tm-0 --for condition=PodScheduled --timeout 3m
+                kubectl label pod tm-0 topology.kubernetes.io/zone-
+                """);
+        String upgrade = helm(CHART, "--values values.yaml --dry-run=server");
+
+        assertThat(sandbox.refused(upgrade)).contains("rackFrom=node");
+
+        sandbox.run(upgrade + " --set rackFrom=node");
+        sandbox.run("kubectl label pod tm-0 topology.kubernetes.io/zone=a\n" + upgrade);
     }
 
     @Test

@@ -41,7 +41,7 @@ class SecuredKubernetesTest {
             client.survived("the renewal");
 
             // The hooks of an upgrade log in too.
-            release.apply("--reuse-values", 3);
+            release.apply("--reuse-values --set tls.enabled=true", 3);
             assertThat(client.verify()).containsExactlyInAnyOrderElementsOf(OUTSIDE);
             assertThat(sandbox.run("tidemark broker list --client-config-file certs/user-admin.properties"
                             + " --bootstrap-server " + Release.BOOTSTRAP))
@@ -55,6 +55,27 @@ class SecuredKubernetesTest {
             sandbox.start("kubectl port-forward deployment/tm-console 8080");
             sandbox.await(
                     "kubectl logs deployment/tm-console | grep 127.0.0.1:8080; curl --fail http://127.0.0.1:8080/");
+        }
+    }
+
+    @Test
+    void aReleaseThatSetsNothingAboutTlsServesOnlyItsAdministrator(@TempDir Path directory) throws Exception {
+        try (Release release = new Release("default-kubernetes", directory)) {
+            Sandbox sandbox = release.sandbox;
+            release.startKubernetes();
+            release.apply("--set tls.enabled=null", 3);
+            sandbox.run(Manual.example("kubernetes.md", "secret() {"));
+            String topics = "tidemark topic list --bootstrap-server " + Release.BOOTSTRAP;
+
+            sandbox.run(topics + " --client-config-file admin.properties");
+            assertThat(sandbox.refused(topics + " --client-config ssl.ca.location=node-ca.crt"))
+                    .containsIgnoringCase("authenticat");
+            sandbox.refused(topics);
+            assertThat(sandbox.refused(Release.get("0", "/metrics"))).containsPattern("40[13]");
+
+            // A new pod gets a certificate from the same authorities.
+            release.apply("--set tls.enabled=null,replicas=4", 4);
+            sandbox.run(topics + " --client-config-file admin.properties");
         }
     }
 
