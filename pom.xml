@@ -54,11 +54,14 @@
     <slf4j.version>2.0.17</slf4j.version>
     <logback.version>1.5.38</logback.version>
     <micrometer.version>1.17.2</micrometer.version>
+    <!-- The version that Micrometer brings. -->
+    <prometheus.version>1.7.0</prometheus.version>
     <picocli.version>4.7.7</picocli.version>
     <gson.version>2.13.2</gson.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <nimbus.version>10.10</nimbus.version>
     <tink.version>1.24.0</tink.version>
+    <commons-io.version>2.20.0</commons-io.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <pcollections.version>5.0.0</pcollections.version>
     <kafka.version>4.4.0</kafka.version>
@@ -152,10 +155,10 @@
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version></dependency>
       <dependency><groupId>com.google.crypto.tink</groupId><artifactId>tink</artifactId><version>${tink.version}</version></dependency>
-      <!-- The stores share these with lib, so their bill of materials must name the same versions. -->
+      <!-- The stores share this with lib, so their bill of materials must name the same version. -->
       <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId><version>1.19.0</version></dependency>
-      <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>2.41.0</version></dependency>
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-csv</artifactId><version>${commons-csv.version}</version></dependency>
+      <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>${commons-io.version}</version></dependency>
       <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><version>${pcollections.version}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>

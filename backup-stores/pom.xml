@@ -16,12 +16,19 @@
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.6.0-android</version></dependency>
       <!-- S3Proxy needs a newer version than Azure's library brings. -->
       <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.22</version></dependency>
+      <!-- These jars hold only annotations, or nothing. The distribution leaves them out. -->
+      <dependency><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId><scope>provided</scope></dependency>
+      <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><scope>provided</scope></dependency>
+      <dependency><groupId>com.google.guava</groupId><artifactId>listenablefuture</artifactId><scope>provided</scope></dependency>
+      <dependency><groupId>com.google.j2objc</groupId><artifactId>j2objc-annotations</artifactId><scope>provided</scope></dependency>
+      <dependency><groupId>io.grpc</groupId><artifactId>grpc-context</artifactId><scope>provided</scope></dependency>
     </dependencies>
   </dependencyManagement>
 
   <!-- All three libraries use the JDK's HTTP clients, so that none adds a second Netty or commons-logging. -->
   <dependencies>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-backup</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>provided</scope></dependency>
 
     <dependency>
       <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>${aws.version}</version>
@@ -116,7 +123,7 @@
             <id>stores</id><phase>package</phase><goals><goal>copy-dependencies</goal></goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <excludeGroupIds>com.google.code.findbugs,com.google.code.gson,com.google.errorprone,com.google.guava,com.google.j2objc,commons-codec,io.grpc,io.netty,org.jspecify,org.slf4j</excludeGroupIds>
+              <excludeGroupIds>com.google.code.gson,com.google.guava,commons-codec,io.grpc,io.netty,org.slf4j</excludeGroupIds>
               <outputDirectory>${project.build.directory}/stores</outputDirectory>
             </configuration>
           </execution>

@@ -13,6 +13,18 @@
     <!-- It is published as the archive. -->
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
+  <dependencyManagement>
+    <!-- These jars hold only annotations, or nothing. The scope keeps them out of lib and of its bill of materials. -->
+    <dependencies>
+      <dependency><groupId>com.google.android</groupId><artifactId>annotations</artifactId><scope>provided</scope></dependency>
+      <dependency><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId><scope>provided</scope></dependency>
+      <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><scope>provided</scope></dependency>
+      <dependency><groupId>com.google.guava</groupId><artifactId>listenablefuture</artifactId><scope>provided</scope></dependency>
+      <dependency><groupId>com.google.j2objc</groupId><artifactId>j2objc-annotations</artifactId><scope>provided</scope></dependency>
+      <dependency><groupId>io.grpc</groupId><artifactId>grpc-context</artifactId><scope>provided</scope></dependency>
+      <dependency><groupId>org.codehaus.mojo</groupId><artifactId>animal-sniffer-annotations</artifactId><scope>provided</scope></dependency>
+    </dependencies>
+  </dependencyManagement>
 
   <dependencies>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-client</artifactId></dependency>
@@ -28,6 +40,13 @@
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>org.apache.commons</groupId><artifactId>commons-csv</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId>
+      <!-- Only for the protobuf format. Nodes serve the text format. -->
+      <exclusions><exclusion><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-formats</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${prometheus.version}</version><scope>runtime</scope></dependency>
+    <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.tidemark</groupId><artifactId>tidemark-testkit</artifactId><scope>test</scope></dependency>
     <!-- Only orders the build: the stores are copied to lib/stores, and stay off every class path here. -->
     <dependency>
@@ -121,7 +140,7 @@
                 <!-- It carries the standard texts of SPDX. -->
                 <artifactItem>
                   <groupId>org.cyclonedx</groupId><artifactId>cyclonedx-core-java</artifactId><version>9.0.5</version>
-                  <includes>*/Apache-2.0.txt,*/BSD-2-Clause.txt,*/BSD-3-Clause.txt,*/CC-BY-2.5.txt,*/CC0-1.0.txt,*/EPL-2.0.txt,*/MIT.txt,*/MIT-0.txt,*/MPL-2.0.txt</includes>
+                  <includes>*/Apache-2.0.txt,*/BSD-2-Clause.txt,*/BSD-3-Clause.txt,*/CC0-1.0.txt,*/EPL-2.0.txt,*/MIT.txt,*/MIT-0.txt,*/MPL-2.0.txt</includes>
                   <fileMappers><org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/></fileMappers>
                   <outputDirectory>${project.build.directory}/licenses/texts</outputDirectory>
                 </artifactItem>

@@ -4,17 +4,22 @@ package io.tidemark.text;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
+import java.nio.charset.Charset;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.input.BOMInputStream;
 
-/** Reads small text files as editors save them: UTF-8 or UTF-16, with or without a byte order mark, with any line ending. */
+/** Reads small text files with any line ending. They are UTF-8, unless a byte order mark declares UTF-16. */
 public final class TextFiles {
     /** Size limit of a file, in bytes. */
     public static final int MAX_BYTES = 16 << 20;
@@ -73,19 +78,34 @@ public final class TextFiles {
         }
     }
 
+    /** Returns the UTF-8 or UTF-16 byte order mark that the bytes start with, if any. */
+    public static Optional<ByteOrderMark> byteOrderMark(byte[] bytes) {
+        try (BOMInputStream in = BOMInputStream.builder()
+                .setByteArray(bytes)
+                .setByteOrderMarks(ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
+                .get()) {
+            return Optional.ofNullable(in.getBOM());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     private static String decode(byte[] bytes, Path file) throws IOException {
-        TextEncoding encoding = TextEncoding.detect(bytes);
-        ByteBuffer in = ByteBuffer.wrap(bytes).position(encoding.bomBytes());
+        Optional<ByteOrderMark> mark = byteOrderMark(bytes);
+        Charset charset = Charset.forName(mark.orElse(ByteOrderMark.UTF_8).getCharsetName());
+        ByteBuffer in =
+                ByteBuffer.wrap(bytes).position(mark.map(ByteOrderMark::length).orElse(0));
         CharBuffer out = CharBuffer.allocate(bytes.length);
-        boolean malformed =
-                encoding.charset().newDecoder().decode(in, out, true).isError();
+        boolean malformed = charset.newDecoder().decode(in, out, true).isError();
         String text = out.flip().toString().replace("\r\n", "\n").replace('\r', '\n');
         if (text.indexOf('\0') >= 0) {
-            throw new IOException(file + " is not a text file (it contains NUL bytes); save it as UTF-8 text");
+            throw new IOException(
+                    file + " contains NUL bytes, so it is not a text file, or is UTF-32, or UTF-16 without a"
+                            + " byte order mark; save it as UTF-8");
         }
         if (malformed) {
             long line = 1 + text.chars().filter(c -> c == '\n').count();
-            throw new IOException(file + " is not " + encoding.charset() + " (line " + line + "); save it as UTF-8");
+            throw new IOException(file + " is not " + charset + " (line " + line + "); save it as UTF-8");
         }
         return text;
     }

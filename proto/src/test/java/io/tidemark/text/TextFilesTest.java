@@ -21,7 +21,7 @@ class TextFilesTest {
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void everyEncodingAndLineEndingGivesTheSameText(String charset, @TempDir Path directory) throws IOException {
         String text = "# node\nrack = Zürich \n";
-        for (String bom : List.of("", "\uFEFF")) {
+        for (String bom : charset.equals("UTF-8") ? List.of("", "\uFEFF") : List.of("\uFEFF")) {
             for (String ending : List.of("\n", "\r\n", "\r")) {
                 Path file = Files.writeString(
                         directory.resolve("f"), bom + text.replace("\n", ending), Charset.forName(charset));
@@ -29,6 +29,15 @@ class TextFilesTest {
                 assertThat(TextFiles.readProperties(file)).isEqualTo(Map.of("rack", "Zürich"));
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+    void anEncodingWithoutAByteOrderMarkIsNotGuessed(String charset, @TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("f"), "rack = Zürich\n", Charset.forName(charset));
+
+        assertThatThrownBy(() -> TextFiles.read(file))
+                .hasMessageContainingAll(file.toString(), "UTF-16 without a byte order mark", "save it as UTF-8");
     }
 
     @Test

@@ -139,7 +139,7 @@ class LicensesTest {
                 .isNotEmpty()
                 .allSatisfy(notice -> assertThat(notice).isNotEmptyFile());
         assertThat(NAMED_LICENCE.matcher(readme).results().map(found -> found.group(1)))
-                .contains("MPL-2.0", "CC-BY-2.5")
+                .contains("MPL-2.0", "EPL-2.0")
                 .allSatisfy(id ->
                         assertThat(licences.resolve("texts/" + id + ".txt")).isNotEmptyFile());
         // Not the shorter NOTICE of one of Netty's subprojects.

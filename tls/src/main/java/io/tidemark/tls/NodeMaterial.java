@@ -108,6 +108,13 @@ record NodeMaterial(KeyMaterial key, NodeTrust trust, Contexts server, Contexts 
     }
 
     private static @Nullable String password(@Nullable Path file) throws TlsException {
-        return file == null ? null : Pem.text(file).strip();
+        if (file == null) {
+            return null;
+        }
+        String password = Pem.text(file).strip();
+        if (password.indexOf('\uFFFD') >= 0 || password.indexOf('\0') >= 0) {
+            throw new TlsException("the password in " + file + " is not UTF-8 text; save it as UTF-8");
+        }
+        return password;
     }
 }

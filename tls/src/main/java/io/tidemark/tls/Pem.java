@@ -4,6 +4,8 @@ package io.tidemark.tls;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -24,6 +26,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.input.BOMInputStream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads PEM files (RFC 7468). Text outside the blocks, a byte order mark, indentation and CRLF line endings are ignored. UTF-16 is accepted. */
@@ -134,7 +138,7 @@ public final class Pem {
             throw new TlsException(file
                     + (text.isBlank()
                             ? " is empty; it must contain a " + kind + " in PEM format"
-                            : " is not a PEM file; convert it with openssl"));
+                            : " is not a PEM file; convert it with openssl, or save it as UTF-8"));
         }
         if (blocks.isEmpty()) {
             throw new TlsException(file + " contains no " + kind + ", only " + String.join(" and ", labels)
@@ -146,10 +150,16 @@ public final class Pem {
     /** UTF-8, or UTF-16 with a byte order mark, which is how Windows PowerShell saves a command's output. */
     static String text(Path file) throws TlsException {
         byte[] bytes = read(file);
-        String start = new String(bytes, 0, Math.min(2, bytes.length), StandardCharsets.ISO_8859_1);
-        return start.equals("\u00ff\u00fe") || start.equals("\u00fe\u00ff")
-                ? new String(bytes, StandardCharsets.UTF_16)
-                : new String(bytes, StandardCharsets.UTF_8).replaceFirst("^\uFEFF", "");
+        try (BOMInputStream in = BOMInputStream.builder()
+                .setByteArray(bytes)
+                .setByteOrderMarks(ByteOrderMark.UTF_8, ByteOrderMark.UTF_16LE, ByteOrderMark.UTF_16BE)
+                .get()) {
+            // Text outside the blocks, such as a bag's attributes, may have any encoding.
+            return new String(
+                    in.readAllBytes(), in.hasBOM() ? Charset.forName(in.getBOMCharsetName()) : StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     static byte[] read(Path file) throws TlsException {

@@ -11,6 +11,7 @@ import io.tidemark.pki.Validity;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.math.BigInteger;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -195,6 +196,18 @@ class NodeTlsTest {
             store.store(out, "store".toCharArray());
         }
         return directory.resolve(name);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ISO-8859-1", "UTF-16LE"})
+    void aPasswordFileInAnotherEncodingIsRefusedByName(String charset) throws Exception {
+        Path trust = store("PKCS12", "trust", NODE_CA.key(), "");
+        Path node = store("PKCS12", "node", NODE, "store");
+        Path password = Files.writeString(directory.resolve("password"), "s\u00e9cret", Charset.forName(charset));
+        NodeFiles files = new NodeFiles(node, node, trust, null, password, password, null);
+
+        assertThatThrownBy(() -> NodeMaterial.load(files, 1, Set.of(HOST), TlsOptions.DEFAULT))
+                .hasMessage("the password in " + password + " is not UTF-8 text; save it as UTF-8");
     }
 
     @ParameterizedTest

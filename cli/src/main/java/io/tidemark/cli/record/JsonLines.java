@@ -10,7 +10,7 @@ import io.tidemark.cli.terminal.JsonInput;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.client.Header;
 import io.tidemark.client.producer.ProducerRecord;
-import io.tidemark.text.TextEncoding;
+import io.tidemark.text.TextFiles;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.apache.commons.io.ByteOrderMark;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,18 +88,24 @@ final class JsonLines implements LineFormat {
     }
 
     private static String decode(byte[] line) {
-        TextEncoding encoding = TextEncoding.detect(line);
-        if (encoding.isUtf16()) {
-            throw new IllegalArgumentException("the input is UTF-16; save it as UTF-8");
-        }
+        String text;
         try {
-            return StandardCharsets.UTF_8
+            text = StandardCharsets.UTF_8
                     .newDecoder()
-                    .decode(ByteBuffer.wrap(line).position(encoding.bomBytes()))
+                    .decode(ByteBuffer.wrap(line))
                     .toString();
         } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("the input is not UTF-8; save it as UTF-8", e);
+            String found = TextFiles.byteOrderMark(line)
+                    .filter(mark -> !mark.equals(ByteOrderMark.UTF_8))
+                    .map(ByteOrderMark::getCharsetName)
+                    .orElse("not UTF-8");
+            throw new IllegalArgumentException("the input is " + found + "; save it as UTF-8", e);
         }
+        if (text.indexOf('\0') >= 0) {
+            throw new IllegalArgumentException("the input contains NUL bytes, as UTF-16 does; save it as UTF-8");
+        }
+        // Concatenated files have a byte order mark at the start of any line.
+        return text.startsWith("\uFEFF") ? text.substring(1) : text;
     }
 
     /** Single-quoted and unquoted strings are accepted with a warning, because existing scripts may rely on them. */

@@ -5,11 +5,13 @@ import io.tidemark.cli.terminal.CommandException;
 import io.tidemark.cli.terminal.Terminal;
 import io.tidemark.client.Header;
 import io.tidemark.client.producer.ProducerRecord;
-import io.tidemark.text.TextEncoding;
+import io.tidemark.text.TextFiles;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import org.apache.commons.io.ByteOrderMark;
 
 /** Stores lines byte for byte, and warns once if they contain bytes that an editor probably added. */
 final class RawLines implements LineFormat {
@@ -55,14 +57,10 @@ final class RawLines implements LineFormat {
 
     private static String artifact(byte[] line, boolean isFirst) {
         boolean crlf = line.length > 0 && line[line.length - 1] == '\r';
-        if (isFirst) {
-            TextEncoding encoding = TextEncoding.detect(line);
-            if (encoding.isUtf16()) {
-                return "looks like UTF-16";
-            }
-            if (encoding.bomBytes() > 0) {
-                return "has a byte order mark (BOM)" + (crlf ? " and CRLF line endings" : "");
-            }
+        Optional<ByteOrderMark> mark = isFirst ? TextFiles.byteOrderMark(line) : Optional.empty();
+        if (mark.isPresent()) {
+            return "has a " + mark.get().getCharsetName() + " byte order mark (BOM)"
+                    + (crlf ? " and CRLF line endings" : "");
         }
         return crlf ? "has CRLF or CR line endings" : "";
     }

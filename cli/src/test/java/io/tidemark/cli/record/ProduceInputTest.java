@@ -45,6 +45,7 @@ class ProduceInputTest {
             {"key":"k","payload":"a"}         | UTF-8      | "value" is missing
             {"value":"café"}                  | ISO-8859-1 | not UTF-8
             {"value":"a"}                     | UTF-16     | is UTF-16
+            {"value":"a"}                     | UTF-16LE   | NUL bytes, as UTF-16 does
             {"value":{"a":1}}                 | UTF-8      | "value" must be a string or null
             {"value":["a"]}                   | UTF-8      | "value" must be a string or null
             {"value":"\\ud800"}               | UTF-8      | unpaired surrogate
